@@ -1,3 +1,3 @@
-"""From one topology file to a verified high-availability stack."""
+"""Provision and verify a high-availability stack that one topology file describes."""
 
 __version__ = "0.1.0"

@@ -1,4 +1,4 @@
-"""The entry point of older editable installations, which do not know the package `commands`."""
+"""Re-export `main` for older editable installations, whose entry point is this module rather than `commands`."""
 
 from cluster_cli.commands.main import main
 

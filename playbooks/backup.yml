@@ -1,19 +1,19 @@
 ---
-- name: Set up backups of databases, on the nodes that provide the data
+- name: Set up backups on the nodes that provide database copies
   hosts: backup_source
   gather_facts: true
   become: true
   roles:
     - role: backup_source
 
-- name: Set up backups of files, on the nodes that provide them
+- name: Set up backups on the nodes that provide files
   hosts: backup_files
   gather_facts: true
   become: true
   roles:
     - role: backup_files
 
-- name: Set up backups on the nodes that store them
+- name: Set up backups on the nodes that store the backups
   hosts: backup
   gather_facts: true
   become: true

@@ -1,5 +1,5 @@
 ---
-- name: Run coordination services
+- name: Run coordination services with etcd
   hosts: etcd
   gather_facts: true
   become: true

@@ -1,5 +1,6 @@
 ---
-- name: Set up databases, and stop their servers on spare nodes
+# Each play's name must start with the stage's title, "Set up databases", because `cluster` finds the stage by this prefix.
+- name: Set up databases (stop the servers on spare nodes)
   hosts: spare
   gather_facts: false
   become: true
@@ -14,7 +15,7 @@
   roles:
     - role: galera
 
-- name: Set up databases with an arbiter
+- name: Set up databases (Galera arbiters)
   hosts: garbd
   gather_facts: true
   become: true
@@ -37,7 +38,7 @@
   roles:
     - role: replication
 
-- name: Set up databases' health checks
+- name: Set up databases (health checks)
   hosts: doorbell
   gather_facts: true
   become: true

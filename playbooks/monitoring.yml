@@ -20,14 +20,14 @@
   roles:
     - role: blackbox_exporter
 
-- name: Set up monitoring with notifications by Alertmanager
+- name: Set up monitoring with Alertmanager (notifications)
   hosts: alertmanager
   gather_facts: true
   become: true
   roles:
     - role: alertmanager
 
-- name: Set up monitoring with metrics and alerts in Prometheus
+- name: Set up monitoring with Prometheus (metrics and alerts)
   hosts: prometheus
   gather_facts: true
   become: true

@@ -4,5 +4,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Undo all changes that the node has on record
+    - name: Undo all changes that are recorded on the node
       cluster.core.undo:

@@ -4,6 +4,6 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Undo all changes that the node has on record, while the other nodes keep running
+    - name: Undo all changes that are recorded on the node, while the other nodes keep running
       cluster.core.undo:
         restart_previous: false

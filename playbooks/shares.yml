@@ -1,12 +1,12 @@
 ---
-- name: Share files, on the nodes that keep them
+- name: Share files (GlusterFS servers)
   hosts: glusterfs
   gather_facts: true
   become: true
   roles:
     - role: glusterfs
 
-- name: Share files, on the nodes that mount them
+- name: Share files (nodes that mount the shares)
   hosts: share_mounts
   gather_facts: true
   become: true

@@ -19,7 +19,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 TOOLS = os.environ | {"PATH": f"{ROOT / '.venv' / 'bin'}:{os.environ['PATH']}", "PYTHONUNBUFFERED": "1"}
 VERDICT = re.compile(r"(PASSED|FAILED)\b")  # the last line of a log
-LAST_LINES = 60  # of the log of a failed test
+LAST_LINES = 60  # number of log lines to print for a failed test
 NAME_WIDTH = 23
 MAX_REPEATED = 2  # with more failures, no test is repeated
 JOBS = int(os.environ.get("JOBS", "3"))
@@ -59,10 +59,10 @@ def conclude(name: str, log: Path, passed: bool, details: str) -> None:
     say(name, verdict)
 
 
-def print_failure(log: Path, why: str) -> None:
-    """Print a reason and the end of a log."""
+def print_failure(log: Path, reason: str) -> None:
+    """Print the reason for a failure and the last lines of its log."""
     lines = log.read_text().splitlines()[-LAST_LINES:]
-    print(f"--- {why}; the end of {log}:", *lines, "---", sep="\n", flush=True)
+    print(f"--- {reason}; the end of {log}:", *lines, "---", sep="\n", flush=True)
 
 
 def follow(
@@ -106,9 +106,9 @@ def follow(
 
 
 def run_all(jobs: Sequence[Job]) -> int:
-    """Run jobs in parallel, the longest first. Return the exit code. On Ctrl-C, end the running jobs first."""
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, signal.default_int_handler)
+    """Run jobs in parallel, the longest first. Return the exit code. On Ctrl-C, stop the running jobs first."""
+    for signum in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(signum, signal.default_int_handler)
     with ThreadPoolExecutor(JOBS) as pool:
         try:
             return 0 if all_passed(sorted(jobs, key=lambda job: -job.minutes), pool) else 1
@@ -123,15 +123,15 @@ def run_all(jobs: Sequence[Job]) -> int:
 
 
 def all_passed(jobs: Sequence[Job], pool: ThreadPoolExecutor) -> bool:
-    """Return whether every job passed, either at once or when it was rerun alone."""
-    began = time.monotonic()
-    runs = [pool.submit(job.run) for job in jobs]
-    failed = [job for job, run in zip(jobs, runs, strict=True) if not run.result()]
-    repeats = len(failed) <= MAX_REPEATED and len(jobs) > 1
-    passed_alone = [job.name for job in failed if repeats and pool.submit(job.run).result()]
+    """Return whether every job passed, either on the first attempt or when it was rerun alone."""
+    start_time = time.monotonic()
+    futures = [pool.submit(job.run) for job in jobs]
+    failed = [job for job, future in zip(jobs, futures, strict=True) if not future.result()]
+    may_rerun = len(failed) <= MAX_REPEATED and len(jobs) > 1
+    passed_alone = [job.name for job in failed if may_rerun and pool.submit(job.run).result()]
     if passed_alone:
         print(f"failed in parallel with others, and passed alone: {', '.join(passed_alone)}")
     failures = len(failed) - len(passed_alone)
-    print(f"total time: {time.monotonic() - began:.0f} s")
+    print(f"total time: {time.monotonic() - start_time:.0f} s")
     print(f"{len(jobs) - failures} passed, {failures} failed", flush=True)
     return not failures

@@ -1,6 +1,6 @@
 """Lets the containers of a test run skip fsync(2), with the option `volatile` of the overlay file system.
 
-No test can notice the difference: a killed container loses nothing that is in the page cache of the host.
+No test can notice the difference, because a killed container loses nothing that is in the host's page cache.
 """
 
 import json
@@ -21,7 +21,7 @@ mountopt = "volatile"
 
 
 def configuration() -> str:
-    """Return a storage.conf for podman; empty unless podman runs as root with the default options of overlay."""
+    """Return a storage.conf for podman, or "" unless podman runs as root with the default overlay options."""
     with suppress(OSError, subprocess.CalledProcessError):
         store = json.loads(subprocess.check_output(["podman", "info", "--format=json"]))["store"]
         if os.geteuid() == 0 and store["graphDriverName"] == "overlay" and not store["graphOptions"]:

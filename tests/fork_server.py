@@ -1,7 +1,7 @@
 """Run `cluster` in a fork of a process that has already imported it.
 
 Tests start `cluster` hundreds of times, and imports are most of the cost of a short command. Each command still
-has its own process, environment and output. Tests of the start itself must use the executable instead.
+has its own process, environment and output. Tests of the program's startup must use the executable instead.
 """
 
 import atexit
@@ -28,18 +28,18 @@ CLUSTER = Path(sys.executable).parent / "cluster"
 LIBRARIES = ("ansible_runner.interface", "cryptography.x509", "pytest")  # commands import them on demand
 
 
-def run(words: Sequence[object], env: Mapping[str, str], timeout: float = 600) -> subprocess.CompletedProcess[str]:
-    """Run `cluster WORDS...` in the root directory and without input. The result is that of `subprocess.run`."""
-    argv, (ours, theirs) = [str(CLUSTER), *map(str, words)], socket.socketpair()
+def run(args: Sequence[object], env: Mapping[str, str], timeout: float = 600) -> subprocess.CompletedProcess[str]:
+    """Run `cluster` with `args` in the directory / and without input. Return a result like `subprocess.run`."""
+    argv, (ours, theirs) = [str(CLUSTER), *map(str, args)], socket.socketpair()
     with ours, tempfile.TemporaryFile("w+") as out, tempfile.TemporaryFile("w+") as err:
         with theirs:
-            socket.send_fds(server(env.get("PATH", "")), [b"."], [theirs.fileno(), out.fileno(), err.fileno()])
+            socket.send_fds(get_server(env.get("PATH", "")), [b"."], [theirs.fileno(), out.fileno(), err.fileno()])
         ours.settimeout(timeout)
         ours.sendall(json.dumps([argv, dict(env)]).encode() + b"\n")
-        with ours.makefile() as answers:
-            pid = int(answers.readline())
+        with ours.makefile() as replies:
+            pid = int(replies.readline())
             try:
-                code = int(answers.readline() or -signal.SIGKILL)
+                code = int(replies.readline() or -signal.SIGKILL)
             except TimeoutError:
                 os.kill(pid, signal.SIGKILL)
                 raise subprocess.TimeoutExpired(argv, timeout) from None
@@ -49,8 +49,11 @@ def run(words: Sequence[object], env: Mapping[str, str], timeout: float = 600) -
 
 
 @functools.cache
-def server(path: str) -> socket.socket:
-    """Start a server, which ends with this process. Each PATH has its own, because imports read that variable."""
+def get_server(path: str) -> socket.socket:
+    """Return a socket to a fork server, which is started on first use and exits with this process.
+
+    Each value of PATH has its own server, because some modules read that variable when they are imported.
+    """
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
     argv = [sys.executable, "-m", __name__]
     with theirs:
@@ -70,7 +73,7 @@ def serve() -> None:
     while descriptors := socket.recv_fds(requests, 1, 3)[1]:
         if not os.fork():
             requests.close()
-            answer(*descriptors)
+            handle_request(*descriptors)
         for descriptor in descriptors:
             os.close(descriptor)
 
@@ -85,12 +88,12 @@ def preload() -> None:
     modules = pkgutil.walk_packages(commands.__path__, f"{commands.__name__}.")
     for name in (*(module.name for module in modules), *LIBRARIES):
         importlib.import_module(name)
-    parse(templates.text("full", "demo"))
+    parse(templates.render_template("full", "demo"))
     gc.freeze()
 
 
-def answer(connection: int, out: int, err: int) -> NoReturn:
-    """Run one command in this process. Send the process id before, and the exit code afterwards."""
+def handle_request(connection: int, out: int, err: int) -> NoReturn:
+    """Run one command in this process. Send the process ID first, and the exit code at the end."""
     from cluster_cli.commands.main import main
 
     signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -109,17 +112,17 @@ def answer(connection: int, out: int, err: int) -> NoReturn:
     code = 1
     try:
         main()
-    except SystemExit as end:
-        code = int(end.code or 0)
+    except SystemExit as system_exit:
+        code = int(system_exit.code or 0)
     except BaseException:
         traceback.print_exc()
-    finish()
+    run_exit_handlers()
     os.write(connection, f"{code}\n".encode())
     os._exit(code)
 
 
-def finish() -> None:
-    """Do what Python does before it exits."""
+def run_exit_handlers() -> None:
+    """Join threads, run atexit functions and flush the output, as Python does before it exits."""
     threading._shutdown()  # type: ignore[attr-defined]
     atexit._run_exitfuncs()
     sys.stdout.flush()

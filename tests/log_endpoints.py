@@ -1,4 +1,4 @@
-"""A strict test server that imitates the log API of Elasticsearch or Loki. Debian packages neither product.
+"""A strict test server that imitates the log API of Elasticsearch or Loki. Debian has no package of either.
 
 Usage: log_endpoints.py KIND ADDRESS PORT FOLDER AUTHORIZATION [CERTIFICATE KEY]
 
@@ -19,10 +19,12 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-HOUR = 3600 * 10**9  # nanoseconds by which a line may be older than the newest one of its stream in Loki
+MAX_AGE_NS = (
+    3600 * 10**9
+)  # Loki accepts lines up to this many nanoseconds older than the newest one of their stream
 INDEX = re.compile(r"[a-z0-9][a-z0-9_.-]*")
 LABEL = re.compile(r"[a-zA-Z_][a-zA-Z0-9_]*")
-Answer = tuple[int, str]
+Response = tuple[int, str]
 
 
 class MalformedError(Exception):
@@ -30,20 +32,24 @@ class MalformedError(Exception):
 
 
 class Store:
-    """Accepted records without duplicates, including those of an earlier process."""
+    """The accepted records, without duplicates. Records that an earlier process stored are loaded at startup."""
 
     def __init__(self, folder: Path, kind: str) -> None:
-        self.path, self.again, self.lock = folder / f"{kind}.json", folder / f"{kind}.again", threading.Lock()
+        self.path, self.duplicates_path, self.lock = (
+            folder / f"{kind}.json",
+            folder / f"{kind}.again",
+            threading.Lock(),
+        )
         self.rows = [json.loads(line) for line in self.path.read_text().splitlines()] if self.path.exists() else []
         self.keys = {row["key"] for row in self.rows}
 
-    def take(self, key: str, row: dict[str, Any]) -> bool:
+    def add(self, key: str, row: dict[str, Any]) -> bool:
         """Store a record, and return whether it is new."""
-        new = key not in self.keys
+        is_new = key not in self.keys
         self.keys.add(key)
-        with (self.path if new else self.again).open("a", encoding="utf-8") as file:
+        with (self.path if is_new else self.duplicates_path).open("a", encoding="utf-8") as file:
             file.write(json.dumps({"key": key, **row}) + "\n")
-        return new
+        return is_new
 
 
 class Elasticsearch:
@@ -54,28 +60,28 @@ class Elasticsearch:
     def __init__(self, store: Store) -> None:
         self.store = store
 
-    def take(self, body: str, _: dict[str, str]) -> Answer:
+    def ingest(self, body: str, _: dict[str, str]) -> Response:
         """Store the records by index and id."""
         if not body.endswith("\n"):
             raise MalformedError("The bulk request must be terminated by a newline [\\n]")
         rows = [json.loads(line) for line in body.splitlines()]
-        items = [self.one(action, source) for action, source in zip(rows[::2], rows[1::2], strict=True)]
+        items = [self.ingest_record(action, source) for action, source in zip(rows[::2], rows[1::2], strict=True)]
         errors = any("error" in item["create"] for item in items)
         return 200, json.dumps({"took": 1, "errors": errors, "items": items})
 
-    def one(self, action: dict[str, Any], source: dict[str, Any]) -> dict[str, Any]:
+    def ingest_record(self, action: dict[str, Any], source: dict[str, Any]) -> dict[str, Any]:
         """Store a record, and return its result."""
         if list(action) != ["create"] or set(action["create"]) != {"_index", "_id"}:
             raise MalformedError(f"Malformed action/metadata line {action}")
-        index, name = action["create"]["_index"], action["create"]["_id"]
-        if not INDEX.fullmatch(index) or not 0 < len(name) <= 512:
-            raise MalformedError(f"invalid_index_name_exception: {index}, {name}")
-        row = {"_index": index, "_id": name}
+        index, doc_id = action["create"]["_index"], action["create"]["_id"]
+        if not INDEX.fullmatch(index) or not 0 < len(doc_id) <= 512:
+            raise MalformedError(f"invalid_index_name_exception: {index}, {doc_id}")
+        row = {"_index": index, "_id": doc_id}
         if "unparsable" in source["message"]:
             reason = {"type": "document_parsing_exception", "reason": "failed to parse"}
             return {"create": {**row, "status": 400, "error": reason}}
         datetime.fromisoformat(source["@timestamp"])
-        if self.store.take(f"{index}/{name}", source):
+        if self.store.add(f"{index}/{doc_id}", source):
             return {"create": {**row, "status": 201, "result": "created"}}
         reason = {"type": "version_conflict_engine_exception", "reason": "document already exists"}
         return {"create": {**row, "status": 409, "error": reason}}
@@ -89,38 +95,40 @@ class Loki:
     def __init__(self, store: Store) -> None:
         self.store, self.newest = store, dict[str, int]()
 
-    def take(self, body: str, headers: dict[str, str]) -> Answer:
+    def ingest(self, body: str, headers: dict[str, str]) -> Response:
         """Store the lines by labels, time and text."""
         if not headers.get("x-scope-orgid"):
             return 401, "no org id"
-        ignored, many = 0, 0
+        ignored, total = 0, 0
         for stream in json.loads(body)["streams"]:
             labels, values = stream["stream"], stream["values"]
             if not labels or not all(LABEL.fullmatch(name) and isinstance(labels[name], str) for name in labels):
                 raise MalformedError(f"error parsing labels {labels}")
-            many += len(values)
-            ignored += sum(not self.one(json.dumps(labels, sort_keys=True), labels, *each) for each in values)
+            total += len(values)
+            ignored += sum(
+                not self.ingest_line(json.dumps(labels, sort_keys=True), labels, *entry) for entry in values
+            )
         if ignored:
-            why = (
+            reason = (
                 "entry with timestamp X ignored, reason: 'entry too far behind, oldest acceptable timestamp is: Y'"
             )
-            return 400, f"{why},\nuser 'fake', total ignored: {ignored} out of {many} for stream: Z"
+            return 400, f"{reason},\nuser 'fake', total ignored: {ignored} out of {total} for stream: Z"
         return 204, ""
 
-    def one(self, key: str, labels: dict[str, str], at: str, line: str) -> bool:
+    def ingest_line(self, key: str, labels: dict[str, str], timestamp: str, line: str) -> bool:
         """Store a line, and return whether it was accepted."""
-        if not re.fullmatch(r"\d{19}", at):
-            raise MalformedError(f"{at} is no time in nanoseconds")
+        if not re.fullmatch(r"\d{19}", timestamp):
+            raise MalformedError(f"{timestamp} is no time in nanoseconds")
         newest = self.newest.get(key, 0)
-        if int(at) < newest - HOUR:
+        if int(timestamp) < newest - MAX_AGE_NS:
             return False
-        self.newest[key] = max(newest, int(at))
-        self.store.take(f"{key} {at} {line}", {**labels, "at": at, "message": line})
+        self.newest[key] = max(newest, int(timestamp))
+        self.store.add(f"{key} {timestamp} {line}", {**labels, "at": timestamp, "message": line})
         return True
 
 
-def handler(endpoint: Elasticsearch | Loki, lock: threading.Lock, authorization: Path) -> type:
-    """Return the class that answers requests."""
+def make_handler(endpoint: Elasticsearch | Loki, lock: threading.Lock, authorization: Path) -> type:
+    """Return the request handler class for an endpoint."""
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -129,8 +137,8 @@ def handler(endpoint: Elasticsearch | Loki, lock: threading.Lock, authorization:
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["Content-Length"])).decode()
             headers = {name.lower(): value for name, value in self.headers.items()}
-            wanted = authorization.read_text().strip()
-            if wanted and headers.get("authorization") != wanted:
+            expected = authorization.read_text().strip()
+            if expected and headers.get("authorization") != expected:
                 self.answer(401, '{"error": {"type": "security_exception"}, "status": 401}')
             elif self.path != endpoint.path:
                 self.answer(404, "404 page not found")
@@ -139,10 +147,10 @@ def handler(endpoint: Elasticsearch | Loki, lock: threading.Lock, authorization:
             else:
                 self.answer(*self.taken(body, headers))
 
-        def taken(self, body: str, headers: dict[str, str]) -> Answer:
+        def taken(self, body: str, headers: dict[str, str]) -> Response:
             try:
                 with lock:
-                    return endpoint.take(body, headers)
+                    return endpoint.ingest(body, headers)
             except (MalformedError, ValueError, KeyError, TypeError, AttributeError) as error:
                 return 400, json.dumps({"error": {"type": "illegal_argument_exception", "reason": repr(error)}})
 
@@ -158,13 +166,13 @@ def handler(endpoint: Elasticsearch | Loki, lock: threading.Lock, authorization:
     return Handler
 
 
-def serving(
+def create_server(
     kind: str, address: str, port: int, folder: Path, authorization: Path, *tls: str
 ) -> ThreadingHTTPServer:
     """Return the listening server. `tls` is empty, or the paths of a certificate and its key."""
     store = Store(folder, kind)
     endpoint = Elasticsearch(store) if kind == "elasticsearch" else Loki(store)
-    server = ThreadingHTTPServer((address, port), handler(endpoint, store.lock, authorization))
+    server = ThreadingHTTPServer((address, port), make_handler(endpoint, store.lock, authorization))
     server.daemon_threads = True
     if tls:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -174,5 +182,7 @@ def serving(
 
 
 if __name__ == "__main__":
-    what, where, number, place, header, *pair = sys.argv[1:]
-    serving(what, where, int(number), Path(place), Path(header), *pair).serve_forever()
+    api, bind_address, port_text, directory, header_file, *tls_files = sys.argv[1:]
+    create_server(
+        api, bind_address, int(port_text), Path(directory), Path(header_file), *tls_files
+    ).serve_forever()

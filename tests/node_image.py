@@ -4,7 +4,7 @@ The package list comes from the topologies of the molecule scenarios. So if a ro
 image lacks it, too. The extended image takes the name of the standard node image, so that labs use it.
 
     python -m tests.node_image            build the extended image
-    python -m tests.node_image restore    give the name back to the standard image
+    python -m tests.node_image restore    make labs use the standard image again
 """
 
 import hashlib
@@ -16,13 +16,13 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
 from cluster_cli.lab import host
 from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.image import ensure_image, recipe
-from cluster_cli.lab.recipe import SUITE
-from cluster_cli.lab.workspace_lab import suite_of
+from cluster_cli.lab.image import ensure_image, make_recipe
+from cluster_cli.lab.recipe import DEFAULT_SUITE
+from cluster_cli.lab.workspace_lab import node_suite
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
-USUAL = "-usual"  # suffix of the standard image while the extended image has its name
+STANDARD_SUFFIX = "-usual"  # suffix of the standard image while the extended image has its name
 # Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
 # boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
 # cause a third of the cost of each daemon-reload. The images of other releases keep both.
@@ -87,56 +87,56 @@ rm -rf /tmp/* /var/tmp/*
 """
 
 
-def packages() -> list[str]:
+def scenario_packages() -> list[str]:
     """Return the packages of all scenario nodes that have the default Debian release."""
-    spaces = [Workspace.open(path) for path in sorted((ROOT / "molecule").glob("*/topology.yml"))]
+    workspaces = [Workspace.open(path) for path in sorted((ROOT / "molecule").glob("*/topology.yml"))]
     return sorted(
         {
             package
-            for space in spaces
-            for node in space.render().hosts
-            if suite_of(space.topology, node.name) == SUITE
+            for workspace in workspaces
+            for node in workspace.render().hosts
+            if node_suite(workspace.topology, node.name) == DEFAULT_SUITE
             for package in node.vars["base_packages"]
         }
     )
 
 
-def build(engine: Engine, name: str, script: str) -> str:
-    """Add a layer to an image, unless an earlier run did. Return the name of the result."""
-    full = f"{name}-{hashlib.sha256(script.encode()).hexdigest()[:12]}"
-    if engine.has_image(full):
-        return full
+def build_layer(engine: Engine, name: str, script: str) -> str:
+    """Add a layer to an image, unless an earlier run has done so. Return the name of the new image."""
+    extended = f"{name}-{hashlib.sha256(script.encode()).hexdigest()[:12]}"
+    if engine.has_image(extended):
+        return extended
     with tempfile.TemporaryDirectory(dir=cache_dir()) as folder:
         (Path(folder) / "install").write_text(script)
         lines = (f"FROM {name}", "COPY install /run/install", "RUN sh /run/install")
         (Path(folder) / "Containerfile").write_text("\n".join(lines) + "\n")
         limits = [f"--ulimit={key}={limit}:{limit}" for key, limit in host.ulimits().items()]
         isolation = ["--isolation=chroot"] if engine.name == "podman" else []  # uses less CPU than runc
-        words = [*isolation, "--network=host", "--tag", full, "--file", f"{folder}/Containerfile", folder]
-        engine.run("build", *limits, *words, timeout=900)
-    return full
+        args = [*isolation, "--network=host", "--tag", extended, "--file", f"{folder}/Containerfile", folder]
+        engine.run("build", *limits, *args, timeout=900)
+    return extended
 
 
-def restore(engine: Engine, name: str) -> None:
+def restore_standard_image(engine: Engine, name: str) -> None:
     """Give the standard image its name back, if the extended image has taken it."""
-    if engine.has_image(name + USUAL):
-        engine.run("tag", name + USUAL, name)
-        engine.run("rmi", name + USUAL)
+    if engine.has_image(name + STANDARD_SUFFIX):
+        engine.run("tag", name + STANDARD_SUFFIX, name)
+        engine.run("rmi", name + STANDARD_SUFFIX)
 
 
-def main(words: list[str]) -> int:
-    """Give the name of the node image to the extended image, or with `restore` back to the standard one.
+def main(args: list[str]) -> int:
+    """Tag the extended image as the node image. With the argument "restore", tag the standard image again.
 
     After an error, the tests use the standard image, and take longer.
     """
     try:
-        engine, usual = Engine.detect("podman"), recipe()
-        restore(engine, usual.reference)
-        if words != ["restore"]:
-            name = ensure_image(engine, usual, print)
-            full = build(engine, name, INSTALL.replace("PACKAGES", " ".join(packages())))
-            engine.run("tag", name, name + USUAL)
-            engine.run("tag", full, name)
+        engine, standard = Engine.detect("podman"), make_recipe()
+        restore_standard_image(engine, standard.reference)
+        if args != ["restore"]:
+            name = ensure_image(engine, standard, print)
+            extended = build_layer(engine, name, INSTALL.replace("PACKAGES", " ".join(scenario_packages())))
+            engine.run("tag", name, name + STANDARD_SUFFIX)
+            engine.run("tag", extended, name)
     except ClusterError as error:
         print(f"each node installs its packages: {error}")
     return 0

@@ -1,1 +1,1 @@
-"""General modules: errors, files, numbers, results of commands."""
+"""Provide general helpers for errors, files, numbers and command results."""

@@ -4,8 +4,8 @@ import time
 from collections.abc import Iterator
 
 
-def attempts(seconds: float, every: float = 0.5) -> Iterator[None]:
-    """Yield immediately, and then after each pause of `every` seconds, until `seconds` have passed.
+def attempts(seconds: float, interval: float = 0.5) -> Iterator[None]:
+    """Yield once per attempt: immediately, then after each pause of `interval` seconds. Stop after `seconds`.
 
     >>> [1 for _ in attempts(0)]
     [1]
@@ -13,5 +13,5 @@ def attempts(seconds: float, every: float = 0.5) -> Iterator[None]:
     end = time.monotonic() + seconds
     yield
     while time.monotonic() < end:
-        time.sleep(every)
+        time.sleep(interval)
         yield

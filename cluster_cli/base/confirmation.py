@@ -1,4 +1,4 @@
-"""Ask the user to type a name before something that cannot be undone."""
+"""Ask the user to confirm an irreversible action by typing a name."""
 
 import io
 import select
@@ -16,44 +16,44 @@ def confirm_name(name: str, consequence: str, yes: bool) -> None:
     """
     if yes:
         return
-    typed = piped_answer() if input_available() else ask(f"{consequence}; type {name} to continue")
+    typed = read_piped_answer() if input_available() else ask(f"{consequence}; type {name} to continue")
     if typed is None:
-        why = f"{consequence}, and there is no terminal for the confirmation"
-        raise ClusterError("nothing was done", why=why, hint="add --yes to continue", code=Exit.USAGE)
+        reason = f"{consequence}, and there is no terminal to ask for confirmation"
+        raise ClusterError("nothing was done", why=reason, hint="add --yes to continue", code=Exit.USAGE)
     if typed != name:
         raise ClusterError(
             "nothing was done",
-            why=f'"{typed}" is not "{name}"',
+            why=f'you typed "{typed}" instead of "{name}"',
             hint="run the command again, or add --yes",
             code=Exit.USAGE,
         )
 
 
 def input_available() -> bool:
-    """Return whether standard input is not a terminal, and can be read without waiting."""
+    """Return whether standard input can be read without waiting. For a terminal, return False."""
     if sys.stdin is None:
         return True
     try:
         return not sys.stdin.isatty() and bool(select.select([sys.stdin], [], [], 0)[0])
-    except (io.UnsupportedOperation, ValueError):  # it is closed, or not a file
+    except (io.UnsupportedOperation, ValueError):  # standard input is closed or not a file, so there is no wait
         return True
 
 
-def piped_answer() -> str | None:
-    """Return the next line of standard input; None at its end."""
+def read_piped_answer() -> str | None:
+    """Return the next line of standard input, or None at the end of the input."""
     try:
         line = sys.stdin.readline()
-    except (AttributeError, ValueError):  # it is missing or closed
+    except (AttributeError, ValueError):  # standard input is missing or closed
         return None
     return line.strip() if line else None
 
 
 def ask(question: str) -> str | None:
-    """Return the answer to a question; None if standard input ends instead. Ctrl-C raises Abort."""
+    """Prompt the user, and return the answer. Return None at the end of standard input. Ctrl-C raises Abort."""
     try:
         return str(click.prompt(question, default="", show_default=False, err=True))
     except click.Abort:
         if sys.stdin.isatty():
             raise
-        click.echo(err=True)  # ends the line of the question
+        click.echo(err=True)  # print a newline after the unanswered prompt
         return None

@@ -1,4 +1,4 @@
-"""Durations as text."""
+"""Format durations as text."""
 
 
 def short_duration(seconds: float) -> str:

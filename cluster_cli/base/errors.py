@@ -1,4 +1,4 @@
-"""The error type for users, and the exit codes."""
+"""Define the exit codes, and the exception for errors that are shown to the user."""
 
 from enum import IntEnum
 
@@ -18,7 +18,7 @@ class Exit(IntEnum):
 
 
 class ClusterError(Exception):
-    """An error that the user can fix, in four parts: what failed, where, why, and what to do next.
+    """An error that the user can fix. Its message says what failed, where, why, and what to do next.
 
     Attributes:
         what: What failed, in one sentence without a full stop.

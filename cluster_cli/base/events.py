@@ -1,4 +1,4 @@
-"""Events of a run, as plain values. Listeners display them or write them to a journal."""
+"""Define the events of a run as plain values. Listeners display the events or write them to a journal."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -28,7 +28,7 @@ class StageStarted:
     """A stage started. The steps "lab", "contact" and "verify" are reported as stages, too.
 
     Attributes:
-        needed: False if the stage is skipped, because nothing has changed since the last run.
+        needed: False if the stage is skipped because nothing has changed since the last run.
     """
 
     stage: str
@@ -38,10 +38,10 @@ class StageStarted:
 
 @dataclass(frozen=True)
 class Step:
-    """A line of progress for work outside Ansible, for example while an image is built.
+    """A progress message for work outside Ansible, such as building an image.
 
     Attributes:
-        keep: Whether the line stays on the screen after the run.
+        keep: Whether the message stays on the screen after the run.
     """
 
     stage: str
@@ -85,9 +85,9 @@ class StageEnded:
 
     Attributes:
         seconds: The wall time of the stage.
-        changed: The number of results with a change. Each task has one result per node.
-        failed: The number of results that are failures.
-        unreachable: The number of results for which the node was unreachable.
+        changed: The number of task results that report a change. Each task has one result per node.
+        failed: The number of task results that report a failure.
+        unreachable: The number of task results that report an unreachable node.
     """
 
     stage: str
@@ -102,12 +102,12 @@ class TestEnded:
     """A verification test ended.
 
     Attributes:
-        role: The role that is tested, which is also the name of the test's directory.
-        node: The node that is tested; empty for tests of the whole cluster.
-        message: Why the test failed or was skipped. For a test that passed, an optional note.
+        role: The role under test. The test's directory has the same name.
+        node: The node under test; empty for tests of the whole cluster.
+        message: Why the test failed or was skipped. If the test passed, this is an optional note.
     """
 
-    __test__ = False  # not a pytest class
+    __test__ = False  # stops pytest from collecting this class because of its name
 
     role: str
     node: str
@@ -133,8 +133,8 @@ Listener = Callable[[Event], None]
 def fan_out(*listeners: Listener) -> Listener:
     """Return a listener that passes every event to all given listeners, in order."""
 
-    def to_all(event: Event) -> None:
+    def notify_all(event: Event) -> None:
         for listener in listeners:
             listener(event)
 
-    return to_all
+    return notify_all

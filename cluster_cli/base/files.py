@@ -1,4 +1,4 @@
-"""Write files on the control machine: atomically, or for their owner only."""
+"""Write files on the control machine atomically, or so that only their owner can read them."""
 
 import os
 import tempfile
@@ -7,18 +7,18 @@ from typing import Literal, TextIO
 
 
 def replace(path: Path, content: bytes) -> None:
-    """Replace a file atomically, with mode 0600. After a power failure, it has the old or the new content."""
-    fresh = draft(path, content)
+    """Replace a file atomically, with mode 0600. A power failure leaves either the old or the new content."""
+    temporary = write_temporary(path, content)
     try:
-        fresh.replace(path)
+        temporary.replace(path)
     except BaseException:
-        fresh.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
         raise
     sync_directory(path.parent)
 
 
-def draft(path: Path, content: bytes) -> Path:
-    """Write the content to a temporary file (mode 0600) next to `path`, and flush it to disk. Return its path."""
+def write_temporary(path: Path, content: bytes) -> Path:
+    """Write a temporary file (mode 0600) next to `path`, flush it to disk, and return the temporary path."""
     handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with os.fdopen(handle, "wb") as file:
@@ -47,7 +47,7 @@ def write_private(path: Path, text: str) -> None:
 
 
 def open_private(path: Path, mode: Literal["w", "a"] = "w") -> TextIO:
-    """Open a file for writing ("w") or appending ("a"), and set its permissions to 0600 even if it exists."""
+    """Open a file for writing ("w") or appending ("a"). Set its mode to 0600, even if the file already exists."""
     handle = os.open(path, os.O_WRONLY | os.O_CREAT | (os.O_TRUNC if mode == "w" else os.O_APPEND), 0o600)
     os.fchmod(handle, 0o600)
     return os.fdopen(handle, mode)

@@ -1,4 +1,4 @@
-"""Parse the output of haproxy's socket (management guide, section 9.3)."""
+"""Parse the output of haproxy's stats socket (management guide, section 9.3)."""
 
 import csv
 import io
@@ -7,27 +7,27 @@ from collections.abc import Sequence
 
 from cluster_cli.base.outcome import Outcome
 
-GOOD = ("UP", "DRAIN", "no check")  # DRAIN: healthy, but with weight 0
+HEALTHY_STATES = ("UP", "DRAIN", "no check")  # a server in the state DRAIN is healthy, but has weight 0
 
 
 def drained_servers(outcome: Outcome) -> set[tuple[str, str]]:
-    """Return the healthy servers that get no new requests, as (backend, server), from `show stat`."""
+    """Parse `show stat`. Return (backend, server) for each healthy server that gets no new requests."""
     rows = csv.DictReader(io.StringIO(outcome.stdout.lstrip("# ")))
     return {(row["pxname"], row["svname"]) for row in rows if (row.get("status") or "").startswith("DRAIN")}
 
 
 def haproxy_servers(outcome: Outcome) -> dict[str, dict[str, bool]]:
-    """Return whether each server is up, by backend and server, from `show stat` (management guide, 9.1)."""
+    """Parse `show stat` (management guide, section 9.1). Return {backend: {server: whether it is up}}."""
     servers: dict[str, dict[str, bool]] = {}
     for row in csv.DictReader(io.StringIO(outcome.stdout.lstrip("# "))):
         if row.get("svname") not in ("FRONTEND", "BACKEND", None):
             status = row.get("status") or ""
-            servers.setdefault(row["pxname"], {})[row["svname"]] = status.startswith(GOOD)
+            servers.setdefault(row["pxname"], {})[row["svname"]] = status.startswith(HEALTHY_STATES)
     return servers
 
 
 def requests_by_server(outcome: Outcome) -> dict[tuple[str, str], int]:
-    """Return how many requests or connections each server got, by (backend, server), from `show stat`."""
+    """Parse `show stat`. Return the number of requests or connections for each (backend, server)."""
     rows = csv.DictReader(io.StringIO(outcome.stdout.lstrip("# ")))
     return {
         (row["pxname"], row["svname"]): int(row.get("stot") or 0)
@@ -36,12 +36,12 @@ def requests_by_server(outcome: Outcome) -> dict[tuple[str, str], int]:
     }
 
 
-def table_server(outcome: Outcome, table: str, servers: Sequence[str]) -> str | None:
-    """Return the server in the only entry of a stick table, from `show table` (management guide, section 9.3).
+def stick_table_server(outcome: Outcome, table: str, servers: Sequence[str]) -> str | None:
+    """Parse `show table` (management guide, section 9.3). Return the server in a stick table's only entry.
 
     Args:
         servers: The backend's servers in the order of the configuration, which determines their numeric IDs.
     """
-    part = outcome.stdout.partition(f"# table: {table},")[2].partition("# table:")[0]
-    entry = re.search(r"\bserver_id=(\d+)", part)
+    section = outcome.stdout.partition(f"# table: {table},")[2].partition("# table:")[0]
+    entry = re.search(r"\bserver_id=(\d+)", section)
     return servers[int(entry[1]) - 1] if entry and 0 < int(entry[1]) <= len(servers) else None

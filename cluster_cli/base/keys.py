@@ -9,7 +9,7 @@ def password() -> str:
 
 
 def mysql_password() -> str:
-    """Return 192 random bits as 32 characters: MySQL rejects a longer replication password (error 3056)."""
+    """Return 192 random bits as 32 characters. MySQL rejects a longer replication password (error 3056)."""
     return secrets.token_urlsafe(24)
 
 
@@ -19,7 +19,7 @@ def hexadecimal_key() -> str:
 
 
 def ssh_private_key() -> str:
-    """Return an unencrypted ed25519 key in OpenSSH's format. It is stored in the vault."""
+    """Return an unencrypted ed25519 key in OpenSSH's format. The key is meant to be stored in the vault."""
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
     from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
@@ -28,7 +28,7 @@ def ssh_private_key() -> str:
 
 
 def ecdsa_private_key() -> str:
-    """Return an unencrypted ECDSA key (P-256) as PEM. It is stored in the vault."""
+    """Return an unencrypted ECDSA key (P-256) as PEM. The key is meant to be stored in the vault."""
     from cryptography.hazmat.primitives.asymmetric import ec
     from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 

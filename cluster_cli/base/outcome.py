@@ -1,4 +1,4 @@
-"""The result of a command on a node."""
+"""Define the result of a command that ran on a node."""
 
 import json
 from dataclasses import dataclass
@@ -15,13 +15,13 @@ class Outcome:
     stdout: str
     stderr: str
 
-    def json(self, otherwise: T) -> T:
-        """Return the printed JSON; `otherwise` if the command failed or printed no JSON of `otherwise`'s type."""
+    def json(self, default: T) -> T:
+        """Parse stdout as JSON. Return `default` if the command failed or printed no JSON of the same type."""
         try:
-            found = json.loads(self.stdout) if self.rc == 0 else otherwise
+            value = json.loads(self.stdout) if self.rc == 0 else default
         except ValueError:
-            return otherwise
-        return found if isinstance(found, type(otherwise)) else otherwise
+            return default
+        return value if isinstance(value, type(default)) else default
 
 
 NOT_RUN = Outcome(255, "", "")  # the outcome of a command that was not run

@@ -1,4 +1,4 @@
-"""Paths of a cluster's files on the control machine (XDG base directories)."""
+"""Locate a cluster's files on the control machine, following the XDG Base Directory Specification."""
 
 import hashlib
 import os
@@ -12,25 +12,25 @@ from platformdirs import user_cache_path, user_state_path
 PACKAGE = Path(__file__).resolve().parents[1]
 
 
-def shipped(name: str) -> Path:
-    """Return the path of a file or directory that ships with this program: in the wheel, or in the checkout."""
+def bundled_path(name: str) -> Path:
+    """Return the path of a file or directory that ships with this program, in the wheel or in the checkout."""
     bundled = PACKAGE / "bundle" / name
     return bundled if bundled.exists() else PACKAGE.parent / name
 
 
 def private_directory(folder: Path) -> Path:
-    """Return the directory, created if it is missing, with access only for its owner."""
+    """Return the directory. If it is missing, create it with mode 0700."""
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     return folder
 
 
 def cache_dir() -> Path:
-    """Return the XDG cache directory of this program, created if it is missing."""
+    """Return the XDG cache directory of this program. Create the directory if it is missing."""
     return private_directory(user_cache_path("cluster"))
 
 
 def runtime_root() -> Path:
-    """Return the XDG runtime directory, or a directory in the temporary directory."""
+    """Return this program's directory in XDG_RUNTIME_DIR, or else in the system's temporary directory."""
     configured = os.environ.get("XDG_RUNTIME_DIR")
     if configured and os.access(configured, os.W_OK):
         return Path(configured) / "cluster"
@@ -51,7 +51,7 @@ class ClusterPaths:
 
     @cached_property
     def state(self) -> Path:
-        """The state directory: known hosts, the lab's key, past runs."""
+        """The state directory, which holds the known hosts, the lab's SSH key and past runs."""
         return private_directory(user_state_path("cluster") / self.name)
 
     @cached_property
@@ -64,9 +64,9 @@ class ClusterPaths:
 
     @property
     def secrets(self) -> Path:
-        """The encrypted secrets next to the topology: secrets.sops.yml if it exists, otherwise secrets.yml."""
-        by_sops = self.topology.parent / "secrets.sops.yml"
-        return by_sops if by_sops.exists() else self.topology.parent / "secrets.yml"
+        """The encrypted secrets file next to the topology: secrets.sops.yml if it exists, else secrets.yml."""
+        sops_file = self.topology.parent / "secrets.sops.yml"
+        return sops_file if sops_file.exists() else self.topology.parent / "secrets.yml"
 
     @property
     def grants(self) -> Path:
@@ -75,7 +75,7 @@ class ClusterPaths:
 
     @property
     def known_hosts(self) -> Path:
-        """The stored host keys of this cluster."""
+        """The file with the SSH host keys of this cluster's nodes."""
         return self.state / "known_hosts"
 
     @property

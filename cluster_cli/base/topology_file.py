@@ -1,3 +1,3 @@
-"""The file that describes a cluster."""
+"""Define the name of the file that describes a cluster."""
 
 FILE_NAME = "topology.yml"

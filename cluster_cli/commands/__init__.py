@@ -1,1 +1,1 @@
-"""The commands, one file each: open the workspace, do the work, print the result."""
+"""Define the commands, one per file. A command opens the workspace, does the work, and prints the result."""

@@ -1,4 +1,4 @@
-"""cluster access"""
+"""Define `cluster access`, which lists operators, and grants or revokes their SSH access."""
 
 import json
 from collections.abc import Sequence
@@ -23,17 +23,18 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """Manage who may log in to the nodes. Without a subcommand, list operators and certificates.
 
-    Operators are the people listed under `access.operators` in the topology. Each has a role:
-    `admin` can become root with sudo; `operator` can view the state, and restart, reload or
-    drain services; `read-only` can only view the state. An operator logs in either with a
-    public key that is listed in the topology, or with a short-lived SSH certificate from
-    `cluster access grant`. Granting a certificate changes nothing on the nodes. The certificate
-    expires by itself.
+    Operators are the people listed under `access.operators` in the topology. Each has one of three
+    roles. The role `admin` can become root with sudo. The role `operator` can view the state, and
+    restart, reload or drain services. The role `read-only` can only view the state.
+
+    An operator logs in either with a public key that is listed in the topology, or with a
+    short-lived SSH certificate from `cluster access grant`. Granting a certificate changes nothing
+    on the nodes. The certificate expires by itself.
 
     \b
     cluster access -C shop                                    list who may log in
     cluster access grant bob -C shop --key bob.pub --for 8h   give bob access for 8 hours
-    cluster access revoke bob -C shop                         revoke the certificates of bob
+    cluster access revoke bob -C shop                         revoke bob's certificates
     ssh bob@web1                                              log in; ssh finds the certificate next to bob's key
     """
     pass_to_subcommands(context, cluster, output)
@@ -43,13 +44,13 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
 @cluster_argument
 @output_option
 def list_access(cluster: Path, output: str) -> None:
-    """List the operators with their roles, and all SSH certificates with their operator, expiry date and state."""
+    """List the operators and their roles. Also list each SSH certificate's operator, expiry date and state."""
     from cluster_cli.commands.show.access import access_document, access_tables
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.access import grants
 
     workspace = Workspace.open(cluster)
-    document = access_document(workspace.topology.access, grants.read(workspace.paths.grants))
+    document = access_document(workspace.topology.access, grants.read_grants(workspace.paths.grants))
     if output == "json":
         click.echo(json.dumps(document, indent=1))
         return
@@ -75,10 +76,10 @@ def list_access(cluster: Path, output: str) -> None:
     help="Lifetime of the certificate, such as `8h` or `2d`. Default: `access.life` in the topology.",
 )
 def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
-    """Sign the public key of NAME, an operator in the topology, with the cluster's SSH certificate authority (CA).
+    """Sign an operator's public key with the cluster's SSH certificate authority (CA).
 
-    The certificate is written to the directory of the public key: for example, the
-    certificate for id_ed25519.pub is id_ed25519-cert.pub. Send it to the operator. ssh
+    NAME is an operator in the topology. The certificate is written next to the public key. For example,
+    the certificate for id_ed25519.pub is id_ed25519-cert.pub. Send the certificate to the operator. `ssh`
     finds the certificate if it is next to the private key. The certificate is not secret:
     it is useless without the private key. Every certificate is recorded in access.jsonl,
     in the directory of the topology.
@@ -86,23 +87,23 @@ def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
     from datetime import timedelta
 
     from cluster_cli.render.workspace import Workspace, command_line
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
     from cluster_cli.security.access import grants
 
     workspace = Workspace.open(cluster)
-    milliseconds = duration(life) if life else workspace.topology.access.life
-    with noted(workspace, "access-grant", {"operator": name, "milliseconds": milliseconds}, locked=False):
-        certificate, path = grants.grant(workspace, name, key, timedelta(milliseconds=milliseconds))
-    click.echo(f"{path}: {certificate.id}, role {certificate.role}, until {certificate.until}")
-    click.echo(f"to revoke it before that: {command_line(workspace, f'access revoke {certificate.id}')}", err=True)
+    milliseconds = parse_lifetime(life) if life else workspace.topology.access.life
+    with record_command(workspace, "access-grant", {"operator": name, "milliseconds": milliseconds}, locked=False):
+        certificate, path = grants.issue_certificate(workspace, name, key, timedelta(milliseconds=milliseconds))
+    click.echo(f"{path}: {certificate.id}, role {certificate.role}, valid until {certificate.until}")
+    click.echo(f"to revoke it earlier: {command_line(workspace, f'access revoke {certificate.id}')}", err=True)
 
 
-def duration(text: str) -> int:
-    """Return the lifetime of a certificate in milliseconds. Raises BadParameter if the text is not a duration."""
-    from cluster_cli.topology.security import LOGIN_SPAN
+def parse_lifetime(text: str) -> int:
+    """Parse a certificate lifetime, and return milliseconds. Raises BadParameter if the text is not a duration."""
+    from cluster_cli.topology.security import LOGIN_LIFETIME_RANGE
 
     try:
-        return LOGIN_SPAN.check(text)
+        return LOGIN_LIFETIME_RANGE.check(text)
     except ValueError as error:
         raise click.BadParameter(str(error), param_hint="--for") from None
 
@@ -115,33 +116,34 @@ def duration(text: str) -> int:
 def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> None:
     """Revoke SSH certificates. WHAT is the ID of a certificate, or the name of an operator or a node.
 
-    For an operator, all of the operator's valid certificates are revoked. The command
+    If you name an operator, all of that operator's valid certificates are revoked. The command
     adds the certificates to `access.revoked` in the topology, and applies that list
-    on every node. Open sessions stay open. To remove an operator, delete the name
+    on every node. Open sessions stay open. To remove an operator, delete the operator
     from the topology and run `cluster up`.
 
     Revoke a node if its machine was stolen. The other nodes then reject its
-    certificate and its host key. Turn a compromised node off first: a node that
+    certificate and its host key. Power a compromised node off first, because a node that
     still answers gets a new key and certificate.
-    The exit code is 4 if a node is unreachable; the next `cluster up` applies the list there.
+
+    If a node is unreachable, the exit code is 4. The next `cluster up` applies the list on that node.
     """
     from cluster_cli.commands.show.run import show_errors
     from cluster_cli.operations.revocation import revoke as apply
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import errors
+    from cluster_cli.runs.outcome import collect_errors
     from cluster_cli.security.access import grants
 
     workspace = Workspace.open(cluster)
     entries = grants.entries_to_revoke(workspace, what)
     print_entries(entries, what)
     run, outcome = apply(workspace, entries, plain=plain)
-    show_errors(errors(outcome, run.folder, short_path(workspace)))
+    show_errors(collect_errors(outcome, run.folder, short_path(workspace)))
     context.exit(int(outcome.code))
 
 
-def print_entries(entries: Sequence[str], what: str) -> None:
-    """Print what will be revoked."""
+def print_entries(entries: Sequence[str], target: str) -> None:
+    """Print the entries that will be revoked."""
     for entry in entries:
         click.echo(f"revoked: {entry}")
     if not entries:
-        click.echo(f"{what} is already revoked; the list is applied to the nodes again")
+        click.echo(f"{target} is already revoked; applying the revocation list to the nodes again")

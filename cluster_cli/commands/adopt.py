@@ -1,4 +1,4 @@
-"""cluster adopt"""
+"""Define `cluster adopt`, which writes a topology for machines that are already in use."""
 
 from pathlib import Path
 
@@ -7,7 +7,7 @@ import click
 from cluster_cli.base.topology_file import FILE_NAME
 
 
-@click.command(short_help="Write the topology of machines that are already in use.")
+@click.command(short_help="Write a topology for machines that are already in use.")
 @click.argument("hosts", nargs=-1, metavar="HOST...")
 @click.option(
     "-C",
@@ -17,18 +17,18 @@ from cluster_cli.base.topology_file import FILE_NAME
     default=Path(),
     help="Directory for the new topology.yml. Default: the current directory.",
 )
-@click.option("--name", metavar="NAME", help="The cluster's name. Default: name of the directory.")
+@click.option("--name", metavar="NAME", help="The cluster's name. Default: the directory's name.")
 @click.option(
     "-F",
     "--ssh-config",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="SSH configuration file, as for ssh -F.",
+    help="SSH configuration file, as for `ssh -F`.",
 )
 @click.option(
     "--inventory",
     type=click.Path(exists=True, path_type=Path),
-    help="An Ansible inventory or a Terraform state file. HOST then names a machine or a group in that file; "
-    "without HOST, all of its machines are read.",
+    help="An Ansible inventory or a Terraform state file. HOST then names a machine or a group in that file. "
+    "Without HOST, all machines in the file are inspected.",
 )
 @click.option("--force", is_flag=True, help="Replace an existing topology without asking.")
 @click.pass_context
@@ -43,30 +43,34 @@ def command(
 ) -> None:
     """Inspect machines that run haproxy, nginx or keepalived, and write a topology.yml that describes them.
 
-    HOST is a destination as for `ssh`: a name from ~/.ssh/config, user@host, or
+    HOST is an SSH destination: a name from ~/.ssh/config, user@host, or
     ssh://user@host:port. Nothing is changed on the machines.
 
-    The command lists each line of their configuration files that has no equivalent in
-    the topology. Each value has a comment that shows the line it came from.
+    If a line in the machines' configuration files has no equivalent in the topology, the command
+    lists that line. Each value in the topology has a comment that shows the line it came from.
 
     \b
     cluster adopt -C office admin@10.0.0.11 admin@10.0.0.12
     cluster adopt -C office --inventory hosts.ini balancers
     cluster plan office      show what would change
-    cluster up office        take the machines over
+    cluster up office        start managing the machines
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.init import chosen_name, write_topology
+    from cluster_cli.commands.init import new_cluster_name, write_topology
     from cluster_cli.commands.show.adopted import show_adopted
-    from cluster_cli.operations.adopt.adopt import adopt, adopt_listed
+    from cluster_cli.operations.adopt.adopt import adopt, adopt_from_inventory
 
     if not hosts and not inventory:
-        raise click.UsageError("name at least one HOST, or a list of machines: --inventory FILE")
-    chosen = chosen_name(directory, name)
+        raise click.UsageError("name at least one HOST, or list the machines with --inventory FILE")
+    cluster_name = new_cluster_name(directory, name)
     path = directory / FILE_NAME
     if path.exists() and not force:
         confirm_replacement(path)
-    adopted = adopt_listed(chosen, inventory, hosts) if inventory else adopt(chosen, hosts, ssh_config)
+    adopted = (
+        adopt_from_inventory(cluster_name, inventory, hosts)
+        if inventory
+        else adopt(cluster_name, hosts, ssh_config)
+    )
     write_topology(directory, adopted.text)
     show_adopted(adopted, path)
     context.exit(int(Exit.FAILED if adopted.problems else Exit.OK))

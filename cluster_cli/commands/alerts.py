@@ -1,4 +1,4 @@
-"""cluster alerts"""
+"""Define `cluster alerts`, which lists the alerts that are firing."""
 
 import json
 from pathlib import Path
@@ -13,9 +13,9 @@ from cluster_cli.commands.options import cluster_argument, output_option
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path, output: str) -> None:
-    """List the alerts that are firing. An alert that several monitoring nodes report is listed once.
+    """List the alerts that are firing. If several monitoring nodes report an alert, it is listed once.
 
-    Silenced alerts, and alerts that another alert inhibits, are marked.
+    The list marks alerts that are silenced, or inhibited by another alert.
 
     \b
     Exit codes:

@@ -1,4 +1,4 @@
-"""cluster backup"""
+"""Define `cluster backup`, which makes and tests backups, dumps databases, and prints the recovery keys."""
 
 import sys
 from pathlib import Path
@@ -13,11 +13,11 @@ def command() -> None:
     """Make and test backups now, in addition to the scheduled ones. To list backups, use `cluster backups`.
 
     \b
-    cluster backup run -C shop                 everything: databases, caches, files, topology and secrets
-    cluster backup run main -C shop            incremental backup of one database
+    cluster backup run -C shop                 back up all databases, caches, files, topology and secrets
+    cluster backup run main -C shop            make an incremental backup of one database
     cluster backup verify main -C shop         check the repository, and restore the newest backup as a test
-    cluster backup dump main --into . -C shop  SQL dump in a file on this machine
-    cluster backup keys --print -C shop        keys and commands for a restore if this machine is lost
+    cluster backup dump main --into . -C shop  write an SQL dump to a file on this machine
+    cluster backup keys --print -C shop        print what you need for a restore if this machine is lost
     """
 
 
@@ -30,12 +30,12 @@ def command() -> None:
 def run(cluster: Path, database: str | None, full: bool, plain: bool, output: str) -> None:
     """Make a backup of NAME on every backup node (`backup.nodes` in the topology).
 
-    NAME is a database, a cache, an entry under `backup.files`, or `cluster` for the
-    cluster's own files: the topology, the secrets and the certificate authorities.
-    Without NAME, the command backs up all of them.
+    NAME is a database, a cache, an entry under `backup.files`, or the word `cluster`. That word
+    stands for the cluster's own files: the topology, the secrets and the certificate authorities.
+    Without NAME, the command backs up everything.
 
     The backup runs with low priority, and reads from a replica that is up to date.
-    An interrupted run leaves no partial backup in the list.
+    If the run is interrupted, no partial backup appears in the list of backups.
     """
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
@@ -68,20 +68,22 @@ def verify(cluster: Path, database: str | None, plain: bool, output: str) -> Non
 
 @command.command(short_help="Dump a database as SQL to a file on this machine.")
 @click.argument("database", required=False)
-@click.option("--schema", "schemas", metavar="SCHEMA", multiple=True, help="Only this schema. Can be repeated.")
+@click.option(
+    "--schema", "schemas", metavar="SCHEMA", multiple=True, help="Dump only this schema. Can be repeated."
+)
 @click.option(
     "--table",
     "tables",
     metavar="SCHEMA.TABLE",
     multiple=True,
-    help="Only this table. Can be repeated, for tables of the same schema.",
+    help="Dump only this table. Can be repeated for tables in the same schema.",
 )
 @click.option(
     "--into",
     type=click.Path(path_type=Path),
     required=True,
     metavar="DIRECTORY|FILE",
-    help="A directory, or a new file that ends in .sql.gz.",
+    help="Where to write the dump: a directory, or a new file whose name ends in .sql.gz.",
 )
 @click.option("-n", "--node", metavar="NODE", help="Dump from this node. Default: a healthy replica.")
 @click.option(
@@ -105,11 +107,11 @@ def dump(
     plain: bool,
     output: str,
 ) -> None:
-    """Dump DATABASE to a file: rows, views, routines, events and triggers.
+    """Dump the rows, views, routines, events and triggers of DATABASE to a file.
 
-    The dump is consistent, because it is read in one transaction. It comes from a replica
-    if one is healthy, and contains the GTID position. Clients can write meanwhile. The file
-    gets its final name only when the dump is complete, and only you can read it. Database
+    The dump is consistent, because it is read in one transaction. If a replica is healthy, the
+    dump is read from that replica. The dump contains the GTID position. Clients can keep writing. The file
+    gets its final name only when the dump is complete. Only you can read the file. Database
     accounts are not included, and tables that do not use InnoDB may be inconsistent.
 
     \b
@@ -126,7 +128,7 @@ def dump(
         click.echo(result.as_json())
     else:
         click.echo(result)
-        click.echo(f"next: load it (this replaces existing tables): {result.load}", err=True)
+        click.echo(f"next: to load the dump (this replaces existing tables): {result.load}", err=True)
 
 
 @command.command(short_help="Print the recovery sheet: the keys that decrypt the backups.")
@@ -138,7 +140,7 @@ def dump(
     "--to",
     "target",
     type=click.Path(dir_okay=False, path_type=Path),
-    help="Write to a new file that only you can read, instead of the terminal.",
+    help="Write to this new file instead of the terminal. Only you can read the file.",
 )
 @click.option(
     "--check",
@@ -148,47 +150,49 @@ def dump(
 )
 @click.pass_context
 def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | None, saved: Path | None) -> None:
-    """Print the keys and commands that restore the data if this machine is lost, even without this tool.
+    """Print the keys and commands that you need to restore the data if this machine is lost.
 
-    The output is called the recovery sheet. It has the addresses of the backup
-    repositories, their keys, and the key that decrypts the backup of the topology and the
-    secrets. Keep it on paper, away from the cluster and this machine. It is printed to a
-    terminal or written to a file, and never logged. `cluster history` records that it was printed.
+    The output is called the recovery sheet. With it, you can restore the data even without this tool.
+    The sheet lists the addresses and keys of the backup repositories. It also has the key that
+    decrypts the backup of the topology and the secrets.
+
+    Keep the sheet on paper, away from the cluster and this machine. The sheet is printed to a terminal
+    or written to a file, and is never logged. `cluster history` records that the sheet was printed.
 
     \b
     cluster backup keys --print -C shop                print to the terminal
-    cluster backup keys --print --to sheet -C shop     write to a file, for the printer
+    cluster backup keys --print --to sheet -C shop     write to a file that you can print
     cluster backup keys --check sheet -C shop          check whether a saved sheet is up to date
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.operations.backups import recovery_sheet
     from cluster_cli.operations.backups.own_files import copy_hosts
     from cluster_cli.render.workspace import Workspace, command_line
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
 
     if (target and not confirmed) or (saved and confirmed):
-        raise click.UsageError("use --print, with or without --to FILE, or use --check FILE")
+        raise click.UsageError("use one of these: --print, --print --to FILE, or --check FILE")
     workspace = Workspace.open(cluster)
     nodes = ", ".join(host.name for host in copy_hosts(workspace))
     if saved:
         text, name = saved.read_text(errors="replace"), str(saved)
-        read = recovery_sheet.sheet_keys if workspace.topology.backup else recovery_sheet.all_keys
+        parse_keys = recovery_sheet.sheet_keys if workspace.topology.backup else recovery_sheet.parse_keys
         credentials = recovery_sheet.sheet_credentials(text, name)
-        faults = list(recovery_sheet.faults(workspace, read(text, name), credentials))
-        click.echo("\n".join(faults) or f"the keys are correct, and open the backups on {nodes}")
-        context.exit(int(Exit.FAILED if faults else Exit.OK))
+        problems = list(recovery_sheet.sheet_problems(workspace, parse_keys(text, name), credentials))
+        click.echo("\n".join(problems) or f"the keys are correct: they decrypt the backups on {nodes}")
+        context.exit(int(Exit.FAILED if problems else Exit.OK))
     if not confirmed:
-        click.echo(f"the backups are on {nodes}; add --print to see their keys and how to restore with them")
-        again = command_line(workspace, "backup keys --print")
-        click.echo(f"next: {again}, when nobody else can see the terminal", err=True)
+        click.echo(f"the backups are on {nodes}; add --print to see their keys and the restore commands")
+        print_command = command_line(workspace, "backup keys --print")
+        click.echo(f"next: when nobody else can see the terminal, run: {print_command}", err=True)
         return
     if target is None and not sys.stdout.isatty():
         raise click.UsageError("standard output is not a terminal; write the sheet to a file with --to FILE")
-    with noted(workspace, "backup-keys", {"nodes": nodes, "to": str(target or "")}, locked=False):
-        text = recovery_sheet.sheet(workspace)
+    with record_command(workspace, "backup-keys", {"nodes": nodes, "to": str(target or "")}, locked=False):
+        text = recovery_sheet.sheet_text(workspace)
         if target:
-            recovery_sheet.write(text, target)
+            recovery_sheet.write_sheet(text, target)
     if target:
-        click.echo(f"next: print {target}, delete the file, and keep the paper in another place", err=True)
+        click.echo(f"next: print {target}, delete the file, and keep the printout in another place", err=True)
     else:
         click.echo(text, nl=False)

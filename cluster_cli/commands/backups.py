@@ -1,4 +1,4 @@
-"""cluster backups"""
+"""Define `cluster backups`, which lists the backups on the backup nodes."""
 
 import json
 from pathlib import Path
@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.options import cluster_option, output_option
 
 
-@click.command(short_help="List backups, and which of them passed a restore test.")
+@click.command(short_help="List backups, and show which passed a restore test.")
 @click.argument("database", required=False)
 @cluster_option
 @output_option
@@ -17,26 +17,26 @@ def command(context: click.Context, cluster: Path, database: str | None, output:
     """List the backups of DATABASE, or all backups, on every backup node.
 
     Instead of a database, you can name a cache, an entry under `backup.files` in the topology,
-    or `cluster` for the backups of the topology and the secrets.
+    or the word `cluster` for the backups of the topology and the secrets.
 
     The list also shows which backups passed a restore test. This test loads the backup into
     a temporary instance, and compares every row with the running database. The exit code is 1
     if a backup node does not answer.
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.show.backups import document, tables
-    from cluster_cli.operations.backups.nodes import backup_nodes, list_backups, selection
+    from cluster_cli.commands.show.backups import backup_tables, backups_document
+    from cluster_cli.operations.backups.nodes import backup_nodes, list_backups, resolve_selection
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.topology.database_copies import backup_nodes_of
 
     workspace = Workspace.open(cluster)
-    hosts, names = backup_nodes(workspace), selection(workspace, database)
+    hosts, names = backup_nodes(workspace), resolve_selection(workspace, database)
     nodes = {name: backup_nodes_of(workspace.topology, name) for name in names.databases}
-    backups = document(workspace.topology.name, list_backups(hosts), names, nodes)
+    backups = backups_document(workspace.topology.name, list_backups(hosts), names, nodes)
     if output == "json":
         click.echo(json.dumps(backups, indent=1))
     else:
         from cluster_cli.commands.show.console import show
 
-        show(tables(backups))
+        show(backup_tables(backups))
     context.exit(int(Exit.FAILED if any(node["why"] for node in backups["nodes"].values()) else Exit.OK))

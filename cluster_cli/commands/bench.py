@@ -1,4 +1,4 @@
-"""cluster bench"""
+"""Define `cluster bench`, which measures a frontend, a web server or a database under load."""
 
 import json
 from pathlib import Path
@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
-SHORTEST, LONGEST, MOST = 3, 300, 256  # the limits of --seconds, and the maximum of --connections
+MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
 
 
 @click.command(short_help="Measure a frontend or a database under load.")
@@ -17,7 +17,7 @@ SHORTEST, LONGEST, MOST = 3, 300, 256  # the limits of --seconds, and the maximu
 @click.option(
     "--seconds",
     metavar="SECONDS",
-    type=click.IntRange(SHORTEST, LONGEST),
+    type=click.IntRange(MIN_SECONDS, MAX_SECONDS),
     default=5,
     show_default=True,
     help="Duration of each of the three phases: normal load, load during a reload, load with a drained server.",
@@ -25,14 +25,12 @@ SHORTEST, LONGEST, MOST = 3, 300, 256  # the limits of --seconds, and the maximu
 @click.option(
     "--connections",
     metavar="NUMBER",
-    type=click.IntRange(1, MOST),
+    type=click.IntRange(1, MAX_CONNECTIONS),
     default=8,
     show_default=True,
     help="Number of concurrent requests or transactions.",
 )
-@click.option(
-    "--path", metavar="PATH", default="/", show_default=True, help="URL path that the HTTP requests ask for."
-)
+@click.option("--path", metavar="PATH", default="/", show_default=True, help="URL path of the HTTP requests.")
 @click.option("--only-load", is_flag=True, help="Do not reload the load balancer, and do not drain a server.")
 @click.option(
     "--clients-on",
@@ -59,56 +57,56 @@ def command(
     plain: bool,
     output: str,
 ) -> None:
-    """Measure TARGET under load: throughput, latency, and failed requests. Without TARGET, list the targets.
+    """Measure the throughput, latency and failed requests of TARGET under load. Without TARGET, list the targets.
 
     TARGET is a database, a web server, or a load balancer's frontend. During the test, the
     command reloads the load balancer, takes one server out of rotation (drains it), and puts
-    it back. The result also shows how requests are distributed over the servers. The
-    command needs wrk for frontends, and sysbench for databases. The exit code is 1 if more
-    requests fail than `slo.failed_requests` in the topology permits.
+    the server back. The result also shows how requests are distributed across the servers. The
+    command needs wrk for frontends, and sysbench for databases. The exit code is 1 if the
+    failed requests exceed the limit `slo.failed_requests` in the topology.
 
     \b
     cluster bench -C shop                              list what can be measured
-    cluster bench -C shop edge/shop                    a frontend
-    cluster bench -C shop database/main                a database
+    cluster bench -C shop edge/shop                    measure a frontend
+    cluster bench -C shop database/main                measure a database
     cluster bench -C shop edge/shop --clients-on db1   send the requests from a node
     """
-    from cluster_cli.commands.show.bench import next_step, result, target_list
+    from cluster_cli.commands.show.bench import bench_result, next_step, target_list
     from cluster_cli.commands.show.console import show
     from cluster_cli.operations.bench import targets
-    from cluster_cli.operations.bench.bench import PAGE, bench
+    from cluster_cli.operations.bench.bench import HTML_FILE, bench
     from cluster_cli.operations.bench.generator import refuse_missing
     from cluster_cli.operations.bench.measure import Settings
     from cluster_cli.operations.bench.result import DRAIN, NORMAL, RELOAD
-    from cluster_cli.operations.drills.consent import ask, refuse_broken
+    from cluster_cli.operations.drills.consent import confirm_action, refuse_unhealthy
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import recorded
+    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
-    known = targets.targets(workspace)
+    all_targets = targets.list_targets(workspace)
     if not name:
         if output == "json":
-            click.echo(json.dumps(targets.document(known), indent=1))
+            click.echo(json.dumps(targets.targets_document(all_targets), indent=1))
         else:
-            show(target_list(known))
+            show(target_list(all_targets))
         return
-    target = targets.find(known, name)
+    target = targets.find_target(all_targets, name)
     host = workspace.host(clients_on) if clients_on else None
     if host:
-        targets.refuse_serving(workspace.topology, target, host.name)
-    settings = Settings(connections, seconds, host, only_load, targets.checked_path(path))
+        targets.refuse_serving_node(workspace.topology, target, host.name)
+    settings = Settings(connections, seconds, host, only_load, targets.validate_path(path))
     if not force:
-        refuse_broken(workspace, "the load")
+        refuse_unhealthy(workspace, "the load")
     refuse_missing("sysbench" if target.database else "wrk", host)
-    ask(workspace, targets.consequence(target, only_load=only_load), force=False, yes=yes)
+    confirm_action(workspace, targets.confirmation_warning(target, only_load=only_load), force=False, yes=yes)
     arguments = {"target": name, "seconds": seconds, "connections": connections}
     stages = [NORMAL] if only_load or not target.balancer else [NORMAL, RELOAD, DRAIN]
-    with recorded(workspace, "bench", stages, arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "bench", stages, arguments=arguments, plain=plain) as run:
         document = bench(run, target, settings)
     if output == "json":
         click.echo(json.dumps(document, indent=1))
     else:
-        show(result(document))
-        click.echo(f"report: {run.folder.path / PAGE}", err=True)
+        show(bench_result(document))
+        click.echo(f"report: {run.folder.path / HTML_FILE}", err=True)
         click.echo(f"next: {next_step(workspace, target, document)}", err=True)
     context.exit(int(run.code))

@@ -1,4 +1,4 @@
-"""cluster certs"""
+"""Define `cluster certs`, which lists and renews TLS certificates, and manages the cluster's CA."""
 
 import json
 from pathlib import Path
@@ -23,8 +23,8 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """List and renew the TLS certificates of the cluster's services. Without a subcommand, list the certificates.
 
-    `cluster up` creates the certificates, and renews each one when it is due, which is in the
-    last third of its lifetime. The cluster's own certificate authority (CA) issues the
+    `cluster up` creates the certificates, and renews those that are due. A certificate is due in
+    the last third of its lifetime. The cluster's own certificate authority (CA) issues the
     certificates. To make a client trust the services, import the root certificate of that CA on
     the client.
 
@@ -42,27 +42,27 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
 @output_option
 @click.pass_context
 def list_certs(context: click.Context, cluster: Path, output: str) -> None:
-    """List the certificates that are on the nodes. The exit code is 1 if one needs attention."""
+    """List the certificates on the nodes. The exit code is 1 if a certificate needs attention."""
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.show.certs import table
+    from cluster_cli.commands.show.certs import certificates_table
     from cluster_cli.nodes.collect import collect_all
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.security.certificates.cluster_certificates import document
-    from cluster_cli.services.certificates.status import QUESTION
+    from cluster_cli.security.certificates.cluster_certificates import certificates_document
+    from cluster_cli.services.certificates.status import QUERY
 
     workspace = Workspace.open(cluster)
     hosts = workspace.inventory.group("certificates")
-    answers = {
+    chains = {
         name: outcome["chains"].stdout if outcome["chains"].rc == 0 else None
-        for name, outcome in collect_all((host, {"chains": QUESTION}) for host in hosts).items()
+        for name, outcome in collect_all((host, {"chains": QUERY}) for host in hosts).items()
     }
-    certificates = document(workspace, workspace.inventory, answers)
+    certificates = certificates_document(workspace, workspace.inventory, chains)
     if output == "json":
         click.echo(json.dumps(certificates, indent=1))
     else:
         from cluster_cli.commands.show.console import show
 
-        show(table(certificates))
+        show(certificates_table(certificates))
     needs_attention = certificates["unreachable"] or any(
         row["warning"] for rows in certificates["nodes"].values() for row in rows.values()
     )
@@ -89,27 +89,27 @@ def renew(
     """Renew the certificates called NAME, even if they are not due. Without NAME, renew all that are due.
 
     A certificate is due in the last third of its lifetime. The nodes create new private keys.
-    Services reload on one node at a time, and then the certificates they serve are verified.
+    The command reloads the services on one node at a time, and then verifies the certificates that they serve.
 
     \b
     cluster certs renew -C shop                              renew all certificates that are due
     cluster certs renew edge-secure -n lb1 -C shop           renew one certificate on one node now
     """
     from cluster_cli.commands.show.run import show_outcome
-    from cluster_cli.operations.renewal import refuse_unknown, stages
+    from cluster_cli.operations.renewal import certificate_stages, refuse_unknown_certificates
     from cluster_cli.operations.renewal import renew as renew_them
     from cluster_cli.operations.up import CONTACT, VERIFY
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.runs.outcome import write_report
-    from cluster_cli.runs.run import recorded
+    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
     for name in nodes:
         workspace.host(name)
-    refuse_unknown(workspace.inventory, nodes, names)
-    listed = [CONTACT, *(stage.name for stage in stages(workspace)), VERIFY]
+    refuse_unknown_certificates(workspace.inventory, nodes, names)
+    stage_names = [CONTACT, *(stage.name for stage in certificate_stages(workspace)), VERIFY]
     arguments = {"nodes": nodes, "names": names, "force": force}
-    with recorded(workspace, "certs-renew", listed, arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "certs-renew", stage_names, arguments=arguments, plain=plain) as run:
         outcome = renew_them(run, nodes=nodes, names=names, force=force or bool(names))
         run.code = outcome.code
     report = write_report(workspace, run.folder)
@@ -120,7 +120,7 @@ def renew(
 @command.command(short_help="Print the root CA certificate, for import on clients.")
 @cluster_argument
 def authority(cluster: Path) -> None:
-    """Print the root certificate of the cluster's CA (PEM). Clients that trust it trust the services.
+    """Print the root certificate of the cluster's CA as PEM. Clients need it to trust the cluster's services.
 
     \b
     cluster certs authority -C shop > root.pem
@@ -130,15 +130,15 @@ def authority(cluster: Path) -> None:
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
     from cluster_cli.services.certificates.reading import fingerprint, read_chain
 
-    found = tls_authority_of(Workspace.open(cluster))
-    is_new = not found.exists()
-    text = found.root_certificate()
+    tls_authority = tls_authority_of(Workspace.open(cluster))
+    is_new = not tls_authority.exists()
+    text = tls_authority.root_certificate()
     click.echo(text, nl=False)
     click.echo(f"SHA-256 fingerprint: {fingerprint(read_chain(text)[0])}", err=True)
     if is_new:
         click.echo(
-            f"warning: this CA is new, and no node uses it yet; it was stored in {found.secrets.path}\n"
-            "next: cluster up; but if the nodes already have certificates, restore the original file first",
+            f"warning: this CA is new, and no node uses it yet; it was stored in {tls_authority.secrets.path}\n"
+            "next: run `cluster up`; if the nodes already have certificates, restore the original file first",
             err=True,
         )
 
@@ -151,14 +151,15 @@ def authority(cluster: Path) -> None:
 @click.option(
     "--passphrase-file",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="File with the passphrase. Default: ask for it.",
+    help="File that contains the passphrase. Default: prompt for the passphrase.",
 )
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) -> None:
-    """Write a key and a certificate to FILE (PKCS #12), encrypted with a passphrase, to import in your browser.
+    """Write a key and a client certificate to FILE, so that you can import them into your browser.
 
-    The certificate gives access to the status page, Prometheus and Alertmanager on
-    the monitoring nodes. It cannot be revoked, so keep its lifetime short.
+    FILE has the format PKCS #12, and is encrypted with a passphrase. The certificate gives access to
+    the status page, Prometheus and Alertmanager on the monitoring nodes. The certificate cannot be
+    revoked, so keep its lifetime short.
 
     \b
     cluster certs browser -C shop shop.p12
@@ -166,25 +167,28 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
     from datetime import timedelta
 
     from cluster_cli.base.current_user import current_session
-    from cluster_cli.commands.show.passphrase import passphrase
+    from cluster_cli.commands.show.passphrase import read_passphrase
     from cluster_cli.render.page import page_urls
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import noted
-    from cluster_cli.security.certificates.browser import bundle
+    from cluster_cli.runs.run import record_command
+    from cluster_cli.security.certificates.browser import pkcs12_bundle
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
-    from cluster_cli.security.certificates.offline_root import refuse_to_overwrite, write
+    from cluster_cli.security.certificates.offline_root import refuse_to_overwrite, write_key_file
     from cluster_cli.services.certificates.reading import now
 
     workspace = Workspace.open(cluster)
     authority = tls_authority_of(workspace)
-    with noted(workspace, "certs-browser", {"file": str(file), "days": days}):
+    with record_command(workspace, "certs-browser", {"file": str(file), "days": days}):
         refuse_to_overwrite(file)
-        words = passphrase(passphrase_file, confirm=True)
+        password = read_passphrase(passphrase_file, confirm=True)
         name = workspace.topology.name
-        write(
-            file, bundle(authority.issuing(), name, current_session()["who"], words, now(), timedelta(days=days))
+        write_key_file(
+            file,
+            pkcs12_bundle(
+                authority.issuing(), name, current_session()["who"], password, now(), timedelta(days=days)
+            ),
         )
-    click.echo(f"the certificate is in {file}; import it in your browser, then delete the file")
+    click.echo(f"the certificate is in {file}; import it into your browser, then delete the file")
     for address in page_urls(workspace.inventory):
         click.echo(f"next: open {address}", err=True)
 
@@ -194,7 +198,7 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
 @click.option(
     "--passphrase-file",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="File with the passphrase. Default: ask for it.",
+    help="File that contains the passphrase. Default: prompt for the passphrase.",
 )
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> None:
@@ -204,25 +208,25 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 
     All certificates stay valid. The issuing CA, which is an intermediate CA below the root,
     continues to issue and renew certificates. Keep FILE on offline storage. You need FILE to
-    renew the issuing CA: about every sixteen months, and when the cluster gets a new name or
-    network to issue certificates for.
+    renew the issuing CA. That is necessary about every sixteen months, and whenever the cluster
+    needs certificates for a new name or network.
     """
-    from cluster_cli.commands.show.passphrase import passphrase
+    from cluster_cli.commands.show.passphrase import read_passphrase
     from cluster_cli.render.workspace import Workspace, command_line
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
     from cluster_cli.security.certificates import offline_root
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
 
     workspace = Workspace.open(cluster)
     authority = tls_authority_of(workspace)
-    with noted(workspace, "certs-take-offline", {"file": str(file)}):
+    with record_command(workspace, "certs-take-offline", {"file": str(file)}):
         offline_root.refuse_to_overwrite(file)
         authority.issuing()
         authority.root()
-        offline_root.take_offline(authority, file, passphrase(passphrase_file, confirm=True))
+        offline_root.take_offline(authority, file, read_passphrase(passphrase_file, confirm=True))
     click.echo(f"the root CA's key was moved to {file}; make a copy of the file, and keep the passphrase")
     click.echo("warning: the key is still in earlier backups of secrets.yml, including those on nodes", err=True)
-    click.echo(f"next: when it is needed again: {command_line(workspace, 'certs bring-online FILE')}", err=True)
+    click.echo(f"next: when you need the key: {command_line(workspace, 'certs bring-online FILE')}", err=True)
 
 
 @command.command(name="bring-online", short_help="Move the private key of the root CA back to secrets.yml.")
@@ -230,7 +234,7 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 @click.option(
     "--passphrase-file",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="File with the passphrase. Default: ask for it.",
+    help="File that contains the passphrase. Default: prompt for the passphrase.",
 )
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def bring_online(cluster: Path, passphrase_file: Path | None, file: Path) -> None:
@@ -238,14 +242,16 @@ def bring_online(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 
     The key is stored again in secrets.yml, the file with the cluster's passwords and keys.
     """
-    from cluster_cli.commands.show.passphrase import passphrase
+    from cluster_cli.commands.show.passphrase import read_passphrase
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
     from cluster_cli.security.certificates import offline_root
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
 
     workspace = Workspace.open(cluster)
-    with noted(workspace, "certs-bring-online", {"file": str(file)}):
-        offline_root.bring_online(tls_authority_of(workspace), file, passphrase(passphrase_file, confirm=False))
-    click.echo("the root's key is in the secrets again")
+    with record_command(workspace, "certs-bring-online", {"file": str(file)}):
+        offline_root.bring_online(
+            tls_authority_of(workspace), file, read_passphrase(passphrase_file, confirm=False)
+        )
+    click.echo("the root CA's key is back in the secrets file")
     click.echo(f"next: cluster up {short_path(workspace)}", err=True)

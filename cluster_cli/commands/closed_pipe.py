@@ -1,4 +1,4 @@
-"""End quietly when the program that reads standard output has ended, as in `cluster logs | head`."""
+"""Exit quietly if the program that reads standard output has exited, as in `cluster logs | head`."""
 
 import os
 import select
@@ -8,23 +8,23 @@ from contextlib import contextmanager
 
 
 @contextmanager
-def reader_may_end() -> Iterator[None]:
-    """End the block quietly when the program that reads standard output has ended.
+def ignore_closed_stdout() -> Iterator[None]:
+    """Suppress BrokenPipeError in the block if the program that reads standard output has exited.
 
-    Any other broken pipe, for example of a connection, remains an error.
+    Any other broken pipe, such as a closed connection, remains an error.
     """
     try:
         yield
     except BrokenPipeError:
-        if not reader_ended():
+        if not handle_closed_stdout():
             raise
 
 
-def reader_ended() -> bool:
-    """Return whether the reader of standard output has ended. If so, further output is discarded."""
-    output = select.poll()
-    output.register(sys.stdout.fileno(), 0)  # poll(2) reports errors even with an empty event mask
-    if not any(events & (select.POLLERR | select.POLLHUP) for _, events in output.poll(0)):
+def handle_closed_stdout() -> bool:
+    """Return whether the reader of standard output has exited. If it has, send further output to /dev/null."""
+    poller = select.poll()
+    poller.register(sys.stdout.fileno(), 0)  # poll(2) reports errors even with an empty event mask
+    if not any(events & (select.POLLERR | select.POLLHUP) for _, events in poller.poll(0)):
         return False
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return True

@@ -1,4 +1,4 @@
-"""Colour for the terminal, unless NO_COLOR is set (no-color.org)."""
+"""Colour text for the terminal, unless NO_COLOR is set (no-color.org)."""
 
 import os
 from typing import Any

@@ -1,4 +1,4 @@
-"""Values for completion in the shell. docs/reference/verbs.md describes how to enable it."""
+"""Provide the values for shell completion. docs/reference/verbs.md describes how to enable completion."""
 
 from pathlib import Path
 
@@ -9,35 +9,35 @@ from cluster_cli.commands.verbs import VERBS
 
 
 def node_names(context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
-    """Return the names of nodes that begin with the prefix."""
-    return names("nodes", context, prefix)
+    """Return the node names that begin with the prefix."""
+    return section_keys("nodes", context, prefix)
 
 
 def database_names(context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
-    """Return the names of databases that begin with the prefix."""
-    return names("databases", context, prefix)
+    """Return the database names that begin with the prefix."""
+    return section_keys("databases", context, prefix)
 
 
-def names(section: str, context: click.Context, prefix: str) -> list[str]:
-    """Return the names in a section of the topology that begin with the prefix; none if the file is unreadable."""
+def section_keys(section: str, context: click.Context, prefix: str) -> list[str]:
+    """Return the keys of a topology section that begin with the prefix. Return [] if the file is unreadable."""
     from cluster_cli.commands.corrected_line import is_cluster
-    from cluster_cli.render.load import find
+    from cluster_cli.render.load import find_topology
     from cluster_cli.topology.shorthand import read_expanded
 
-    # After an option without its value, click has not yet parsed the cluster from the arguments.
+    # If the last option still lacks its value, click has not parsed the cluster yet. So search the raw arguments.
     cluster = next(filter(is_cluster, context.args), context.params["cluster"] or Path())
     try:
-        section_names = read_expanded(find(cluster).read_text())[0].plain[section]
+        section_names = read_expanded(find_topology(cluster).read_text())[0].plain[section]
         return [name for name in section_names if name.startswith(prefix)]
     except Exception:  # stay silent: an error message would appear in the line that the user is typing
         return []
 
 
-def files(_context: click.Context, _parameter: click.Parameter, prefix: str) -> list[CompletionItem]:
+def file_paths(_context: click.Context, _parameter: click.Parameter, prefix: str) -> list[CompletionItem]:
     """Return the marker that makes the shell complete files and directories."""
     return [CompletionItem(prefix, type="file")]
 
 
-def verb_names(_context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
+def command_names(_context: click.Context, _parameter: click.Parameter, prefix: str) -> list[str]:
     """Return the commands that begin with the prefix."""
     return [verb for verb in VERBS if verb.startswith(prefix)]

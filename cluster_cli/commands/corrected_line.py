@@ -8,97 +8,102 @@ import click
 
 from cluster_cli.base.topology_file import FILE_NAME
 
-SHORT, LONG = "-C", "--cluster"
-Words = Sequence[str]
+SHORT_OPTION, LONG_OPTION = "-C", "--cluster"
+Args = Sequence[str]
 
 
-def is_cluster(word: str) -> bool:
-    """Return whether a word is a topology file, or a directory with one."""
-    path = Path(word)
+def is_cluster(arg: str) -> bool:
+    """Return whether an argument names a topology file, or a directory that contains a topology file."""
+    path = Path(arg)
     try:
         return (path / FILE_NAME).is_file() or (path.suffix in (".yml", ".yaml") and path.is_file())
-    except OSError:  # the word is too long for a file name
+    except OSError:  # the argument is too long for a file name
         return False
 
 
-def corrected_line(root: click.Group, words: Words, cluster: Callable[[str], bool] = is_cluster) -> str | None:
-    """Return the command line with -C after the command; None if the cluster was not given in the wrong place.
+def corrected_line(root: click.Group, args: Args, names_cluster: Callable[[str], bool] = is_cluster) -> str | None:
+    """Return the command line with `-C CLUSTER` after the command. Return None if the cluster is not misplaced.
 
-    Two mistakes are corrected: -C before the command, and a cluster in the place of another argument. For each
-    required argument that is missing, its name is appended as a placeholder.
+    The function corrects two mistakes: -C comes before the command, or a cluster is given where another argument
+    is expected. If a required argument is missing, its name is appended as a placeholder.
 
     Args:
-        words: The arguments after `cluster`.
-        cluster: Returns whether a word names a cluster.
+        args: The arguments after the program name.
+        names_cluster: A function that returns whether an argument names a cluster.
     """
-    for name, rest in (*option_too_early(root, words), *cluster_as_other_argument(root, words, cluster)):
-        command, end = find_command(root, rest)
-        if SHORT in options_by_name(command):
-            missing = [argument.human_readable_name.upper() for argument in missing_arguments(command, rest[end:])]
-            return shlex.join(["cluster", *rest[:end], SHORT, name, *rest[end:], *missing])
+    for name, remaining in (
+        *find_early_cluster_option(root, args),
+        *find_misplaced_clusters(root, args, names_cluster),
+    ):
+        command, end = find_command(root, remaining)
+        if SHORT_OPTION in options_by_name(command):
+            missing = [
+                argument.human_readable_name.upper() for argument in missing_arguments(command, remaining[end:])
+            ]
+            return shlex.join(["cluster", *remaining[:end], SHORT_OPTION, name, *remaining[end:], *missing])
     return None
 
 
-def find_command(root: click.Group, words: Words) -> tuple[click.Command, int]:
-    """Return the command that the words name, and the number of words used."""
+def find_command(root: click.Group, args: Args) -> tuple[click.Command, int]:
+    """Return the command that the arguments select, and the number of arguments that were consumed to find it."""
     command: click.Command = root
     position, context = 0, click.Context(root)
-    while position < len(words) and isinstance(command, click.Group):
-        word = words[position]
-        if word.startswith("-"):
-            position += 2 if word in (SHORT, LONG) else 1
+    while position < len(args) and isinstance(command, click.Group):
+        arg = args[position]
+        if arg.startswith("-"):
+            position += 2 if arg in (SHORT_OPTION, LONG_OPTION) else 1
             continue
-        subcommand = command.get_command(context, word)
+        subcommand = command.get_command(context, arg)
         if subcommand is None:
             break
         command, position = subcommand, position + 1
-    return command, min(position, len(words))
+    return command, min(position, len(args))
 
 
-def option_too_early(root: click.Group, words: Words) -> Iterator[tuple[str, list[str]]]:
-    """If -C comes before the command, yield its value, and the words without -C and that value."""
-    _, end = find_command(root, words)
-    for position, word in enumerate(words[:end]):
+def find_early_cluster_option(root: click.Group, args: Args) -> Iterator[tuple[str, list[str]]]:
+    """If -C comes before the command, yield the option's value and the remaining arguments."""
+    _, end = find_command(root, args)
+    for position, arg in enumerate(args[:end]):
         if (
-            word in (SHORT, LONG)
-            and position + 1 < len(words)
-            and SHORT not in options_by_name(find_command(root, words[:position])[0])
+            arg in (SHORT_OPTION, LONG_OPTION)
+            and position + 1 < len(args)
+            and SHORT_OPTION not in options_by_name(find_command(root, args[:position])[0])
         ):
-            yield words[position + 1], [*words[:position], *words[position + 2 :]]
+            yield args[position + 1], [*args[:position], *args[position + 2 :]]
 
 
-def cluster_as_other_argument(
-    root: click.Group, words: Words, cluster: Callable[[str], bool]
+def find_misplaced_clusters(
+    root: click.Group, args: Args, names_cluster: Callable[[str], bool]
 ) -> Iterator[tuple[str, list[str]]]:
-    """Yield each word that names a cluster where another argument is expected, with the remaining words."""
-    command, end = find_command(root, words)
-    before = words[: words.index("--")] if "--" in words else words
-    if any(word.startswith((SHORT, LONG)) for word in before):
+    """Yield (cluster, remaining arguments) for each cluster that is given where another argument is expected."""
+    command, end = find_command(root, args)
+    leading_args = args[: args.index("--")] if "--" in args else args
+    if any(arg.startswith((SHORT_OPTION, LONG_OPTION)) for arg in leading_args):
         return
-    for position in argument_positions(command, before):
-        if cluster(before[position]) and not (position >= end and takes_cluster_argument(command)):
-            yield before[position], [*words[:position], *words[position + 1 :]]
+    for position in argument_positions(command, leading_args):
+        if names_cluster(leading_args[position]) and not (position >= end and takes_cluster_argument(command)):
+            yield leading_args[position], [*args[:position], *args[position + 1 :]]
 
 
-def argument_positions(command: click.Command, words: Words) -> Iterator[int]:
-    """Yield the positions of words that are neither options nor values of options."""
+def argument_positions(command: click.Command, args: Args) -> Iterator[int]:
+    """Yield the indexes of the arguments that are neither options nor option values."""
     options = options_by_name(command)
-    for position, word in enumerate(words):
-        option = options.get(words[position - 1]) if position else None
-        if not word.startswith("-") and (option is None or option.is_flag):
+    for position, arg in enumerate(args):
+        option = options.get(args[position - 1]) if position else None
+        if not arg.startswith("-") and (option is None or option.is_flag):
             yield position
 
 
-def missing_arguments(command: click.Command, words: Words) -> list[click.Argument]:
-    """Return the required arguments that are missing in the words."""
-    needed = [
+def missing_arguments(command: click.Command, args: Args) -> list[click.Argument]:
+    """Return the command's required arguments that are missing from `args`."""
+    required = [
         parameter for parameter in command.params if isinstance(parameter, click.Argument) and parameter.required
     ]
-    return needed[len(list(argument_positions(command, words))) :]
+    return required[len(list(argument_positions(command, args))) :]
 
 
 def options_by_name(command: click.Command) -> dict[str, click.Option]:
-    """Return the options of a command by each of their names."""
+    """Map each option name, short or long, to the command's option."""
     return {
         name: parameter
         for parameter in command.params
@@ -108,7 +113,7 @@ def options_by_name(command: click.Command) -> dict[str, click.Option]:
 
 
 def takes_cluster_argument(command: click.Command) -> bool:
-    """Return whether a command takes the cluster as an argument."""
+    """Return whether a command accepts the cluster as a positional argument."""
     return any(
         parameter.name == "cluster" for parameter in command.params if isinstance(parameter, click.Argument)
     )

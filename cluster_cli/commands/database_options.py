@@ -1,4 +1,4 @@
-"""Options that all database commands share, and the function that runs them."""
+"""Define the options that all database commands share, and the function that runs these commands."""
 
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -11,12 +11,12 @@ from cluster_cli.commands.options import cluster_option, output_option, plain_op
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 database_argument = click.argument("database", required=False, shell_complete=database_names)
-dry_option = click.option("--dry-run", "dry", is_flag=True, help="Only show what would be done, and why.")
+dry_run_option = click.option("--dry-run", "dry", is_flag=True, help="Only show what would be done, and why.")
 
 
 def operation_options(function: Function) -> Function:
     """Add the options of all database commands: -C, --dry-run, -y, --plain, -o."""
-    for option in (output_option, plain_option, yes_option, dry_option, cluster_option):
+    for option in (output_option, plain_option, yes_option, dry_run_option, cluster_option):
         function = option(function)
     return function
 
@@ -33,8 +33,8 @@ def run_operation(
     output: str,
 ) -> None:
     """Run a database command, and print the result as JSON if requested."""
-    from cluster_cli.databases.operation import Request, operate
+    from cluster_cli.databases.operation import Request, run_operation
 
-    result = operate(cluster, Request(verb, database, options, yes=yes, dry=dry, plain=plain))
+    result = run_operation(cluster, Request(verb, database, options, yes=yes, dry=dry, plain=plain))
     if output == "json":
         click.echo(result.as_json(verb))

@@ -1,4 +1,4 @@
-"""cluster db"""
+"""Define `cluster db`, which opens an SQL shell, blocks writes, pauses replication or replaces a node."""
 
 from pathlib import Path
 from typing import Any
@@ -14,24 +14,24 @@ def command() -> None:
     """Open an SQL shell on a database, block its writes, or replace one of its nodes.
 
     \b
-    cluster db shell                       SQL shell on the node that takes writes
-    cluster db fence main                  block all writes of applications
-    cluster db unfence main                allow them again
+    cluster db shell                       open an SQL shell on the node that accepts writes
+    cluster db fence main                  block all application writes
+    cluster db unfence main                allow writes again
     cluster db hold db4                    pause replication on a delayed replica
-    cluster db release db4                 resume it
+    cluster db release db4                 resume replication
     cluster db replace db2                 replace db2 with a spare node in the topology
     """
 
 
-@command.command(short_help="Block all writes of applications to a database.")
+@command.command(short_help="Stop applications from writing to a database.")
 @database_argument
 @operation_options
 def fence(database: str | None, **rest: Any) -> None:
-    """Block all writes of applications to DATABASE, on all nodes, until `cluster db unfence`.
+    """Block application writes on every node of DATABASE, until you run `cluster db unfence`.
 
-    This only makes the servers read-only: no node is isolated or stopped, and reads
-    and replication continue. The servers stay read-only after restarts and `cluster
-    up`. `cluster status` shows the database as fenced. DATABASE is optional if the
+    The command only makes the servers read-only. No node is isolated or stopped, and reads
+    and replication continue. The servers stay read-only even after a restart or `cluster up`.
+    The database appears as fenced in `cluster status`. DATABASE is optional if the
     cluster has only one database.
     """
     run_operation("fence", database, {}, **rest)
@@ -41,7 +41,7 @@ def fence(database: str | None, **rest: Any) -> None:
 @database_argument
 @operation_options
 def unfence(database: str | None, **rest: Any) -> None:
-    """Allow applications to write to DATABASE again. DATABASE is optional if there is only one."""
+    """Allow applications to write to DATABASE again. DATABASE is optional if the cluster has only one database."""
     run_operation("unfence", database, {}, **rest)
 
 
@@ -52,12 +52,12 @@ def unfence(database: str | None, **rest: Any) -> None:
 def hold(node: str, database: str | None, **rest: Any) -> None:
     """Stop NODE from applying the changes that it replicates from DATABASE.
 
-    NODE must be listed under `delayed` or `standby` of the database in the topology.
+    NODE must be listed in the database's `delayed` or `standby` field in the topology.
 
     Use the command when a harmful statement, such as an accidental DROP TABLE, has not been applied
-    on NODE yet. The node still receives changes, but does not apply them until `cluster
-    db release`, even after restarts and `cluster up`. `cluster status` shows that the node
-    is held. DATABASE is required if NODE is a standby of several databases.
+    on NODE yet. The node still receives changes, but does not apply them until you run
+    `cluster db release`. A restart or `cluster up` does not end the hold. The node appears as held in
+    `cluster status`. DATABASE is required if NODE is a standby of several databases.
     """
     run_operation("hold", database, {"node": node}, **rest)
 
@@ -71,22 +71,22 @@ def release(node: str, database: str | None, **rest: Any) -> None:
     run_operation("release", database, {"node": node}, **rest)
 
 
-@command.command(short_help="Replace a lost node of a database with a spare node.")
+@command.command(short_help="Replace a lost database node with a spare node.")
 @node_argument
 @database_argument
-@click.option("--by", metavar="SPARE", help="The spare node to use. Default: the first one that answers.")
+@click.option("--by", metavar="SPARE", help="The spare node to use. Default: the first spare that answers.")
 @operation_options
 def replace(node: str, database: str | None, by: str | None, **rest: Any) -> None:
     """Replace NODE, which is lost or no longer wanted, with one of the database's spare nodes.
 
-    Spare nodes are listed under `spares` of the database in the topology. The command swaps the
+    Spare nodes are listed in the database's `spares` field in the topology. The command swaps the
     names of NODE and the spare in that file, and shows the changed lines. It changes nothing
-    else. `cluster up` then stops the server on NODE, copies the data to the spare and updates
-    the load balancers; `cluster plan` shows these changes in advance. NODE becomes a spare, so you
+    else. The next `cluster up` stops the server on NODE, copies the data to the spare and updates
+    the load balancers. `cluster plan` shows these changes in advance. NODE becomes a spare, so you
     can undo the replacement by swapping the names again.
 
-    The command refuses to replace a node that takes the writes (run `cluster failover`
-    or `switchover` first). It also refuses if NODE is unreachable from this machine while
+    The command refuses to replace a node that accepts writes. In that case, first run `cluster failover`
+    or `cluster switchover`. The command also refuses if NODE is unreachable from this machine while
     other nodes can still reach its database server.
 
     \b
@@ -97,14 +97,14 @@ def replace(node: str, database: str | None, by: str | None, **rest: Any) -> Non
 
 
 @command.command(
-    short_help="Open an SQL shell on a node of a database.", context_settings={"ignore_unknown_options": True}
+    short_help="Open an SQL shell on a database node.", context_settings={"ignore_unknown_options": True}
 )
 @cluster_option
-@click.option("-n", "--node", metavar="NODE", help="Connect to this node. Default: the node that takes writes.")
+@click.option("-n", "--node", metavar="NODE", help="Connect to this node. Default: the node that accepts writes.")
 @database_argument
 @click.pass_context
 def shell(context: click.Context, cluster: Path, node: str | None, database: str | None) -> None:
-    """Open the SQL client on a node of DATABASE over SSH, logged in as the database's root account.
+    """Connect to a node of DATABASE through SSH, and start the SQL client as the database's root account.
 
     The client also reads statements from standard input. `cluster history` records that a shell was opened.
 

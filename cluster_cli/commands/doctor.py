@@ -1,27 +1,28 @@
-"""cluster doctor"""
+"""Define `cluster doctor`, which checks that the control machine meets the requirements."""
 
 import json
 from pathlib import Path
 
 import click
 
-from cluster_cli.commands.options import cluster_argument_if_any, output_option
+from cluster_cli.commands.options import optional_cluster_argument, output_option
 
 
 @click.command(short_help="Check that this machine has what `cluster` needs.")
-@cluster_argument_if_any
+@optional_cluster_argument
 @click.option("--engine", type=click.Choice(["podman", "docker"]), help="Container engine to check.")
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path | None, engine: str | None, output: str) -> None:
     """Check this machine: Python, Ansible, SSH, the container engine, kernel limits and disk space.
 
-    The command also checks that this machine can run a lab (a cluster of containers). To skip these checks, pass
-    a CLUSTER that runs on existing machines.
-    The exit code is 1 if a check failed; the output says how to fix each failure.
+    The command also checks that this machine can run a lab (a cluster of containers). To skip the lab checks,
+    pass a CLUSTER that runs on existing machines.
+
+    The exit code is 1 if a check failed. The output says how to fix each failure.
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.show.run import check_table
+    from cluster_cli.commands.show.run import doctor_table
     from cluster_cli.operations.doctor import examine
 
     checks = examine(cluster, engine)
@@ -31,5 +32,5 @@ def command(context: click.Context, cluster: Path | None, engine: str | None, ou
     else:
         from cluster_cli.commands.show.console import show
 
-        show(check_table(checks))
+        show(doctor_table(checks))
     context.exit(int(Exit.FAILED if any(check.status == "fail" for check in checks) else Exit.OK))

@@ -1,4 +1,4 @@
-"""cluster drill"""
+"""Define `cluster drill`, which injects faults and measures what clients notice."""
 
 import json
 from collections.abc import Sequence
@@ -9,8 +9,9 @@ import click
 from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
-SEEDS = 1_000_000
-USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minute even if this machine fails
+SEED_LIMIT = 1_000_000
+# The duration of a fault. With this maximum, a fault ends within a minute even if this machine fails.
+DEFAULT_SECONDS, MAX_SECONDS = 15, 45
 
 
 @click.command(short_help="Break something, and measure whether the cluster survives.")
@@ -20,7 +21,7 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--all",
     "everything",
     is_flag=True,
-    help="Run all drills that the cluster is expected to survive, that is, those that do not need --force.",
+    help="Run all drills that the cluster is expected to survive. These are the drills that do not need --force.",
 )
 @click.option(
     "--random", "number", metavar="NUMBER", type=click.IntRange(1, 1000), help="Run this many random drills."
@@ -34,9 +35,9 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
 @click.option(
     "--seconds",
     metavar="SECONDS",
-    type=click.IntRange(5, LONGEST),
-    help="Duration of each fault. Default: 15. The default is raised when `slo.outage` exceeds it, when "
-    "monitoring needs more time to notice the fault, or when the fault itself needs more time.",
+    type=click.IntRange(5, MAX_SECONDS),
+    help="Duration of each fault. Default: 15. The default is raised if `slo.outage` is longer, if "
+    "monitoring needs more time to notice the fault, or if the fault itself needs more time.",
 )
 @click.option(
     "-n",
@@ -50,12 +51,13 @@ USUAL, LONGEST = 15, 45  # duration of a fault in seconds; it ends within a minu
     "--clients-on",
     metavar="NODE",
     shell_complete=node_names,
-    help="Node that runs the test clients, if this machine cannot reach the services. Default: this machine.",
+    help="Node that runs the test clients. Use this option if this machine cannot reach the services. "
+    "Default: this machine.",
 )
 @click.option(
     "--force",
     is_flag=True,
-    help="Run the named drills even if they interrupt clients or harm data, and start even if the cluster has "
+    help="Run the named drills even if they interrupt clients or harm data. Also start even if the cluster has "
     "problems.",
 )
 @yes_option
@@ -100,49 +102,56 @@ def command(
     from cluster_cli.commands.show.console import show
     from cluster_cli.commands.show.drill import drill_list, drill_results
     from cluster_cli.operations.drills import catalogue
-    from cluster_cli.operations.drills.alerts import shortest
+    from cluster_cli.operations.drills.alerts import min_detectable_seconds
     from cluster_cli.operations.drills.cause import Settings
-    from cluster_cli.operations.drills.consent import confirm, refuse, refuse_broken, refuse_without_driver
-    from cluster_cli.operations.drills.series import PAGE, run_all
+    from cluster_cli.operations.drills.consent import (
+        confirm_drills,
+        refuse_unhealthy,
+        refuse_unrunnable,
+        refuse_without_driver,
+    )
+    from cluster_cli.operations.drills.series import HTML_FILE, run_all
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import recorded
+    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
-    known: Sequence[catalogue.Drill] = catalogue.drills(workspace.topology)
+    all_drills: Sequence[catalogue.Drill] = catalogue.list_drills(workspace.topology)
     if node:
-        known = catalogue.on_node(known, workspace.host(node).name, names)
+        all_drills = catalogue.drills_on_node(all_drills, workspace.host(node).name, names)
     if not (names or everything or number):
         if output == "json":
-            click.echo(json.dumps(catalogue.document(known), indent=1))
+            click.echo(json.dumps(catalogue.drills_document(all_drills), indent=1))
         else:
-            show(drill_list(known))
+            show(drill_list(all_drills))
         return
     if bool(names) + everything + bool(number) > 1:
-        what = "use only one of DRILL, --all and --random"
-        raise ClusterError(what, hint="use one of them", code=Exit.USAGE)
+        message = "use only one of DRILL, --all and --random"
+        raise ClusterError(message, hint="keep one of them, and remove the others", code=Exit.USAGE)
     host = workspace.host(clients_on) if clients_on else None
     if host:
         refuse_without_driver(workspace.topology, host.name)
-    seed = SystemRandom().randrange(SEEDS) if seed is None else seed
-    chosen = catalogue.chosen(known, names, number, seed)
-    refuse(chosen, force=force)
-    needs_health = any(each.fault.needs_health for each in chosen)
+    seed = SystemRandom().randrange(SEED_LIMIT) if seed is None else seed
+    selected = catalogue.select_drills(all_drills, names, number, seed)
+    refuse_unrunnable(selected, force=force)
+    needs_health = any(drill.fault.needs_health for drill in selected)
     allowed_outage = workspace.topology.slo.outage // 1000  # the objective is in milliseconds
-    needed = (max(each.fault.seconds, shortest(workspace.topology, each.fault)) for each in chosen)
-    duration = seconds or min(LONGEST, max(USUAL, allowed_outage, *needed))
+    min_durations = (
+        max(drill.fault.seconds, min_detectable_seconds(workspace.topology, drill.fault)) for drill in selected
+    )
+    duration = seconds or min(MAX_SECONDS, max(DEFAULT_SECONDS, allowed_outage, *min_durations))
     settings = Settings(duration, Random(seed), host, node)
     if needs_health or not force:
-        refuse_broken(workspace, can_force=not needs_health)
-    confirm(workspace, chosen, force=force, yes=yes)
-    stages = [each.name for each in chosen]
-    about = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
-    arguments = {"drill": about, "seed": seed, "seconds": duration}
-    with recorded(workspace, "drill", stages, arguments=arguments, plain=plain) as run:
-        document = run_all(run, chosen, settings, seed=seed)
+        refuse_unhealthy(workspace, can_force=not needs_health)
+    confirm_drills(workspace, selected, force=force, yes=yes)
+    stages = [drill.name for drill in selected]
+    description = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
+    arguments = {"drill": description, "seed": seed, "seconds": duration}
+    with record_run(workspace, "drill", stages, arguments=arguments, plain=plain) as run:
+        document = run_all(run, selected, settings, seed=seed)
     if output == "json":
         click.echo(json.dumps(document, indent=1))
     else:
         show(drill_results(document))
         click.echo(f"seed: {seed}", err=True)
-        click.echo(f"report: {run.folder.path / PAGE}", err=True)
+        click.echo(f"report: {run.folder.path / HTML_FILE}", err=True)
     context.exit(int(run.code))

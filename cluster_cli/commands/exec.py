@@ -1,4 +1,4 @@
-"""cluster exec"""
+"""Define `cluster exec`, which runs a shell command on several nodes in parallel."""
 
 import json
 import shlex
@@ -11,7 +11,7 @@ from cluster_cli.commands.colour import paint
 from cluster_cli.commands.options import cluster_option, node_option, output_option
 
 
-@click.command(name="exec", short_help="Run a command on all nodes, or on some.")
+@click.command(name="exec", short_help="Run a command on all nodes or on selected nodes.")
 @cluster_option
 @node_option
 @click.option(
@@ -20,7 +20,7 @@ from cluster_cli.commands.options import cluster_option, node_option, output_opt
     metavar="ROLE",
     default="all",
     show_default=True,
-    help="Only nodes with this Ansible role, such as `haproxy`.",
+    help="Run only on nodes with this Ansible role, such as `haproxy`.",
 )
 @click.option("--sudo/--no-sudo", default=True, help="Run as root (default), or as the SSH user.")
 @click.option(
@@ -58,24 +58,26 @@ def command(
     from cluster_cli.base.errors import Exit
     from cluster_cli.nodes import ssh
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
 
     if nodes and context.get_parameter_source("group") is ParameterSource.COMMANDLINE:
-        click.echo("warning: --group is ignored, because --node names the nodes", err=True)
+        click.echo("warning: --group is ignored, because --node already selects the nodes", err=True)
     workspace = Workspace.open(cluster)
     hosts = [workspace.host(name) for name in nodes] or list(workspace.group(group))
-    text = words[0] if len(words) == 1 else shlex.join(words)
-    with noted(workspace, "exec", {"nodes": [host.name for host in hosts], "words": text}, locked=False) as link:
-        answers = ssh.on_all(
-            hosts, lambda host: ssh.run(host, text, sudo=sudo, timeout=timeout, partial_output=True)
+    shell_command = words[0] if len(words) == 1 else shlex.join(words)
+    with record_command(
+        workspace, "exec", {"nodes": [host.name for host in hosts], "words": shell_command}, locked=False
+    ) as record:
+        results = ssh.on_all(
+            hosts, lambda host: ssh.run(host, shell_command, sudo=sudo, timeout=timeout, partial_output=True)
         )
-        link.code = Exit.OK if all(answer.rc == 0 for answer in answers.values()) else Exit.FAILED
+        record.code = Exit.OK if all(result.rc == 0 for result in results.values()) else Exit.FAILED
     if output == "json":
-        rows = {name: asdict(answer) for name, answer in answers.items()}
+        rows = {name: asdict(result) for name, result in results.items()}
         click.echo(json.dumps({"schema_version": 1, "nodes": rows}, indent=1))
     else:
-        for name, answer in answers.items():
-            mark = "" if answer.rc == 0 else paint(f"  exit {answer.rc}", fg="red")
-            click.echo(paint(name, bold=True) + mark)
-            click.echo("".join(f"  {line}\n" for line in (answer.out + answer.err).splitlines()), nl=False)
-    context.exit(int(link.code))
+        for name, result in results.items():
+            status = "" if result.rc == 0 else paint(f"  exit {result.rc}", fg="red")
+            click.echo(paint(name, bold=True) + status)
+            click.echo("".join(f"  {line}\n" for line in (result.out + result.err).splitlines()), nl=False)
+    context.exit(int(record.code))

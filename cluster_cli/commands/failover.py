@@ -1,4 +1,4 @@
-"""cluster failover"""
+"""Define `cluster failover`, which promotes a replica after the primary was lost."""
 
 from typing import Any
 
@@ -9,16 +9,16 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 
 @click.command(short_help="Promote a replica after the primary was lost.")
 @database_argument
-@click.option("--to", metavar="NODE", help="The node to promote. Default: the one with the latest data.")
+@click.option("--to", metavar="NODE", help="The node to promote. Default: the replica with the latest data.")
 @click.option("--accept-loss", is_flag=True, help="Continue even if acknowledged writes may be lost.")
 @operation_options
 def command(database: str | None, to: str | None, accept_loss: bool, **rest: Any) -> None:
-    """Promote a replica of DATABASE after its primary was lost. Only for databases in mode `replication`.
+    """Promote a replica of DATABASE after its primary was lost. The database's mode must be `replication`.
 
     The command asks the replicas which changes they have received. The replica
     with the latest data applies all of its changes and becomes the primary. A replica
-    that does not answer may have later data, so the command stops unless you use
-    --accept-loss. If the database server of the old primary still runs, it is stopped
+    that does not answer may have later data. In that case, the command stops unless you use
+    --accept-loss. If the old primary's database server is still running, the command stops that server
     first. Afterwards, use `cluster rejoin` to bring the old primary back as a replica.
 
     The command shows the state of the nodes, and you must type the database's name

@@ -1,4 +1,4 @@
-"""cluster forecast"""
+"""Define `cluster forecast`, which predicts when resources will run out."""
 
 import json
 from datetime import timedelta
@@ -8,10 +8,10 @@ import click
 
 from cluster_cli.commands.options import cluster_argument, node_option, output_option
 
-LEAST, MOST = "1d", "90d"
+MIN_PERIOD, MAX_PERIOD = "1d", "90d"
 
 
-@click.command(short_help="Predict when disks, memory or connections are used up.")
+@click.command(short_help="Predict when disks, memory or connections will run out.")
 @cluster_argument
 @node_option
 @click.option(
@@ -19,16 +19,16 @@ LEAST, MOST = "1d", "90d"
     metavar="DURATION",
     default="30d",
     show_default=True,
-    help=f"How far to look ahead, from `{LEAST}` to `{MOST}`.",
+    help=f"How far to look ahead, from `{MIN_PERIOD}` to `{MAX_PERIOD}`.",
 )
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], within: str, output: str) -> None:
-    """Predict when disks or memory will be full, or databases and load balancers will run out of connections.
+    """Predict when disks or memory will be full, and when databases or load balancers run out of connections.
 
     For each resource, the output shows when it is expected to run out, the 90 % prediction
     interval of that time, and what to change. A forecast needs seven days of history in
-    Prometheus; if the values are too irregular, the command says so.
+    Prometheus. If the values are too irregular for a forecast, the command says so.
 
     \b
     Exit codes:
@@ -36,16 +36,16 @@ def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], withi
       1  a resource is expected to run out, or the command itself failed
       4  no monitoring node answers
 
-    To tell the two causes of exit code 1 apart, use `-o json`: if the command failed, the
+    To tell the two causes of exit code 1 apart, use `-o json`. If the command failed, the
     output has the key `error`.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.forecast import forecast_text
     from cluster_cli.operations.forecast.ask import forecast_document
-    from cluster_cli.operations.forecast.findings import ALARMING
+    from cluster_cli.operations.forecast.findings import ALARMING_STATES
     from cluster_cli.render.workspace import Workspace
 
-    period = span(within)
+    period = parse_period(within)
     document = forecast_document(Workspace.open(cluster), period, nodes)
     if output == "json":
         click.echo(json.dumps(document, indent=1))
@@ -53,15 +53,15 @@ def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], withi
         from cluster_cli.commands.show.console import show
 
         show(forecast_text(document))
-    alarming = any(row["state"] in ALARMING for row in document["resources"])
+    alarming = any(row["state"] in ALARMING_STATES for row in document["resources"])
     context.exit(int(Exit.FAILED if alarming else Exit.OK))
 
 
-def span(text: str) -> timedelta:
-    """Return the forecast period. Raises BadParameter if the text is not a duration in the range."""
-    from cluster_cli.topology.fields import Span
+def parse_period(text: str) -> timedelta:
+    """Parse the forecast period. Raises BadParameter if the text is not a duration in the allowed range."""
+    from cluster_cli.topology.fields import DurationRange
 
     try:
-        return timedelta(milliseconds=Span(LEAST, MOST).check(text))
+        return timedelta(milliseconds=DurationRange(MIN_PERIOD, MAX_PERIOD).check(text))
     except ValueError as error:
         raise click.BadParameter(str(error), param_hint="--within") from None

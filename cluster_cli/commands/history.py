@@ -1,4 +1,4 @@
-"""cluster history"""
+"""Define `cluster history`, which lists past runs and verifies their records."""
 
 import json
 from pathlib import Path
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     "--nodes",
     "with_nodes",
     is_flag=True,
-    help="With --verify: also compare the history with the digests in the systemd journals of the nodes.",
+    help="With --verify: also compare the history with the digests in the nodes' systemd journals.",
 )
 @output_option
 @click.pass_context
@@ -38,11 +38,13 @@ def command(
 ) -> None:
     """List the commands that were run on a cluster from this machine, newest first.
 
-    The history reveals tampering: each record contains the digest of the previous record, and
-    the digests of the run's event log and report. --verify reports the first record whose
-    digests do not match, with exit code 5. Every run also writes the digest of the newest
-    record to the systemd journals of the nodes. With --nodes, the command compares the history
-    with those digests, and so detects records that were removed from its end.
+    The history reveals tampering. Each record contains the digest of the previous record, and
+    the digests of the run's event log and report. With --verify, the command reports the first
+    record whose digests do not match, and exits with code 5.
+
+    Every run also writes the digest of the newest record to the nodes' systemd journals. With --nodes,
+    the command compares the history with those digests. This check detects records that were removed
+    from the end of the history.
 
     \b
     cluster history shop --last 5
@@ -55,8 +57,8 @@ def command(
     if with_nodes and not verify_history:
         raise click.UsageError("--nodes requires --verify")
     if verify_history:
-        context.exit(int(verify(workspace, with_nodes, output)))
-    rows = history.rows(workspace.paths.state, last)
+        context.exit(int(check_history(workspace, with_nodes, output)))
+    rows = history.list_runs(workspace.paths.state, last)
     if output == "json":
         click.echo(json.dumps({"schema_version": 1, "runs": rows}, indent=1))
         return
@@ -66,7 +68,7 @@ def command(
     show(shown(rows))
 
 
-def verify(workspace: "Workspace", with_nodes: bool, output: str) -> int:
+def check_history(workspace: "Workspace", with_nodes: bool, output: str) -> int:
     """Check the history, print the result, and return the exit code."""
     from dataclasses import asdict
 
@@ -74,18 +76,18 @@ def verify(workspace: "Workspace", with_nodes: bool, output: str) -> int:
     from cluster_cli.commands.show.run import show_errors
     from cluster_cli.runs.history import chain
     from cluster_cli.runs.history import past_runs as history
-    from cluster_cli.runs.history.chain_check import check
+    from cluster_cli.runs.history.chain_check import check_history
 
     node_heads, unreachable = history.heads_on_nodes(workspace.inventory.hosts) if with_nodes else ({}, {})
-    verdict = check(workspace.paths.state, node_heads)
+    verdict = check_history(workspace.paths.state, node_heads)
     code = Exit.VERIFY_FAILED if verdict.fault else Exit.UNREACHABLE if unreachable else Exit.OK
     if output == "json":
-        numbers = {name: len(heads) for name, heads in node_heads.items()}
+        digest_counts = {name: len(heads) for name, heads in node_heads.items()}
         document = {
             "schema_version": 1,
             "code": int(code),
             **asdict(verdict),
-            "nodes": numbers,
+            "nodes": digest_counts,
             "silent": unreachable,
         }
         click.echo(json.dumps(document, indent=1))
@@ -93,23 +95,25 @@ def verify(workspace: "Workspace", with_nodes: bool, output: str) -> int:
         click.echo(f"{run} did not finish: it was killed, or is still running", err=True)
     show_errors(
         [
-            ClusterError(f"the journal of {name} cannot be read", why=why, hint="see: cluster status")
-            for name, why in unreachable.items()
+            ClusterError(f"the journal of {name} cannot be read", why=reason, hint="see: cluster status")
+            for name, reason in unreachable.items()
         ]
     )
     if verdict.fault:
-        about = f"record {verdict.fault.n}" if verdict.fault.n else "the end of the history"
+        subject = f"record {verdict.fault.n}" if verdict.fault.n else "the end of the history"
         error = ClusterError(
-            f"{about} does not match" + (f" ({verdict.fault.run})" if verdict.fault.run else ""),
+            f"{subject} does not match" + (f" ({verdict.fault.run})" if verdict.fault.run else ""),
             where=str(chain.history_path(workspace.paths.state)),
             why=verdict.fault.why,
-            hint="keep the file, and compare it with a copy and with the nodes: journalctl -t cluster-history",
+            hint="keep the file; compare it with a copy, and with the nodes' logs: journalctl -t cluster-history",
             code=Exit.VERIFY_FAILED,
         )
         if output != "json":
             raise error
         show_errors([error])  # raising it would print a second JSON document
     if output != "json":
-        nodes = f", also with {len(node_heads)} nodes" if with_nodes else ""
-        click.echo(f"all {verdict.records} records match{nodes}; the last one is {verdict.head[:16] or 'none'}")
+        nodes_note = f", and agree with the digests on {len(node_heads)} nodes" if with_nodes else ""
+        click.echo(
+            f"all {verdict.records} records are intact{nodes_note}; last digest: {verdict.head[:16] or 'none'}"
+        )
     return code

@@ -1,4 +1,4 @@
-"""cluster init"""
+"""Define `cluster init`, which creates a topology file or fetches the files of a running cluster."""
 
 import json
 import os
@@ -23,7 +23,7 @@ from cluster_cli.base.topology_file import FILE_NAME
     show_default=True,
     help="The template to start from. The templates are described above.",
 )
-@click.option("--name", metavar="NAME", help="The cluster's name. Default: name of the directory.")
+@click.option("--name", metavar="NAME", help="The cluster's name. Default: the directory's name.")
 @click.option("--force", is_flag=True, help="Replace an existing topology.")
 @click.option(
     "--inventory",
@@ -34,14 +34,14 @@ from cluster_cli.base.topology_file import FILE_NAME
     "--from",
     "node",
     metavar="USER@ADDRESS",
-    help="Fetch the topology and secrets of a running cluster from this node, to manage it from this machine.",
+    help="Fetch a running cluster's topology and secrets from this node, so that this machine can manage it.",
 )
 @click.option(
     "--recovery-sheet",
     "sheet",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --from: the file that `cluster backup keys --print --to FILE` wrote. Without it, you are "
-    "asked for the key that decrypts the secrets.",
+    help="With --from: the file that `cluster backup keys --print --to FILE` wrote. Without this file, the "
+    "command prompts for the key that decrypts the secrets.",
 )
 @click.option(
     "--ssh-key",
@@ -74,7 +74,7 @@ def command(
     Templates:
     lab    two load balancers with a virtual IP, three web servers, two time servers, in containers
     web    load balancers and web servers, on machines that you already have
-    full   every section and field, in a lab of seven nodes
+    full   every topology section and field, in a lab of seven nodes
     """
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.topology import templates
@@ -87,29 +87,31 @@ def command(
         return
     if sheet or ssh_key:
         raise click.UsageError("--recovery-sheet and --ssh-key require --from")
-    if template not in templates.names():
+    if template not in templates.template_names():
         raise ClusterError(
             f'there is no template "{template}"',
-            hint=did_you_mean(template, templates.names()),
+            hint=did_you_mean(template, templates.template_names()),
             code=Exit.USAGE,
         )
-    chosen = chosen_name(directory, name)
+    cluster_name = new_cluster_name(directory, name)
     path = directory / FILE_NAME
     if path.exists() and not force:
         raise ClusterError(
-            f"{path} already exists", hint="choose another directory, or replace it with --force", code=Exit.USAGE
+            f"{path} already exists",
+            hint="choose another directory, or replace the file with --force",
+            code=Exit.USAGE,
         )
     if inventory:
-        from cluster_cli.operations.machine_lists.read import read
+        from cluster_cli.operations.machine_lists.read import read_machine_list
         from cluster_cli.operations.machine_lists.topology import topology_text
 
-        text = topology_text(chosen, inventory.name, read(inventory))
+        text = topology_text(cluster_name, inventory.name, read_machine_list(inventory))
     else:
-        text = templates.text(template, chosen)
+        text = templates.render_template(template, cluster_name)
     write_topology(directory, text)
     click.echo(f"written: {path}")
     folder = shlex.quote(str(directory))
-    click.echo(f"next: edit it, then cluster validate {folder}, then cluster up {folder}", err=True)
+    click.echo(f"next: edit the file, then run `cluster validate {folder}` and `cluster up {folder}`", err=True)
 
 
 def fetch_files(directory: Path, node: str, sheet: Path | None, ssh_key: Path | None) -> None:
@@ -122,18 +124,18 @@ def fetch_files(directory: Path, node: str, sheet: Path | None, ssh_key: Path | 
     else:
         key = click.prompt("recovery key", hide_input=True, err=True).strip()
     workspace = restore_from_node(directory, node, key, ssh_key)
-    click.echo(f"topology, secrets and certificate authorities of {workspace.topology.name} are in {directory}")
+    click.echo(f"the topology, secrets and CAs of cluster `{workspace.topology.name}` are in {directory}")
     click.echo(f"next: cluster status {shlex.quote(str(directory))}", err=True)
 
 
-def chosen_name(directory: Path, name: str | None) -> str:
-    """Return the valid name of a new cluster: the given one, or that of the directory."""
+def new_cluster_name(directory: Path, name: str | None) -> str:
+    """Validate and return the name of a new cluster. If `name` is not set, derive it from the directory's name."""
     from cluster_cli.base.errors import ClusterError, Exit
-    from cluster_cli.topology.fields import checked_name
+    from cluster_cli.topology.fields import validate_name
 
-    chosen = name or re.sub(r"[^a-z0-9]+", "-", directory.absolute().name.lower()).strip("-")
+    cluster_name = name or re.sub(r"[^a-z0-9]+", "-", directory.absolute().name.lower()).strip("-")
     try:
-        return checked_name(chosen)
+        return validate_name(cluster_name)
     except ValueError as error:
         raise ClusterError(str(error), hint="set a valid name: --name shop", code=Exit.USAGE) from error
 
@@ -141,11 +143,11 @@ def chosen_name(directory: Path, name: str | None) -> str:
 def write_topology(directory: Path, text: str) -> None:
     """Write a topology, and a JSON Schema for editors. An existing topology is kept as topology.yml.before.
 
-    Raises ClusterError if the files cannot be written, or if a run is using the existing topology. The existing
-    topology is then unchanged.
+    Raises ClusterError if the files cannot be written, or if a run is using the existing topology. In both
+    cases, the existing topology stays unchanged.
     """
     from cluster_cli.base.errors import ClusterError, Exit
-    from cluster_cli.render.edit import replace
+    from cluster_cli.render.edit import replace_file
     from cluster_cli.topology.schema import FILE_NAME as SCHEMA_NAME
     from cluster_cli.topology.schema import schema
 
@@ -153,13 +155,13 @@ def write_topology(directory: Path, text: str) -> None:
     try:
         directory.mkdir(parents=True, exist_ok=True)
         if path.exists():
-            with locked(path):
-                keep(path, text)
-                replace(path, text)
+            with lock_cluster(path):
+                back_up_topology(path, text)
+                replace_file(path, text)
         else:
             path.touch()
             try:
-                replace(path, text)
+                replace_file(path, text)
             except BaseException:
                 path.unlink()
                 raise
@@ -173,8 +175,8 @@ def write_topology(directory: Path, text: str) -> None:
         ) from error
 
 
-def locked(path: Path) -> AbstractContextManager[None]:
-    """Return the lock of the cluster whose topology is replaced.
+def lock_cluster(path: Path) -> AbstractContextManager[None]:
+    """Return a context manager that locks the cluster while its topology is replaced.
 
     The file may be invalid, so the cluster's name is found with a regular expression.
     """
@@ -185,8 +187,8 @@ def locked(path: Path) -> AbstractContextManager[None]:
     return held(ClusterPaths(path, name[1]).lock, "init") if name else nullcontext()
 
 
-def keep(path: Path, text: str) -> None:
-    """Save a copy of a topology before it is replaced with `text`. Earlier copies are not overwritten."""
+def back_up_topology(path: Path, text: str) -> None:
+    """Save a copy of the topology file before it is replaced with `text`. Earlier copies are not overwritten."""
     from cluster_cli.base.files import replace
 
     old = path.read_bytes()

@@ -1,4 +1,4 @@
-"""cluster list"""
+"""Define `cluster list`, which lists the clusters that were used from this machine."""
 
 import json
 
@@ -16,12 +16,12 @@ def command(output: str) -> None:
     """
     from cluster_cli.commands.show.clusters import clusters_table
     from cluster_cli.commands.show.console import show
-    from cluster_cli.operations.clusters import document
+    from cluster_cli.operations.clusters import clusters_document
 
-    clusters = document()
+    clusters = clusters_document()
     if output == "json":
         click.echo(json.dumps(clusters, indent=1))
     elif clusters["clusters"]:
         show(clusters_table(clusters["clusters"]))
     else:
-        click.echo("there are no clusters; create one: cluster init shop --template lab", err=True)
+        click.echo("there are no clusters; to create one, run: cluster init shop --template lab", err=True)

@@ -6,77 +6,91 @@ from pathlib import Path
 import click
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.node_changes import Options, Result, carry_out, finish
-from cluster_cli.operations.adopt.yaml_text import flow
-from cluster_cli.operations.machine_lists.read import read
-from cluster_cli.operations.machine_lists.topology import address, node
-from cluster_cli.operations.topology_change import Refusal, change
-from cluster_cli.render.node_edits.adding import OWN_SSH, add
+from cluster_cli.commands.node_changes import Options, Result, show_result, write_and_apply
+from cluster_cli.operations.adopt.yaml_text import format_flow
+from cluster_cli.operations.machine_lists.read import read_machine_list
+from cluster_cli.operations.machine_lists.topology import node_entry, resolve_address
+from cluster_cli.operations.topology_change import Refusal, prepare_change
+from cluster_cli.render.node_edits.adding import MACHINE_SSH_SETTINGS, add
 from cluster_cli.render.workspace import Workspace, command_line
 from cluster_cli.topology.model import Topology
 
 
-def add_listed(source: Path, wanted: Sequence[str], like: str | None, site: str | None, options: Options) -> int:
+def add_listed_nodes(
+    source: Path, requested: Sequence[str], like: str | None, site: str | None, options: Options
+) -> int:
     """Add the machines of an inventory or state file, with their addresses and SSH settings. Return the exit code.
 
-    Nodes that are no longer in that file stay in the topology.
+    If a node of the topology is missing from that file, the node stays in the topology.
 
     Args:
-        wanted: The names of the machines and groups to add; empty for all.
+        requested: The names of the machines and groups to add; empty for all.
     """
     workspace = Workspace.open(options.cluster)
     refuse_lab(workspace)
     if like:
         workspace.host(like)
-    settings = new_nodes(source, wanted, workspace.topology, like)
+    settings = new_nodes(source, requested, workspace.topology, like)
     if not settings:  # apply the topology anyway: the user may be retrying after a failure
-        click.echo(f"every machine of {source} is in {workspace.paths.topology}", err=True)
+        click.echo(f"every machine in {source} is already in {workspace.paths.topology}", err=True)
 
-    def edited(text: str) -> str:
-        similar = like
-        for name, own in settings.items():
-            text = add(text, name, similar, {**own, **({"site": site} if site else {})}, at_end=False)
-            similar = name if like else None
+    def edit_topology(text: str) -> str:
+        template_node = like
+        for name, node_settings in settings.items():
+            text = add(
+                text, name, template_node, {**node_settings, **({"site": site} if site else {})}, at_end=False
+            )
+            template_node = name if like else None
         return text
 
     refusal = Refusal(
-        f"the machines of {source} cannot be added", "choose some of them by name, or correct the list"
+        f"the machines in {source} cannot be added", "name only some of the machines, or correct that file"
     )
-    changed = change(workspace, list(settings), edited, refusal)
+    changed = prepare_change(workspace, list(settings), edit_topology, refusal)
     result = Result("add", list(settings))
-    carry_out(workspace, changed, options, result)
+    write_and_apply(workspace, changed, options, result)
     if not settings:
-        return finish(workspace, options, result, command_line(workspace, "status"), undo_label="to check it")
-    return finish(workspace, options, result, undo=command_line(workspace, f"node remove {' '.join(settings)}"))
+        return show_result(workspace, options, result, command_line(workspace, "status"), undo_label="to check it")
+    return show_result(
+        workspace, options, result, undo=command_line(workspace, f"node remove {' '.join(settings)}")
+    )
 
 
 def new_nodes(
-    source: Path, wanted: Sequence[str], topology: Topology, like: str | None
+    source: Path, requested: Sequence[str], topology: Topology, like: str | None
 ) -> dict[str, Mapping[str, str]]:
-    """Return the settings of the machines that are not in the topology. Print nodes that `source` lacks.
+    """Return the settings of the machines that are not in the topology yet.
 
-    SSH settings that `source` does not have are copied from the node `like`.
+    SSH settings that `source` does not have are copied from the node `like`. If `requested` is empty, the function
+    also prints the topology's nodes that are missing from `source`.
     """
-    listed = read(source, wanted)
-    names = {each.name.lower() for each in listed}
-    if not wanted and (missing := [name for name in topology.nodes if name not in names]):
-        click.echo(f"not in {source}, and kept: {', '.join(missing)}", err=True)
-    new = [each for each in listed if each.name.lower() not in topology.nodes]
-    copied = topology.nodes[like].ssh.model_dump(mode="json", exclude_none=True, exclude=OWN_SSH) if like else {}
+    machines = read_machine_list(source, requested)
+    names = {machine.name.lower() for machine in machines}
+    if not requested and (missing := [name for name in topology.nodes if name not in names]):
+        click.echo(f"not in {source}, but kept in the topology: {', '.join(missing)}", err=True)
+    new_machines = [machine for machine in machines if machine.name.lower() not in topology.nodes]
+    copied_ssh = (
+        topology.nodes[like].ssh.model_dump(mode="json", exclude_none=True, exclude=MACHINE_SSH_SETTINGS)
+        if like
+        else {}
+    )
     entries = {
-        each.name.lower(): node(each, address(each), topology.ssh.model_copy(update=copied)) for each in new
+        machine.name.lower(): node_entry(
+            machine, resolve_address(machine), topology.ssh.model_copy(update=copied_ssh)
+        )
+        for machine in new_machines
     }
     if like and any("ssh" in entry for entry in entries.values()):
-        # Each node is copied from the previous one. Always set `ssh`, so that it is not copied too.
-        entries = {name: {**entry, "ssh": copied | entry.get("ssh", {})} for name, entry in entries.items()}
-    return {name: {key: flow(value) for key, value in entry.items()} for name, entry in entries.items()}
+        # Each new node starts as a copy of the previous node. Set `ssh` on all, so that none inherits that field.
+        entries = {name: {**entry, "ssh": copied_ssh | entry.get("ssh", {})} for name, entry in entries.items()}
+    return {name: {key: format_flow(value) for key, value in entry.items()} for name, entry in entries.items()}
 
 
 def refuse_lab(workspace: Workspace) -> None:
-    """Raise ClusterError if the cluster creates its own nodes."""
+    """Raise ClusterError if the cluster is a lab, because a lab creates its own nodes."""
     if workspace.topology.is_lab:
         raise ClusterError(
-            "a lab creates its own nodes, so it cannot take machines from a list",
+            "a lab creates its own nodes, so --inventory cannot be used",
             where=str(workspace.paths.topology),
             hint="cluster node add NODE",
             code=Exit.USAGE,

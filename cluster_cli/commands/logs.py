@@ -1,18 +1,23 @@
-"""cluster logs"""
+"""Define `cluster logs`, which shows the logs of all nodes, sorted by time."""
 
 from functools import partial
 from pathlib import Path
 
 import click
 
-from cluster_cli.commands.options import cluster_argument, node_option, output_as
+from cluster_cli.commands.options import cluster_argument, make_output_option, node_option
 
 
 @click.command(short_help="Show the logs of all nodes, sorted by time.")
 @cluster_argument
 @node_option
 @click.option(
-    "-s", "--service", "services", metavar="UNIT", multiple=True, help="Only this systemd unit. Can be repeated."
+    "-s",
+    "--service",
+    "services",
+    metavar="UNIT",
+    multiple=True,
+    help="Show only this systemd unit. Can be repeated.",
 )
 @click.option(
     "--since",
@@ -22,9 +27,9 @@ from cluster_cli.commands.options import cluster_argument, node_option, output_a
     help="Start time, in the format of journalctl, such as `-1h` or `today`.",
 )
 @click.option("--until", metavar="TIME", default="", help="End time, in the format of journalctl. Default: now.")
-@click.option("--security", is_flag=True, help="Only logins, sudo and configuration changes.")
-@click.option("-f", "--follow", is_flag=True, help="Show new records until Ctrl-C.")
-@output_as("one line of JSON for each log record")
+@click.option("--security", is_flag=True, help="Show only logins, sudo and configuration changes.")
+@click.option("-f", "--follow", is_flag=True, help="Show new records until you press Ctrl-C.")
+@make_output_option("one line of JSON for each log record")
 def command(
     cluster: Path,
     nodes: tuple[str, ...],
@@ -37,8 +42,8 @@ def command(
 ) -> None:
     """Show the logs of all nodes, or of the selected ones, sorted by time.
 
-    If the topology has a `logs` section, all nodes send their logs to the nodes listed there,
-    and the command reads the logs from one of those. Otherwise, it reads the systemd journal of
+    If the topology has a `logs` section, all nodes send their logs to the receivers listed there,
+    and the command reads the logs from one receiver. Otherwise, the command reads the systemd journal of
     each node.
 
     \b
@@ -55,15 +60,15 @@ def command(
         raise ClusterError("--until cannot be combined with --follow", hint="remove one of them", code=Exit.USAGE)
     workspace = Workspace.open(cluster)
     hosts = [workspace.host(name) for name in nodes] or list(workspace.inventory.hosts)
-    tell = partial(click.echo, err=True)
+    warn = partial(click.echo, err=True)
     query = Query(nodes, services, since, until, security, follow)
     receiver_hosts = receivers.receivers(workspace.inventory)
     records = (
-        (receivers.follow if follow else receivers.read)(receiver_hosts, query, tell) if receiver_hosts else None
+        (receivers.follow if follow else receivers.read)(receiver_hosts, query, warn) if receiver_hosts else None
     )
     if records is None:
         if receiver_hosts:
-            tell("# no log receiver answers; showing the nodes' journals")
-        records = (journals.follow if follow else journals.read)(hosts, query, tell)
+            warn("# no log receiver answers; showing the nodes' journals")
+        records = (journals.follow if follow else journals.read)(hosts, query, warn)
     for record in records:
         click.echo(record.as_json() if output == "json" else record.as_text())

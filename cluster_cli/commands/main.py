@@ -1,4 +1,4 @@
-"""The `cluster` command. It loads subcommands by name, and prints all errors."""
+"""Define the `cluster` command, which loads subcommands by name, and prints all errors."""
 
 import gc
 import importlib
@@ -11,10 +11,10 @@ import click
 
 from cluster_cli import __version__
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.closed_pipe import reader_may_end
+from cluster_cli.commands.closed_pipe import ignore_closed_stdout
 from cluster_cli.commands.colour import paint
 from cluster_cli.commands.corrected_line import corrected_line
-from cluster_cli.commands.suggestions import with_cluster
+from cluster_cli.commands.suggestions import add_cluster_option
 from cluster_cli.commands.verbs import GROUPS, VERBS
 
 
@@ -32,7 +32,7 @@ class Session:
 
 
 class Commands(click.Group):
-    """The subcommands. Each is in commands/<verb>.py, which is loaded only when needed."""
+    """The group of all subcommands. Each is defined in commands/<verb>.py, which is imported only when needed."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:  # noqa: ARG002
         return list(VERBS)
@@ -45,16 +45,16 @@ class Commands(click.Group):
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        width = max(map(len, VERBS))  # the same in every group
+        width = max(map(len, VERBS))  # one width aligns the descriptions of all groups
         for group, verbs in GROUPS.items():
             commands = [(verb, self.get_command(ctx, verb)) for verb in verbs]
             with formatter.section(group):
                 formatter.write_dl(
-                    [(verb.ljust(width), each.get_short_help_str()) for verb, each in commands if each]
+                    [(verb.ljust(width), command.get_short_help_str()) for verb, command in commands if command]
                 )
 
     def invoke(self, ctx: click.Context) -> object:
-        with reader_may_end():
+        with ignore_closed_stdout():
             return super().invoke(ctx)
         return Exit.OK
 
@@ -79,12 +79,12 @@ def cluster(session: Session, debug: bool) -> None:
     """Set up and maintain a high-availability cluster from one topology file.
 
     CLUSTER is a topology file, or a directory that contains a topology.yml. Name it with
-    `-C CLUSTER`. If a command takes no other argument, you can write CLUSTER without `-C`: `cluster
-    status shop`. If you name no cluster, the first of these that exists is used:
+    `-C CLUSTER`. If a command takes no other argument, you can omit `-C`, as in
+    `cluster status shop`. If you name no cluster, the first of these that exists is used:
     $CLUSTER_TOPOLOGY, ./topology.yml, ./inventories/lab/topology.yml.
 
     \b
-    A first cluster, in containers on this machine:
+    To try a first cluster in containers on this machine:
       cluster init shop --template lab    create a topology file
       cluster up shop                     create the cluster, and test it
       cluster status shop                 show its state
@@ -94,21 +94,21 @@ def cluster(session: Session, debug: bool) -> None:
 
 
 def main(arguments: list[str] | None = None) -> None:
-    """Run the command line, and exit with the code of docs/reference/exit-codes.md."""
-    session, words = Session(), sys.argv[1:] if arguments is None else arguments
+    """Run the command line, and exit with one of the codes in docs/reference/exit-codes.md."""
+    session, args = Session(), sys.argv[1:] if arguments is None else arguments
     os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # stops pydantic's slow search for plugins
-    gc.set_threshold(100_000)  # most objects come from imports and are never garbage
+    gc.set_threshold(100_000)  # collect rarely, because most objects come from imports and stay in use
     try:
-        code = cluster.main(words, prog_name="cluster", standalone_mode=False, obj=session)
+        code = cluster.main(args, prog_name="cluster", standalone_mode=False, obj=session)
     except click.exceptions.Abort:
         code = Exit.INTERRUPTED
     except click.ClickException as error:
         error.show()
-        if line := corrected_line(cluster, words):
+        if line := corrected_line(cluster, args):
             click.echo(f"Type: {line}", err=True)
         code = Exit.USAGE
     except ClusterError as error:
-        if error.code == Exit.USAGE and (line := corrected_line(cluster, words)):
+        if error.code == Exit.USAGE and (line := corrected_line(cluster, args)):
             error.hint = "; ".join(filter(None, (error.hint, f"if that is the cluster, type: {line}")))
         code = print_error(error, session)
     except KeyboardInterrupt:
@@ -122,24 +122,24 @@ def main(arguments: list[str] | None = None) -> None:
     except Exception as error:
         if session.debug:
             raise
-        code = print_error(unexpected(error), session)
-    gc.freeze()  # the process ends, so Python need not search for garbage
+        code = print_error(internal_error(error), session)
+    gc.freeze()  # skip garbage collection, because the process is about to exit
     sys.exit(int(code or 0))
 
 
 def print_error(error: ClusterError, session: Session) -> Exit:
-    """Print an error to stderr, and for scripts also as JSON to stdout. Return its exit code."""
-    error.hint = with_cluster(error.hint, session.cluster)
-    marked = paint("error: ", fg="red", bold=True) + error.what
-    click.echo(str(error).replace(error.what, marked, 1), err=True)  # topology problems precede `what`
+    """Print an error to stderr. With JSON output, also print it as JSON to stdout. Return its exit code."""
+    error.hint = add_cluster_option(error.hint, session.cluster)
+    headline = paint("error: ", fg="red", bold=True) + error.what
+    click.echo(str(error).replace(error.what, headline, 1), err=True)  # `what` may come after a list of problems
     if session.json:
         parts = {"what": error.what, "where": error.where, "why": error.why, "next": error.hint}
         click.echo(json.dumps({"schema_version": 1, "error": {**parts, "code": int(error.code)}}))
     return error.code
 
 
-def unexpected(error: Exception) -> ClusterError:
-    """Return the error for an exception that is a bug in this program."""
+def internal_error(error: Exception) -> ClusterError:
+    """Wrap an unexpected exception, which indicates a bug in this program, in a ClusterError."""
     return ClusterError(
         "internal error",
         why=f"{type(error).__name__}: {error}",

@@ -1,4 +1,4 @@
-"""cluster node"""
+"""Define `cluster node`, which adds, removes, replaces and drains nodes."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -13,7 +13,7 @@ from cluster_cli.commands.options import (
     node_argument,
     output_option,
     plain_option,
-    releases,
+    release_names,
     yes_option,
 )
 
@@ -23,15 +23,17 @@ nodes_argument = click.argument("nodes", nargs=-1, required=True, metavar="NODE.
 
 def change_options(function: Function) -> Function:
     """Add the options of all commands that change nodes: -C, --dry-run, --no-apply, -y, --plain, -o."""
-    dry = click.option("--dry-run", "dry", is_flag=True, help="Only show the change of the topology file.")
-    applying = click.option(
+    dry_run_option = click.option(
+        "--dry-run", "dry", is_flag=True, help="Only show the changes to the topology file."
+    )
+    apply_option = click.option(
         "--apply/--no-apply",
         "applying",
         default=True,
-        help="Apply the topology to the nodes, as `cluster up` does (default); or only change the file, without "
-        "contacting any node.",
+        help="Apply the topology to the nodes, as `cluster up` does (default). With --no-apply, only change the "
+        "file, and contact no node.",
     )
-    for option in (output_option, plain_option, yes_option, applying, dry, cluster_option):
+    for option in (output_option, plain_option, yes_option, apply_option, dry_run_option, cluster_option):
         function = option(function)
     return function
 
@@ -42,16 +44,16 @@ def command() -> None:
 
     Most commands change the topology file, show the changed lines, and apply the result
     like `cluster up`. Comments and formatting are kept. If the result would
-    not be valid, nothing is changed, and the command shows the reasons. An
-    interrupted command continues when you repeat it.
+    not be valid, nothing is changed, and the command shows the reasons. To resume
+    an interrupted command, run it again.
 
     \b
     cluster node drain web1                stop sending new requests to web1
-    cluster node undrain web1              let it serve clients again
+    cluster node undrain web1              let web1 serve clients again
     cluster node add web4 --like web3      add a node with the services of web3
     cluster node remove web3               remove web3 from the cluster; in a lab, delete it
     cluster node remove web3 --dry-run     show what would change in the file
-    cluster node replace web3              give web3 a new machine, in a lab a new container
+    cluster node replace web3              give web3 a new machine (in a lab, a new container)
     """
 
 
@@ -62,21 +64,21 @@ def command() -> None:
 def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
     """Stop sending new requests to NODE, for example to repair it. Its load balancing weight is kept.
 
-    Requests that have begun are completed. Clients that have a sticky session on the node
+    Requests in progress are completed. Clients that have a sticky session on the node
     continue to use it. A drained load balancer gives open connections two seconds to finish, and
-    then passes its virtual IPs to another load balancer. New connections wait meanwhile.
-    The node stays drained until `cluster node undrain`.
+    then passes its virtual IPs to another load balancer. New connections wait during that time.
+    The node stays drained until you run `cluster node undrain`.
 
-    The command refuses to drain a node that takes the writes of a database or cache, or
-    the last node of a service that still serves clients.
+    The command refuses to drain a node that accepts the writes for a database or cache. It also
+    refuses if no other node of the service would be left to serve clients.
 
     \b
     cluster node drain web1 && cluster ssh web1 -- sudo reboot
     cluster node undrain web1
     """
-    from cluster_cli.commands.node_changes import Options, change_drained
+    from cluster_cli.commands.node_changes import Options, set_drained
 
-    context.exit(change_drained(nodes, Options.of(context, options), drained=True))
+    context.exit(set_drained(nodes, Options.from_context(context, options), drained=True))
 
 
 @command.command(short_help="Let drained nodes serve clients again.")
@@ -85,9 +87,9 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
 @click.pass_context
 def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
     """Undo `cluster node drain`: let NODE serve clients again, with its previous load balancing weight."""
-    from cluster_cli.commands.node_changes import Options, change_drained
+    from cluster_cli.commands.node_changes import Options, set_drained
 
-    context.exit(change_drained(nodes, Options.of(context, options), drained=False))
+    context.exit(set_drained(nodes, Options.from_context(context, options), drained=False))
 
 
 @command.command(short_help="Add nodes, optionally with the services of an existing node.")
@@ -113,7 +115,7 @@ def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -
     "--inventory",
     type=click.Path(exists=True, path_type=Path),
     help="Add machines from an Ansible inventory or a Terraform state file. NODE then names a machine or a group "
-    "in that file; without NODE, all machines that are not in the topology yet are added.",
+    "in that file. Without NODE, all machines that are not in the topology yet are added.",
 )
 @change_options
 @click.pass_context
@@ -129,29 +131,29 @@ def add(
 ) -> None:
     """Add NODE to the cluster. In a lab, its container is created.
 
-    --like does not copy settings that belong to one machine: addresses, interfaces, routes,
-    host key, SSH host, `take_over` and `drained`. The new node gets no traffic before its
-    services work.
+    The option --like does not copy settings that belong to one machine: addresses, interfaces, routes,
+    host key, SSH host, `take_over` and `drained`. The new node gets no traffic until its
+    services are healthy.
 
     \b
     cluster node add web4 --like web3                              in a lab
     cluster node add web4 --like web3 --address 10.0.0.24          an existing machine
-    cluster node add db4 db5 --like db3 --address 10.0.0.34        10.0.0.34 and 10.0.0.35
+    cluster node add db4 db5 --like db3 --address 10.0.0.34        at 10.0.0.34 and 10.0.0.35
     cluster node add spare1 --address 10.0.0.40 --site dc2         without services
     cluster node add --inventory terraform.tfstate --like web3     all new machines in a Terraform state
     """
     from cluster_cli.commands.node_changes import Options, add_nodes
 
     if inventory:
-        from cluster_cli.commands.listed_nodes import add_listed
+        from cluster_cli.commands.listed_nodes import add_listed_nodes
 
         if address:
             raise click.UsageError("the addresses come from --inventory; remove --address")
-        context.exit(add_listed(inventory, nodes, like, site, Options.of(context, options)))
+        context.exit(add_listed_nodes(inventory, nodes, like, site, Options.from_context(context, options)))
     if not nodes:
         raise click.UsageError("Missing argument 'NODE...'.")
     settings = {key: value for key, value in (("address", address), ("site", site)) if value}
-    context.exit(add_nodes(nodes, like, settings, Options.of(context, options)))
+    context.exit(add_nodes(nodes, like, settings, Options.from_context(context, options)))
 
 
 @command.command(short_help="Remove nodes from all their services and from the cluster.")
@@ -161,32 +163,34 @@ def add(
 def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
     """Remove NODE from the topology. You must type its name to confirm.
 
-    Lab: the other nodes take over, then the node is removed with its data.
+    In a lab, the other nodes take over first. Then the node is deleted with its data.
 
-    Existing machine: its services stop when the other nodes have taken over. Then the
+    On an existing machine, the services stop once the other nodes have taken over. Then the
     command uninstalls the cluster from the machine, as `cluster down` does, and lists what
-    remains, such as databases. Unlike `down`, it does not restart the services that `up` replaced,
-    because an old keepalived could claim the cluster's virtual IPs. A machine that does
-    not answer is left as it is; the command names the services that remain on it.
+    remains, such as databases. Unlike `down`, this command does not restart the services that `up` replaced,
+    because an old keepalived could claim the cluster's virtual IPs. If a machine does
+    not answer, the command leaves it unchanged, and lists the services that remain on it.
 
-    The command refuses to remove a node that takes the writes of a database or cache, that may
-    have the only remaining copy of a service's data, or that a service needs for its quorum. To
+    The command refuses if NODE accepts the writes for a database or cache, if NODE may have
+    the only remaining copy of a service's data, or if a service needs NODE for its quorum. To
     replace a database node with a spare node, use `cluster db replace` first.
 
     \b
     cluster node remove web3
-    cluster node remove db4 db5 -y         two nodes, so that an odd number remains
+    cluster node remove db4 db5 -y         remove two nodes, so that an odd number remains
     """
     from cluster_cli.commands.node_changes import Options
     from cluster_cli.commands.node_removal import remove_nodes
 
-    context.exit(remove_nodes(nodes, Options.of(context, options)))
+    context.exit(remove_nodes(nodes, Options.from_context(context, options)))
 
 
 @command.command(short_help="Give a node a new machine.")
 @node_argument
 @click.option(
-    "--address", metavar="ADDRESS", help="Address of the new machine. Not needed if the old one was reinstalled."
+    "--address",
+    metavar="ADDRESS",
+    help="Address of the new machine. Not needed if you reinstalled the old machine.",
 )
 @click.option(
     "--ssh-host",
@@ -195,7 +199,7 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
     help="SSH address of the new machine. Needed if the topology has `ssh.host` for the node.",
 )
 @click.option(
-    "--release", type=LazyChoice(releases), help="Debian release of the new lab node. Default: unchanged."
+    "--release", type=LazyChoice(release_names), help="Debian release of the new lab node. Default: unchanged."
 )
 @click.option("--dry-run", "dry", is_flag=True, help="Only show what would be done.")
 @cluster_option
@@ -214,21 +218,21 @@ def replace(
 ) -> None:
     """Replace the machine of NODE with a newly installed one. The node keeps its name and services.
 
-    First the other nodes take over: the load balancers stop using NODE, and another node
-    takes its writes. Then the services are installed on the new machine, which copies the
+    First the other nodes take over: the load balancers stop using NODE, and writes move
+    to another node. Then the services are installed on the new machine, which copies the
     data of databases, caches, coordination services and shares from the other nodes. All
-    other data of the old machine is lost; the command warns if that includes logs or
+    other data on the old machine is lost. The command warns you if this data includes logs or
     metrics collected from the whole cluster. NODE serves clients again after its services have
     been tested. You must type the node's name to confirm.
 
-    Lab: the container is deleted and created again.
+    In a lab, the container is deleted and created again.
 
-    Existing machine: if the old machine still answers, its services are uninstalled first.
+    On existing machines, the services are first uninstalled from the old machine, if it still answers.
     You must also confirm the host key of the new machine, as with `cluster trust`.
 
     The command refuses if NODE has the only copy of some data or the only tested backups,
-    if a service would lose its majority, or if the other nodes of a service are down. A
-    service that runs only on NODE is interrupted; the command warns about that first.
+    if a service would lose its majority, or if the other nodes of a service are down. If a
+    service runs only on NODE, the replacement interrupts that service. The command warns you first.
 
     \b
     cluster node replace web1                        a new container in a lab, or a reinstalled machine
@@ -238,6 +242,6 @@ def replace(
     from cluster_cli.commands.node_changes import Options
     from cluster_cli.commands.node_replacement import replace_node
 
-    given = {"address": address, "host": host, "release": release}
-    settings = {key: value for key, value in given.items() if value}
-    context.exit(replace_node(node, settings, Options.of(context, {**options, "applying": True})))
+    values = {"address": address, "host": host, "release": release}
+    settings = {key: value for key, value in values.items() if value}
+    context.exit(replace_node(node, settings, Options.from_context(context, {**options, "applying": True})))

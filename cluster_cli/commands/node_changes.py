@@ -1,4 +1,4 @@
-"""The steps of `cluster node`: change the topology file, show the difference, and apply it."""
+"""Perform the steps of `cluster node`: edit the topology file, show the diff, and apply the topology."""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -13,15 +13,15 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.apply import Request, apply
 from cluster_cli.commands.show.run import show_outcome
 from cluster_cli.operations.existing.consent import Consent
-from cluster_cli.operations.nodes_in_use import refuse_idle, refuse_writers
+from cluster_cli.operations.nodes_in_use import refuse_primaries, refuse_undrainable
 from cluster_cli.operations.removed_nodes import removed_nodes
-from cluster_cli.operations.topology_change import Changed, Refusal, change
+from cluster_cli.operations.topology_change import Refusal, TopologyChange, prepare_change
 from cluster_cli.render.node_edits.adding import add
-from cluster_cli.render.node_edits.references import references
+from cluster_cli.render.node_edits.references import find_references
 from cluster_cli.render.node_edits.settings import remove_value, set_value
 from cluster_cli.render.workspace import Workspace, command_line, short_path
 from cluster_cli.runs.history.journal import read
-from cluster_cli.runs.outcome import Outcome, summary, write_report
+from cluster_cli.runs.outcome import Outcome, json_summary, write_report
 from cluster_cli.runs.progress import Detail
 from cluster_cli.topology.ranges import add_to_address
 
@@ -45,25 +45,25 @@ class Options:
     debug: bool
 
     @classmethod
-    def of(cls, context: click.Context, options: Mapping[str, Any]) -> "Options":
-        """Return the options of a command, with the global ones."""
+    def from_context(cls, context: click.Context, options: Mapping[str, Any]) -> "Options":
+        """Combine a command's own options with the global option --debug."""
         return cls(**options, debug=context.find_root().obj.debug)
 
     @property
     def as_json(self) -> bool:
-        """Whether the output is for a script."""
+        """Whether the user asked for JSON output."""
         return self.output == "json"
 
 
 @dataclass
 class Result:
-    """The result of a command, as in its JSON output (docs/reference/up-json.md).
+    """The result of a command. The fields form its JSON output (docs/reference/up-json.md).
 
     Attributes:
         difference: The changed lines of the topology file.
         up: The summary of the last run that applied the topology; None if nothing was applied.
         uninstalled: What was removed from each machine.
-        remaining: The services that are still installed on each machine that did not answer, by node.
+        remaining: For each node whose machine was unreachable, the services that are still installed there.
     """
 
     verb: str
@@ -75,26 +75,28 @@ class Result:
     remaining: dict[str, Sequence[str]] = field(default_factory=dict)
 
 
-def change_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> int:
+def set_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> int:
     """Drain nodes, or let them serve clients again. Return the exit code."""
     workspace, names = Workspace.open(options.cluster), " and ".join(nodes)
     for node in nodes:
         workspace.host(node)
     if drained:
-        refuse_idle(workspace.topology, nodes)
+        refuse_undrainable(workspace.topology, nodes)
         if options.applying:
-            refuse_writers(workspace, nodes, removing=False)
-    verb, other = ("drain", "undrain") if drained else ("undrain", "drain")
+            refuse_primaries(workspace, nodes, removing=False)
+    verb, opposite_verb = ("drain", "undrain") if drained else ("undrain", "drain")
     edit = partial(set_value, key=DRAINED, value="true") if drained else partial(remove_value, key=DRAINED)
     to_change = [node for node in nodes if workspace.topology.nodes[node].drained != drained]
     refusal = Refusal(f"{names} cannot be {verb}ed", "drain fewer nodes, or undrain another node first")
-    changed = change(workspace, nodes, lambda text: reduce(edit, to_change, text), refusal)
+    changed = prepare_change(workspace, nodes, lambda text: reduce(edit, to_change, text), refusal)
     if unchanged := [node for node in nodes if changed.topology.nodes[node].drained != drained]:
-        why = f"`drained` of {unchanged[0]} comes from an anchor or from node_defaults"
-        raise ClusterError(refusal.what, why=why, hint=f"change it in {changed.path}", code=Exit.USAGE)
+        reason = f"{unchanged[0]} inherits `drained` from a YAML anchor or from `node_defaults`"
+        raise ClusterError(refusal.message, why=reason, hint=f"change it in {changed.path}", code=Exit.USAGE)
     result = Result(verb, nodes)
-    carry_out(workspace, changed, options, result)
-    return finish(workspace, options, result, undo=command_line(workspace, f"node {other} {' '.join(nodes)}"))
+    write_and_apply(workspace, changed, options, result)
+    return show_result(
+        workspace, options, result, undo=command_line(workspace, f"node {opposite_verb} {' '.join(nodes)}")
+    )
 
 
 def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str], options: Options) -> int:
@@ -107,73 +109,86 @@ def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str
     workspace = Workspace.open(options.cluster)
     if like:
         workspace.host(like)
-    refuse_present(workspace, nodes, settings)
-    known = workspace.topology.nodes
-    automatic = workspace.topology.is_lab and not all(node.address for node in known.values())
+    refuse_existing_nodes(workspace, nodes, settings)
+    existing = workspace.topology.nodes
+    has_auto_addresses = workspace.topology.is_lab and not all(node.address for node in existing.values())
 
-    def edited(text: str) -> str:
-        similar = like
-        for number, node in enumerate(nodes if nodes[0] not in known else ()):
-            own = {key: add_to_address(value, number) for key, value in settings.items()}  # changes only addresses
-            at_end = automatic and "address" not in own
-            text = add(text, node, similar, own, at_end=at_end)
-            similar = node if like else None
+    def edit_topology(text: str) -> str:
+        template_node = like
+        for number, node in enumerate(nodes if nodes[0] not in existing else ()):
+            # `add_to_address` changes only addresses, so the other settings are the same for all new nodes.
+            node_settings = {key: add_to_address(value, number) for key, value in settings.items()}
+            at_end = has_auto_addresses and "address" not in node_settings
+            text = add(text, node, template_node, node_settings, at_end=at_end)
+            template_node = node if like else None
         return text
 
     hint = "use --address for an existing machine, or correct the problems listed above"
-    changed = change(workspace, nodes, edited, Refusal(f"{' and '.join(nodes)} cannot be added", hint))
-    for server in (each for each in references(changed.old, like or "") if each.path[-1] == "node"):
-        click.echo(f"not copied: {'.'.join(map(str, server.path[:-1]))}, a server on {like}", err=True)
-    result = Result("add", nodes)
-    carry_out(workspace, changed, options, result)
-    return finish(workspace, options, result, undo=command_line(workspace, f"node remove {' '.join(nodes)}"))
-
-
-def refuse_present(workspace: Workspace, nodes: Sequence[str], settings: Mapping[str, str]) -> None:
-    """Raise ClusterError if a name is already in use, unless the user is repeating an interrupted command."""
-    known = workspace.topology.nodes
-    present = [node for node in nodes if node in known]
-    if present and (
-        len(present) < len(nodes) or settings.get("address") not in (None, str(known[nodes[0]].address))
+    changed = prepare_change(
+        workspace, nodes, edit_topology, Refusal(f"{' and '.join(nodes)} cannot be added", hint)
+    )
+    for server in (
+        reference for reference in find_references(changed.old, like or "") if reference.path[-1] == "node"
     ):
-        what = f"{present[0]} is already in {workspace.paths.topology}"
-        raise ClusterError(what, hint="choose another name", code=Exit.USAGE)
+        click.echo(f"not copied from {like}: the server {'.'.join(map(str, server.path[:-1]))}", err=True)
+    result = Result("add", nodes)
+    write_and_apply(workspace, changed, options, result)
+    return show_result(workspace, options, result, undo=command_line(workspace, f"node remove {' '.join(nodes)}"))
 
 
-def carry_out(workspace: Workspace, changed: Changed, options: Options, result: Result) -> None:
-    """Show the difference, write the file unless --dry-run is set, and apply it unless --no-apply is set."""
-    show_difference(changed, options, result)
+def refuse_existing_nodes(workspace: Workspace, nodes: Sequence[str], settings: Mapping[str, str]) -> None:
+    """Raise ClusterError if a name is already in use, unless the user is repeating an interrupted command."""
+    existing = workspace.topology.nodes
+    present = [node for node in nodes if node in existing]
+    if present and (
+        len(present) < len(nodes) or settings.get("address") not in (None, str(existing[nodes[0]].address))
+    ):
+        message = f"{present[0]} is already in {workspace.paths.topology}"
+        raise ClusterError(message, hint="choose another name", code=Exit.USAGE)
+
+
+def write_and_apply(workspace: Workspace, changed: TopologyChange, options: Options, result: Result) -> None:
+    """Show the diff, write the file, and apply the topology.
+
+    With --dry-run, stop after showing the diff. With --no-apply, stop after writing the file.
+    """
+    show_diff(changed, options, result)
     if options.dry:
         return
-    if changed.difference:
+    if changed.diff:
         changed.write(workspace.paths.lock)
     if options.applying:
         apply_topology(options, result)
 
 
-def show_difference(changed: Changed, options: Options, result: Result) -> None:
+def show_diff(changed: TopologyChange, options: Options, result: Result) -> None:
     """Print the changed lines of the topology file."""
-    result.difference = changed.difference
-    if not options.as_json and changed.difference:
-        click.echo(changed.difference)
-    elif not changed.difference:
+    result.difference = changed.diff
+    if not options.as_json and changed.diff:
+        click.echo(changed.diff)
+    elif not changed.diff:
         click.echo(f"{changed.path.name} needs no change", err=True)
 
 
 def apply_topology(
-    options: Options, result: Result, *, removed: Sequence[str] = (), only: Sequence[str] = (), last: bool = True
+    options: Options,
+    result: Result,
+    *,
+    removed: Sequence[str] = (),
+    only: Sequence[str] = (),
+    is_last: bool = True,
 ) -> Outcome:
     """Apply the topology, and show the result.
 
     Args:
         removed: The nodes that this command removed from the topology.
         only: The stages to run; empty for all.
-        last: Whether this is the last run of the command. Only the last run verifies the nodes.
+        is_last: Whether this is the last run of the command. Only the last run verifies the nodes.
     """
     workspace = Workspace.open(options.cluster)
     request = Request(
         only=only,
-        verifying=last,
+        verify=is_last,
         to_remove=[node for node in removed_nodes(workspace) if node in removed] if removed else (),
         removed=removed,
         plain=options.plain,
@@ -183,25 +198,25 @@ def apply_topology(
     try:
         folder, outcome = apply(workspace, Consent(everything=options.yes), request)
     except ClusterError:
-        click.echo(f"{workspace.paths.topology} is changed, but not applied yet", err=True)
+        click.echo(f"{workspace.paths.topology} was changed, but is not applied yet", err=True)
         raise
     report = write_report(workspace, folder)
-    detail: Detail = None if last and not options.as_json else "quiet"
+    detail: Detail = None if is_last and not options.as_json else "quiet"
     show_outcome(workspace, folder, outcome, report, as_json=False, detail=detail)
-    result.code, result.up = outcome.code, summary(outcome, list(read(folder.journal)), report)
+    result.code, result.up = outcome.code, json_summary(outcome, list(read(folder.journal)), report)
     return outcome
 
 
-def finish(
+def show_result(
     workspace: Workspace, options: Options, result: Result, undo: str, *, undo_label: str = "to undo it"
 ) -> int:
-    """Print the result for scripts, or the next step for people. Return the exit code."""
+    """With JSON output, print the result. Otherwise, print the next step. Return the exit code."""
     if options.as_json:
         click.echo(json.dumps({"schema_version": 1, **asdict(result)}, indent=1))
     elif options.dry:
         click.echo("nothing was changed; next: the same command without --dry-run", err=True)
     elif result.code != Exit.OK:
-        click.echo("the topology file is changed; next: solve the problem, and repeat the command", err=True)
+        click.echo("the topology file was changed; next: fix the problem, and repeat the command", err=True)
     else:
         if not options.applying:
             click.echo(f"next: cluster up {short_path(workspace)}", err=True)

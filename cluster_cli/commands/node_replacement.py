@@ -1,4 +1,7 @@
-"""The steps of `cluster node replace`: other nodes take over, then a new machine gets the services and data."""
+"""Replace a node's machine for `cluster node replace`.
+
+First the other nodes take over. Then the new machine gets the node's services and data.
+"""
 
 import json
 from collections.abc import Mapping
@@ -8,99 +11,107 @@ import click
 
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.new_machine import prepare_machine, refuse_settings
-from cluster_cli.commands.node_changes import Options, Result, show_difference
+from cluster_cli.commands.new_machine import prepare_machine, refuse_invalid_settings
+from cluster_cli.commands.node_changes import Options, Result, show_diff
 from cluster_cli.commands.node_removal import show_remaining, uninstall
-from cluster_cli.commands.node_traffic import apply_all, open_drained
-from cluster_cli.commands.node_turns import Turn, take_turns
-from cluster_cli.commands.timeline import Timeline, show_unapplied
-from cluster_cli.lab.workspace_lab import lab_of
-from cluster_cli.operations.nodes_in_use import silent_machines
+from cluster_cli.commands.node_traffic import apply_unverified, open_drained_workspace
+from cluster_cli.commands.node_turns import NodeChange, change_nodes
+from cluster_cli.commands.timeline import Timeline, warn_unapplied_changes
+from cluster_cli.lab.workspace_lab import open_lab
+from cluster_cli.operations.nodes_in_use import unreachable_machines
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import system_tables
-from cluster_cli.operations.upgrade.losses import losses
-from cluster_cli.operations.upgrade.machine_settings import changed_settings, is_moved, write_settings
-from cluster_cli.operations.upgrade.order import effects
-from cluster_cli.operations.upgrade.safety import refuse_needed
+from cluster_cli.operations.upgrade.losses import data_only_on_node
+from cluster_cli.operations.upgrade.machine_settings import (
+    is_different_machine,
+    prepare_settings_change,
+    write_settings,
+)
+from cluster_cli.operations.upgrade.order import client_effects
+from cluster_cli.operations.upgrade.safety import refuse_needed_node
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.run import noted
+from cluster_cli.runs.run import record_command
 
-LOSS = "this deletes {} with its disks"
-NEW_MACHINE = "the new machine becomes {}, and the old one is uninstalled if it answers"
+LAB_WARNING = "this deletes {} with its disks"
+MACHINE_WARNING = "the new machine becomes {}, and the services are uninstalled from the old one if it answers"
 
 
 def replace_node(node: str, settings: Mapping[str, str], options: Options) -> int:
-    """Replace the machine of a node. Return the exit code.
+    """Replace a node's machine. Return the exit code.
 
     Args:
         settings: The node's new settings for the topology: `address`, `host` (for SSH) or `release`.
     """
     workspace, timeline = Workspace.open(options.cluster), Timeline()
     workspace.host(node)
-    refuse_settings(workspace, node, settings)
-    changed = changed_settings(workspace, node, settings)
+    refuse_invalid_settings(workspace, node, settings)
+    changed = prepare_settings_change(workspace, node, settings)
     document = gather(workspace.topology, workspace.inventory)
-    refuse_needed(workspace.topology, document, node, replacing=True)
+    refuse_needed_node(workspace.topology, document, node, replacing=True)
     result = Result("replace", [node])
-    if changed.difference:
-        show_difference(changed, options, result)
-    found = "; ".join(effects(workspace.topology, document, node)) or "notice nothing"
-    click.echo(f"clients: {found}", err=True)
-    lost = ", ".join(losses(workspace.topology, node))
+    if changed.diff:
+        show_diff(changed, options, result)
+    impact = "; ".join(client_effects(workspace.topology, document, node)) or "notice nothing"
+    click.echo(f"clients: {impact}", err=True)
+    lost = ", ".join(data_only_on_node(workspace.topology, node))
     if lost:
-        click.echo(f"lost: {lost}", err=True)
-    show_unapplied(workspace)
+        click.echo(f"you will lose: {lost}", err=True)
+    warn_unapplied_changes(workspace)
     if not options.dry:
-        what = (LOSS if workspace.topology.is_lab else NEW_MACHINE).format(node)
-        confirm_name(node, f"{what}{'; lost: ' if lost else ''}{lost}", options.yes)
+        warning = (LAB_WARNING if workspace.topology.is_lab else MACHINE_WARNING).format(node)
+        confirm_name(node, f"{warning}{'; you will lose: ' if lost else ''}{lost}", options.yes)
         settings = prepare_machine(workspace, changed, node, settings, options)
         try:
-            take_turns([replacement(node, settings, options, result)], options, timeline)
+            change_nodes([replacement_change(node, settings, options, result)], options, timeline)
         finally:
             show_remaining(result)
     if options.as_json:
         click.echo(json.dumps({"schema_version": 1, **asdict(result), "timeline": timeline.rows}, indent=1))
     else:
-        again = "the same command without --dry-run" if options.dry else f"cluster status {short_path(workspace)}"
-        click.echo(f"next: {again}", err=True)
+        next_step = (
+            "the same command without --dry-run" if options.dry else f"cluster status {short_path(workspace)}"
+        )
+        click.echo(f"next: {next_step}", err=True)
     return Exit.OK
 
 
-def replacement(node: str, settings: Mapping[str, str], options: Options, result: Result | None = None) -> Turn:
+def replacement_change(
+    node: str, settings: Mapping[str, str], options: Options, result: Result | None = None
+) -> NodeChange:
     """Return the change that gives a node a new machine.
 
     Args:
-        result: Records what was uninstalled from the old machine, and which services are left on it.
+        result: Records what was uninstalled from the old machine, and which services remain on it.
     """
     result = result or Result("replace", [node])
 
-    def work(workspace: Workspace) -> None:
+    def replace_machine(workspace: Workspace) -> None:
         if workspace.topology.is_lab:
             remove_container(workspace, node)
-        elif is_moved(workspace, node, settings):
+        elif is_different_machine(workspace, node, settings):
             retire_machine(workspace, node, options, result)
         write_settings(Workspace.open(options.cluster), node, settings)
-        new = open_drained(options)
-        apply_all(new, options, needed=[node])
-        system_tables.adapt(new, node)
+        new_workspace = open_drained_workspace(options)
+        apply_unverified(new_workspace, options, required=[node])
+        system_tables.upgrade_system_tables(new_workspace, node)
 
-    return Turn(node, "gets a new machine", work, replacing=True)
+    return NodeChange(node, "gets a new machine", replace_machine, replacing=True)
 
 
 def retire_machine(workspace: Workspace, node: str, options: Options, result: Result) -> None:
-    """Uninstall the services from the old machine if it answers. Raises ClusterError if they could still run."""
-    if silent_machines(workspace, [node]):
+    """Uninstall the services from the old machine if it responds. Raises ClusterError if uninstalling fails."""
+    if unreachable_machines(workspace, [node]):
         result.remaining[node] = workspace.host(node).units
     elif not uninstall([node], options, result):
         if result.code == Exit.INTERRUPTED:
             raise KeyboardInterrupt
-        hint = "solve the problem, or power the old machine off"
-        raise ClusterError(f"the old machine of {node} was not uninstalled", hint=hint)
+        hint = "fix the problem, or power off the old machine"
+        raise ClusterError(f"the services could not be uninstalled from the old machine of {node}", hint=hint)
 
 
 def remove_container(workspace: Workspace, node: str) -> None:
-    """Shut down the container of a node, and delete it with its data."""
-    lab = lab_of(workspace)
+    """Shut down a node's container, and delete it with its data."""
+    lab = open_lab(workspace)
     if node in lab.states():
-        with noted(workspace, "node-replace", {"node": node}):
+        with record_command(workspace, "node-replace", {"node": node}):
             lab.remove([node], lambda _node, _text: None)

@@ -11,80 +11,81 @@ from cluster_cli.commands.apply import Request, apply
 from cluster_cli.commands.node_changes import DRAINED, Options
 from cluster_cli.commands.show.run import show_errors
 from cluster_cli.operations.existing.consent import Consent
-from cluster_cli.operations.nodes_in_use import refuse_idle
+from cluster_cli.operations.nodes_in_use import refuse_undrainable
 from cluster_cli.operations.status.gather import gather
-from cluster_cli.operations.topology_change import Refusal, change
+from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.stages import stages_for
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.outcome import errors
+from cluster_cli.runs.outcome import collect_errors
 
-STAGES = ("load_balancer", "keepalived")
-UNUSED = Refusal("the node cannot be drained", "")  # never shown: the caller continues without draining
+TRAFFIC_STAGES = ("load_balancer", "keepalived")
+DRAIN_REFUSAL = Refusal("the node cannot be drained", "")  # never shown, because the error is caught
 
 
-def open_drained(options: Options, serving: Collection[str] = ()) -> Workspace:
-    """Return the workspace in which every node with an unfinished change is drained.
+def open_drained_workspace(options: Options, serving: Collection[str] = ()) -> Workspace:
+    """Open the workspace, and mark every node that has an unfinished change as drained.
 
     Args:
-        serving: Nodes that are not drained, even though their change is unfinished.
+        serving: The nodes that must keep serving clients, even though their change is unfinished.
     """
     drained = workspace = Workspace.open(options.cluster)
     nodes: list[str] = []
-    for node in progress.unfinished(workspace):
-        if node not in serving and (found := without_traffic(workspace, [*nodes, node])):
-            drained, nodes = found, [*nodes, node]
+    for node in progress.unfinished_nodes(workspace):
+        if node not in serving and (candidate := with_nodes_drained(workspace, [*nodes, node])):
+            drained, nodes = candidate, [*nodes, node]
     return drained
 
 
-def without_traffic(workspace: Workspace, nodes: Sequence[str]) -> Workspace | None:
-    """Return the workspace in which the nodes are drained.
+def with_nodes_drained(workspace: Workspace, nodes: Sequence[str]) -> Workspace | None:
+    """Return a copy of the workspace in which the nodes are marked as drained.
 
-    Return None if they cannot be drained, or if the last of them is already drained or serves no clients.
+    Return None if the nodes cannot be drained. Also return None if the last node in `nodes` is already drained or
+    serves no clients.
     """
     if workspace.topology.nodes[nodes[-1]].drained:
         return None
     try:
-        refuse_idle(workspace.topology, nodes[-1:])
-        changed = change(workspace, nodes, lambda text: reduce(drain, nodes, text), UNUSED)
+        refuse_undrainable(workspace.topology, nodes[-1:])
+        changed = prepare_change(workspace, nodes, lambda text: reduce(mark_drained, nodes, text), DRAIN_REFUSAL)
     except ClusterError:
         return None
     return replace(workspace, topology=changed.topology)
 
 
-def drain(text: str, node: str) -> str:
-    """Return the text of a topology with a drained node."""
+def mark_drained(text: str, node: str) -> str:
+    """Return the topology text with the node marked as drained."""
     return set_value(text, node, DRAINED, "true")
 
 
-def give_addresses_away(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
-    """Drain each of these nodes that holds a virtual IP, so that its open requests finish before the IP moves."""
+def release_virtual_ips(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
+    """Drain each given node that holds a virtual IP, so that open requests finish before the IP moves."""
     if not {*nodes} & {host.name for host in workspace.inventory.group("keepalived")}:
         return
     addresses = gather(workspace.topology, workspace.inventory)["virtual_ips"].values()
     holders = [node for node in nodes if any(node in row["holders"] for row in addresses)]
-    if holders and (drained := without_traffic(workspace, holders)):
+    if holders and (drained := with_nodes_drained(workspace, holders)):
         direct_traffic(drained, options)
 
 
 def direct_traffic(workspace: Workspace, options: Options) -> None:
     """Apply the workspace's topology to the load balancers. Raises ClusterError if that fails.
 
-    No other node is contacted. A load balancer that does not answer keeps its settings.
+    No other node is contacted. An unreachable load balancer keeps its settings.
     """
-    if stages := stages_for(set(workspace.inventory.groups()), STAGES):
+    if stages := stages_for(set(workspace.inventory.groups()), TRAFFIC_STAGES):
         roles = [role for stage in stages for role in stage.roles]
         nodes = dict.fromkeys(host.name for role in roles for host in workspace.inventory.group(role))
-        apply_all(workspace, options, [stage.name for stage in stages], tuple(nodes))
+        apply_unverified(workspace, options, [stage.name for stage in stages], tuple(nodes))
 
 
-def apply_all(
+def apply_unverified(
     workspace: Workspace,
     options: Options,
     only: Sequence[str] = (),
     nodes: Sequence[str] = (),
-    needed: Collection[str] = (),
+    required: Collection[str] = (),
 ) -> None:
     """Apply a topology without verification.
 
@@ -93,12 +94,12 @@ def apply_all(
     Args:
         only: The stages to run; empty for all.
         nodes: The nodes to apply the topology to; empty for all.
-        needed: The nodes that must answer. Other nodes that do not answer are only reported.
+        required: The nodes that must be reachable. Other unreachable nodes are only reported.
     """
     request = Request(
         nodes=nodes,
         only=only,
-        verifying=False,
+        verify=False,
         plain=options.plain,
         detail="quiet",
         debug=options.debug,
@@ -107,9 +108,11 @@ def apply_all(
     folder, outcome = apply(workspace, Consent(everything=options.yes), request)
     if outcome.code == Exit.INTERRUPTED:
         raise KeyboardInterrupt
-    silent = [error for error in outcome.unreachable if error.what.partition(":")[0] not in needed]
-    for error in silent:
+    tolerated = [error for error in outcome.unreachable if error.what.partition(":")[0] not in required]
+    for error in tolerated:
         click.echo(f"not changed: {error.what} ({error.why})", err=True)
-    if found := [error for error in errors(outcome, folder, short_path(workspace)) if error not in silent]:
-        show_errors(found[:-1])
-        raise found[-1]
+    if failures := [
+        error for error in collect_errors(outcome, folder, short_path(workspace)) if error not in tolerated
+    ]:
+        show_errors(failures[:-1])
+        raise failures[-1]

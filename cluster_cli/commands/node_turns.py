@@ -8,166 +8,170 @@ import click
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_traffic import direct_traffic, open_drained, without_traffic
+from cluster_cli.commands.node_traffic import direct_traffic, open_drained_workspace, with_nodes_drained
 from cluster_cli.commands.timeline import Timeline
-from cluster_cli.contract.members import answers
+from cluster_cli.contract.members import is_node_healthy
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.up import VERIFY
 from cluster_cli.operations.upgrade import progress
-from cluster_cli.operations.upgrade.checks import WAIT, check
-from cluster_cli.operations.upgrade.safety import refuse_needed
-from cluster_cli.operations.upgrade.writes import movable_writes, move_writes
+from cluster_cli.operations.upgrade.checks import WAIT_STAGE, check_node
+from cluster_cli.operations.upgrade.safety import refuse_needed_node
+from cluster_cli.operations.upgrade.writes import services_to_switch_over, switch_over_primaries
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import recorded
+from cluster_cli.runs.run import record_run
 
-MOVE = "move"
+MOVE_STAGE = "move"
 
 
 @dataclass(frozen=True)
-class Turn:
-    """The change of one node.
+class NodeChange:
+    """A change to one node, such as an upgrade or a new machine.
 
     Attributes:
-        what: The description that follows the node's name in the output, for example "installs its updates".
-        work: Makes the change. It is called with the workspace in which the node is drained.
-        put_back: Rolls the change back; None if that is not possible.
-        remains: The packages that keep their new version after a rollback.
+        description: The text that is printed after the node's name, for example "installs its updates".
+        action: The function that makes the change. It receives the workspace in which the node is drained.
+        rollback: The function that rolls the change back, or None if a rollback is not possible.
+        irreversible_packages: The packages that keep their new version after a rollback.
         replacing: Whether the node gets a new machine, and so loses its data.
     """
 
     node: str
-    what: str
-    work: Callable[[Workspace], None]
-    put_back: Callable[[Workspace], None] | None = None
-    remains: Sequence[str] = ()
+    description: str
+    action: Callable[[Workspace], None]
+    rollback: Callable[[Workspace], None] | None = None
+    irreversible_packages: Sequence[str] = ()
     replacing: bool = False
 
 
-def take_turns(turns: Sequence[Turn], options: Options, timeline: Timeline) -> None:
+def change_nodes(changes: Sequence[NodeChange], options: Options, timeline: Timeline) -> None:
     """Change the nodes in order. At the first failure, print which nodes are done, and raise ClusterError."""
-    # The previous node is undrained in the run that drains the next node, which saves a run.
-    changed = next(iter(progress.tested(Workspace.open(options.cluster))), "")
-    for number, turn in enumerate(turns):
+    # To save an Ansible run, a single run undrains the previous node and drains the next node.
+    # An interrupted command may have left a tested node drained. That node counts as the first previous node.
+    previous_node = next(iter(progress.tested_nodes(Workspace.open(options.cluster))), "")
+    for index, change in enumerate(changes):
         try:
-            take_turn(turn, "" if changed == turn.node else changed, options, timeline)
+            change_node(change, "" if previous_node == change.node else previous_node, options, timeline)
         except (ClusterError, KeyboardInterrupt) as error:
             if isinstance(error, KeyboardInterrupt):
-                timeline.tell(turn.node, "interrupted; to continue, repeat the command")
-            show_state(turns, number, options)
+                timeline.log(change.node, "interrupted; to continue, repeat the command")
+            show_progress(changes, index, options)
             raise
-        changed = turn.node
-    return_traffic(changed, options, timeline)
+        previous_node = change.node
+    undrain_node(previous_node, options, timeline)
 
 
-def show_state(turns: Sequence[Turn], last: int, options: Options) -> None:
+def show_progress(changes: Sequence[NodeChange], stopped_at: int, options: Options) -> None:
     """Print which nodes are done after a failure or an interruption.
 
     Args:
-        last: The index of the turn that was not completed.
+        stopped_at: The index of the change that was not completed.
     """
-    done, waiting = ([each.node for each in part] for part in (turns[:last], turns[last + 1 :]))
-    node = turns[last].node
-    drained = is_drained(open_drained(options), Workspace.open(options.cluster), node)
+    done, pending = (
+        [change.node for change in part] for part in (changes[:stopped_at], changes[stopped_at + 1 :])
+    )
+    node = changes[stopped_at].node
+    drained = is_temporarily_drained(open_drained_workspace(options), Workspace.open(options.cluster), node)
     state = f"{node} (gets no new requests)" if drained else node
-    for label, nodes in (("done", done), ("not completed", [state]), ("not started", waiting)):
+    for label, nodes in (("done", done), ("not completed", [state]), ("not started", pending)):
         if nodes:
             click.echo(f"{label}: {', '.join(nodes)}", err=True)
 
 
-def take_turn(turn: Turn, changed: str, options: Options, timeline: Timeline) -> None:
+def change_node(change: NodeChange, previous_node: str, options: Options, timeline: Timeline) -> None:
     """Change one node. If that fails, roll the change back if possible, and raise ClusterError.
 
     Args:
-        changed: The node that was changed before this one, and is now undrained; empty if there is none.
+        previous_node: The node that was changed before this node, or "". This function undrains it.
     """
-    node = turn.node
-    workspace = open_drained(options, serving=(node, changed))
+    node = change.node
+    workspace = open_drained_workspace(options, serving=(node, previous_node))
     try:
         document = gather(workspace.topology, workspace.inventory)
-        refuse_needed(workspace.topology, document, node, replacing=turn.replacing)
-        give_writes_away(workspace, document, node, timeline)
+        refuse_needed_node(workspace.topology, document, node, replacing=change.replacing)
+        hand_over_writes(workspace, document, node, timeline)
     except ClusterError:
-        return_traffic(changed, options, timeline)
+        undrain_node(previous_node, options, timeline)
         raise
-    progress.begin(workspace, node)  # before draining, so that the next command notices an interruption
-    drained = open_drained(options, serving=(changed,))
-    if is_drained(drained, workspace, node) and answers(document, node):
+    progress.mark_started(workspace, node)  # record this before draining, so the next command sees an interruption
+    drained = open_drained_workspace(options, serving=(previous_node,))
+    if is_temporarily_drained(drained, workspace, node) and is_node_healthy(document, node):
         direct_traffic(drained, options)
-        progress.end(workspace, changed)
-        timeline.tell(node, "gets no new requests")
+        progress.mark_finished(workspace, previous_node)
+        timeline.log(node, "gets no new requests")
     else:
-        return_traffic(changed, options, timeline)
+        undrain_node(previous_node, options, timeline)
     try:
-        change_and_check(turn.node, turn.what, turn.work, drained, options, timeline)
+        change_and_check(change.node, change.description, change.action, drained, options, timeline)
     except ClusterError as error:
-        timeline.tell(node, f"failed: {error.what}")
-        raise after_failure(turn, drained, options, timeline, error) from error
-    progress.passed(workspace, node)
-    timeline.tell(node, "works")
+        timeline.log(node, f"failed: {error.what}")
+        raise handle_failure(change, drained, options, timeline, error) from error
+    progress.mark_tested(workspace, node)
+    timeline.log(node, "is healthy")
 
 
-def give_writes_away(workspace: Workspace, document: Mapping[str, Any], node: str, timeline: Timeline) -> None:
-    """Move the writes that a node takes to other nodes."""
-    if movable_writes(workspace.topology, document, node):
-        timeline.tell(node, "its writes move to another node")
-        with recorded(workspace, "switchover", [MOVE], arguments={"node": node}, detail="quiet") as run:
-            move_writes(run, MOVE, document, node)
+def hand_over_writes(workspace: Workspace, document: Mapping[str, Any], node: str, timeline: Timeline) -> None:
+    """If the node accepts writes that another node can take over, switch these writes over."""
+    if services_to_switch_over(workspace.topology, document, node):
+        timeline.log(node, "its writes move to another node")
+        with record_run(workspace, "switchover", [MOVE_STAGE], arguments={"node": node}, detail="quiet") as run:
+            switch_over_primaries(run, MOVE_STAGE, document, node)
 
 
 def change_and_check(
     node: str,
-    what: str,
-    work: Callable[[Workspace], None],
+    description: str,
+    action: Callable[[Workspace], None],
     drained: Workspace,
     options: Options,
     timeline: Timeline,
 ) -> None:
-    """Change a drained node, wait until it works, and test it. Raises ClusterError if any of that fails."""
-    timeline.tell(node, what)
-    work(drained)
-    changed = open_drained(options)  # reopened, because a new machine can have another address
-    with recorded(changed, "verify", [WAIT, VERIFY], arguments={"nodes": [node]}, detail="quiet") as run:
-        check(run, node)
+    """Change a drained node, wait until it is healthy, and test it. Raises ClusterError if any step fails."""
+    timeline.log(node, description)
+    action(drained)
+    workspace = open_drained_workspace(options)  # reopen the workspace: a new machine may have a different address
+    with record_run(workspace, "verify", [WAIT_STAGE, VERIFY], arguments={"nodes": [node]}, detail="quiet") as run:
+        check_node(run, node)
 
 
-def after_failure(
-    turn: Turn, drained: Workspace, options: Options, timeline: Timeline, error: ClusterError
+def handle_failure(
+    change: NodeChange, drained: Workspace, options: Options, timeline: Timeline, error: ClusterError
 ) -> ClusterError:
-    """Roll the change of a node back if possible, and print its state. Return the error with the next step."""
-    state = "could not be drained before, so clients can notice the failure"
-    if drained.topology.nodes[turn.node].drained:
+    """Roll the change back if possible, and print the node's state. Return the error with an extended hint."""
+    state = "was not drained before the change, so clients may notice the failure"
+    if drained.topology.nodes[change.node].drained:
         state = "gets no new requests until its change is completed"
-    # Do not roll back an existing machine that does not answer: it might still be installing the new versions.
-    if turn.put_back and (error.code != Exit.UNREACHABLE or drained.topology.is_lab):
+    # Outside a lab, do not roll back an unreachable node: it might still be installing the new versions.
+    if change.rollback and (error.code != Exit.UNREACHABLE or drained.topology.is_lab):
         try:
-            change_and_check(turn.node, "is put back", turn.put_back, drained, options, timeline)
-            return_traffic(turn.node, options, timeline)
-            state = "works as before the change"
-            if turn.remains:
-                state = f"works with its old packages, except for {', '.join(turn.remains)}"
-        except ClusterError as second:
-            timeline.tell(turn.node, f"could not be put back: {second.what}")
-    timeline.tell(turn.node, state)
+            change_and_check(change.node, "is being rolled back", change.rollback, drained, options, timeline)
+            undrain_node(change.node, options, timeline)
+            state = "was rolled back and is healthy"
+            if change.irreversible_packages:
+                kept_packages = ", ".join(change.irreversible_packages)
+                state = f"is healthy; its packages were rolled back, except for {kept_packages}"
+        except ClusterError as rollback_error:
+            timeline.log(change.node, f"could not be rolled back: {rollback_error.what}")
+    timeline.log(change.node, state)
     hint = f"{error.hint or 'solve the problem'}; then repeat the command to continue"
     return ClusterError(error.what, where=error.where, why=error.why, hint=hint, code=error.code)
 
 
-def return_traffic(node: str, options: Options, timeline: Timeline) -> None:
+def undrain_node(node: str, options: Options, timeline: Timeline) -> None:
     """Undrain a changed node, unless the topology file itself drains it. Do nothing if `node` is empty."""
     if not node:
         return
-    workspace = open_drained(options, serving=(node,))
-    if without_traffic(Workspace.open(options.cluster), [node]):
+    workspace = open_drained_workspace(options, serving=(node,))
+    if with_nodes_drained(Workspace.open(options.cluster), [node]):
         direct_traffic(workspace, options)
-        timeline.tell(node, "serves clients again")
-    progress.end(workspace, node)
+        timeline.log(node, "serves clients again")
+    progress.mark_finished(workspace, node)
 
 
-def is_drained(workspace: Workspace, usual: Workspace, node: str) -> bool:
+def is_temporarily_drained(workspace: Workspace, normal: Workspace, node: str) -> bool:
     """Return whether a node is drained only for the duration of its change.
 
     Args:
         workspace: The workspace during the change.
-        usual: The workspace before and after the change.
+        normal: The workspace before and after the change.
     """
-    return workspace.topology.nodes[node].drained and not usual.topology.nodes[node].drained
+    return workspace.topology.nodes[node].drained and not normal.topology.nodes[node].drained

@@ -1,4 +1,4 @@
-"""Arguments and options that several commands share."""
+"""Define the arguments and options that several commands share."""
 
 import os
 import re
@@ -12,18 +12,18 @@ from click.core import ParameterSource
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.topology_file import FILE_NAME
-from cluster_cli.commands.completion import files, node_names
+from cluster_cli.commands.completion import file_paths, node_names
 
 Function = TypeVar("Function", bound=Callable[..., Any])
-LAB = Path("inventories/lab")
-VARIABLE = "CLUSTER_TOPOLOGY"
-DEFAULT = f"Default: ${VARIABLE}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
-# Keys in `context.meta`: the value of the command's own -C, and the value of its group's -C.
-FROM_OPTION, FROM_GROUP = f"{__name__}.option", f"{__name__}.noun"
+LAB_DIRECTORY = Path("inventories/lab")
+CLUSTER_ENV_VAR = "CLUSTER_TOPOLOGY"
+DEFAULT_HELP = f"Default: ${CLUSTER_ENV_VAR}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
+# `context.meta` stores the -C of a command under the first key, and the -C of its group under the second key.
+OPTION_KEY, GROUP_KEY = f"{__name__}.option", f"{__name__}.noun"
 
 
 class LazyChoice(click.Choice[str]):
-    """A choice whose values are loaded on first use, so that `cluster --help` need not import them."""
+    """A choice whose values are loaded on first use, so that `cluster --help` avoids importing their modules."""
 
     def __init__(self, load: Callable[[], Iterable[str]]) -> None:
         self.load, self.case_sensitive = load, True
@@ -41,15 +41,15 @@ class StageChoice(LazyChoice):
         """Return the name. Raises BadParameter if it is neither a stage nor a valid name for a playbook."""
         from cluster_cli.topology.fields import NAME
 
-        is_other = isinstance(value, str) and re.fullmatch(NAME.form, value) and value != "lab"
-        return value if is_other else super().convert(value, param, ctx)
+        is_valid_name = isinstance(value, str) and re.fullmatch(NAME.regex, value) and value != "lab"
+        return value if is_valid_name else super().convert(value, param, ctx)
 
 
 class RenamedOption(click.Option):
-    """An option with an old alias, which is listed last and kept for compatibility. The help omits that name."""
+    """An option whose last name is an old alias, kept for compatibility. The help omits the alias."""
 
     def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
-        """Return the names and the description."""
+        """Return the option's names, without the old alias, and its help text."""
         record = super().get_help_record(ctx)
         return record and (record[0].replace(f", {self.opts[-1]}", ""), record[1])
 
@@ -68,8 +68,8 @@ def role_names() -> tuple[str, ...]:
     return ROLES
 
 
-def releases() -> tuple[str, ...]:
-    """Return the Debian releases of lab nodes."""
+def release_names() -> tuple[str, ...]:
+    """Return the Debian releases that lab nodes can run."""
     from typing import get_args
 
     from cluster_cli.topology.model import Release
@@ -78,57 +78,64 @@ def releases() -> tuple[str, ...]:
 
 
 def default_cluster() -> Path:
-    """Return the cluster that is used if none is named. Raises ClusterError if there is none."""
-    for folder in (Path(), LAB):
+    """Return the cluster to use if the user names no cluster. Raises ClusterError if there is no default."""
+    for folder in (Path(), LAB_DIRECTORY):
         if (folder / FILE_NAME).is_file():
             return folder
     raise ClusterError(
-        "no cluster is named, and there is no default",
+        "no cluster was given, and no default topology.yml was found",
         where=str(Path.cwd()),
         hint="name a directory with a topology.yml, or create one: cluster init shop --template lab",
         code=Exit.USAGE,
     )
 
 
-def same_cluster(one: str, other: str) -> bool:
-    """Return whether two paths mean the same cluster. A directory equals the topology.yml in it."""
-    paths = (Path(path).resolve() for path in (one, other))
+def is_same_cluster(first: str, second: str) -> bool:
+    """Return whether two paths refer to the same cluster. A directory stands for the topology.yml in it."""
+    paths = (Path(path).resolve() for path in (first, second))
     return len({path.parent if path.name == FILE_NAME else path for path in paths}) == 1
 
 
-def on_command_line(context: click.Context, parameter: click.Parameter) -> bool:
+def is_on_command_line(context: click.Context, parameter: click.Parameter) -> bool:
     """Return whether a parameter was given on the command line, and not in the environment."""
     return context.get_parameter_source(str(parameter.name)) is ParameterSource.COMMANDLINE
 
 
 def named_cluster(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
-    """Return the named cluster: from the command line, from the options of a group, or from the environment.
+    """Return the cluster that the user named on the command, on its group or in the environment, in that order.
 
-    Raises UsageError if two different clusters are named.
+    Raises UsageError if the argument CLUSTER and the option -C name different clusters.
     """
-    argument, option = value if on_command_line(context, parameter) else None, context.meta.get(FROM_OPTION)
-    if argument and option and not same_cluster(argument, option):
+    argument, option = value if is_on_command_line(context, parameter) else None, context.meta.get(OPTION_KEY)
+    if argument and option and not is_same_cluster(argument, option):
         raise click.UsageError(f"CLUSTER is {argument}, but --cluster is {option}; give only one", context)
-    return argument or option or context.meta.get(FROM_GROUP) or value
+    return argument or option or context.meta.get(GROUP_KEY) or value
 
 
 def cluster_path(context: click.Context, parameter: click.Parameter, value: str | None) -> Path:
-    """Return the path of the named or default cluster. This runs late, so that --help works without a cluster."""
+    """Return the path of the named cluster, or of the default cluster.
+
+    click handles --help before it runs this callback, so --help works without a cluster.
+    """
     name = named_cluster(context, parameter, value)
-    if name and (session := context.find_root().obj) and not same_cluster(name, os.environ.get(VARIABLE) or "."):
+    if (
+        name
+        and (session := context.find_root().obj)
+        and not is_same_cluster(name, os.environ.get(CLUSTER_ENV_VAR) or ".")
+    ):
         session.cluster = name
     return Path(name) if name else default_cluster()
 
 
-def cluster_path_if_any(context: click.Context, parameter: click.Parameter, value: str | None) -> Path | None:
+def optional_cluster_path(context: click.Context, parameter: click.Parameter, value: str | None) -> Path | None:
     """Return the path of the named cluster, or None."""
     name = named_cluster(context, parameter, value)
     return Path(name) if name else None
 
 
-def store_option(context: click.Context, _parameter: click.Parameter, value: str | None) -> None:
-    """Store the value of -C, so that the callback of the argument CLUSTER, which runs later, can read it."""
-    context.meta[FROM_OPTION] = value
+def store_cluster_option(context: click.Context, _parameter: click.Parameter, value: str | None) -> None:
+    """Store the value of -C. The callback of the argument CLUSTER runs later and reads this value."""
+    context.meta[OPTION_KEY] = value
 
 
 def store_format(context: click.Context, _parameter: click.Parameter, value: str) -> str:
@@ -138,10 +145,10 @@ def store_format(context: click.Context, _parameter: click.Parameter, value: str
 
 
 def pass_to_subcommands(context: click.Context, cluster: str | None, output: str) -> None:
-    """Pass the options of a command group to its subcommands. Without a subcommand, run its `list`."""
+    """Pass the options of a command group to its subcommands. If no subcommand was given, run `list`."""
     group = context.command
     assert isinstance(group, click.Group)
-    context.meta[FROM_GROUP] = cluster
+    context.meta[GROUP_KEY] = cluster
     if output == "json":
         context.default_map = {name: {"output": output} for name in group.commands}
     if context.invoked_subcommand is None:
@@ -153,47 +160,50 @@ def pass_to_subcommands(context: click.Context, cluster: str | None, output: str
 def cluster_decorator(
     callback: Callable[..., Path | None], envvar: str | None = None
 ) -> Callable[[Function], Function]:
-    """Return a decorator that takes the cluster as an argument or with -C."""
-    argument = click.argument("cluster", required=False, callback=callback, envvar=envvar, shell_complete=files)
+    """Return a decorator that makes a command accept the cluster as an argument or with -C."""
+    argument = click.argument(
+        "cluster", required=False, callback=callback, envvar=envvar, shell_complete=file_paths
+    )
     option = click.option(
         "-C",
         "--cluster",
         "cluster_option",
         metavar="CLUSTER",
-        shell_complete=files,
-        callback=store_option,
+        shell_complete=file_paths,
+        callback=store_cluster_option,
         is_eager=True,
         expose_value=False,
-        help=f"Same as the argument CLUSTER: a topology file, or a directory with a topology.yml. {DEFAULT}",
+        help="Same as the argument CLUSTER: the path of a topology file, or of a directory with a topology.yml. "
+        f"{DEFAULT_HELP}",
     )
     return lambda function: argument(option(function))
 
 
-cluster_argument = cluster_decorator(cluster_path, VARIABLE)
-cluster_argument_if_any = cluster_decorator(cluster_path_if_any)
+cluster_argument = cluster_decorator(cluster_path, CLUSTER_ENV_VAR)
+optional_cluster_argument = cluster_decorator(optional_cluster_path)
 cluster_option = click.option(
     "-C",
     "--cluster",
     callback=cluster_path,
-    envvar=VARIABLE,
+    envvar=CLUSTER_ENV_VAR,
     metavar="CLUSTER",
-    shell_complete=files,
-    help=f"A topology file, or a directory with a topology.yml. {DEFAULT}",
+    shell_complete=file_paths,
+    help=f"A topology file, or a directory with a topology.yml. {DEFAULT_HELP}",
 )
 group_cluster_option = click.option(
     "-C",
     "--cluster",
-    envvar=VARIABLE,
+    envvar=CLUSTER_ENV_VAR,
     metavar="CLUSTER",
-    help=f"A topology file, or a directory with a topology.yml. {DEFAULT}",
+    help=f"A topology file, or a directory with a topology.yml. {DEFAULT_HELP}",
 )
 
 
-def output_as(scripts: str) -> Callable[[Function], Function]:
+def make_output_option(json_description: str) -> Callable[[Function], Function]:
     """Return the option -o.
 
     Args:
-        scripts: The description of the JSON output, for the help text.
+        json_description: The description of the JSON output, for the help text.
     """
     return click.option(
         "-o",
@@ -202,18 +212,18 @@ def output_as(scripts: str) -> Callable[[Function], Function]:
         default="table",
         callback=store_format,
         is_eager=True,
-        help=f"Output format: `table`, or `json` for scripts ({scripts}).",
+        help=f"Output format: `table`, or `json` for scripts ({json_description}).",
     )
 
 
-output_option = output_as("one JSON document on stdout")
+output_option = make_output_option("one JSON document on stdout")
 node_option = click.option(
     "-n",
     "--node",
     "nodes",
     metavar="NODE",
     multiple=True,
-    help="Only this node. Can be repeated.",
+    help="Limit the command to this node. Can be repeated.",
     shell_complete=node_names,
 )
 node_argument = click.argument("node", shell_complete=node_names)
@@ -228,7 +238,7 @@ yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for conf
 
 
 def detail_option(function: Function) -> Function:
-    """Add the options -v and -q. If both are given, the last one wins. The value is passed as `detail`."""
+    """Add the options -v and -q, which set the parameter `detail`. If both are given, the last one wins."""
     verbose = click.option(
         "-v", "--verbose", "detail", flag_value="verbose", help="Also print every change and every check."
     )

@@ -1,4 +1,4 @@
-"""cluster plan"""
+"""Define the command `cluster plan`."""
 
 import json
 from pathlib import Path
@@ -49,17 +49,17 @@ def command(
     detail: "Detail",
     output: str,
 ) -> None:
-    """Show what `up` would change, and change nothing.
+    """Show what `up` would change, without changing anything.
 
     The summary lists what would be created, changed, restarted and stopped, and on which
     nodes. The diff of each change follows. On a terminal, the diffs are shown only if
     they fit on the screen, or with --diff.
 
     Existing machines may already run services that `cluster` did not set up. The command lists
-    those that `up` would replace, stop, or block with the firewall. For each, it says what to
-    add to the topology to keep the service.
+    the services that `up` would replace, stop, or block with the firewall. For each service, it
+    says what you must add to the topology to keep the service.
 
-    The plan for a new node is incomplete: files from packages cannot be compared
+    The plan for a new node is incomplete, because files from packages cannot be compared
     before the packages are installed.
 
     \b
@@ -80,24 +80,24 @@ def command(
     from cluster_cli.operations import plan as planning
     from cluster_cli.render.stages import selected_stages
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import errors
-    from cluster_cli.runs.run import recorded
+    from cluster_cli.runs.outcome import collect_errors
+    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
     for name in nodes:
         workspace.host(name)
     names = [stage.name for stage in selected_stages(set(workspace.render().groups()), only, workspace.stages)]
-    listed = planning.stages_of(names, lab=workspace.topology.is_lab)
+    run_stages = planning.plan_stage_names(names, lab=workspace.topology.is_lab)
     arguments = {"nodes": nodes, "only": only}
-    with recorded(workspace, "plan", listed, arguments=arguments, plain=plain, detail=detail) as run:
-        plan = planning.plan(run, only=only, nodes=nodes, full=full)
+    with record_run(workspace, "plan", run_stages, arguments=arguments, plain=plain, detail=detail) as run:
+        plan = planning.compute_plan(run, only=only, nodes=nodes, full=full)
         run.code = plan.outcome.code
         if run.code == Exit.OK and plan.changes:
             run.code = Exit.CHANGES_PENDING
-    show_errors(errors(plan.outcome, run.folder, short_path(workspace)))
+    show_errors(collect_errors(plan.outcome, run.folder, short_path(workspace)))
     if output == "json":
         rows = [asdict(change) for change in plan.changes]
-        replaced = [each.document() for each in plan.replaced]
+        replaced = [service.document() for service in plan.replaced]
         document = {"schema_version": 1, "code": int(run.code), "changes": rows, "replaced": replaced}
         click.echo(json.dumps(document, indent=1))
     else:

@@ -1,4 +1,4 @@
-"""cluster recover"""
+"""Define the command `cluster recover`."""
 
 from typing import Any
 
@@ -20,8 +20,8 @@ def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None
     """Restart DATABASE after all of its nodes stopped. The node with the latest data starts first.
 
     The command asks every node for its replication position, and shows the positions. If
-    all nodes answer, the latest data is known, so you are not asked to confirm. In that case,
-    you can also use `cluster up` instead of this command.
+    all nodes answer, the command knows which node has the latest data, and does not ask for
+    confirmation. In that case, you can also use `cluster up` instead of this command.
 
     A node that does not answer may have writes that the other nodes lack, so the command
     stops. If that node is permanently lost, name it with --without. You must then confirm
@@ -29,6 +29,6 @@ def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None
 
     \b
     cluster recover main --dry-run         show the position of every node
-    cluster recover main --without db2     db2 is permanently lost
+    cluster recover main --without db2     recover without db2, which is lost
     """
     run_operation("recover", database, {"without": without}, **rest)

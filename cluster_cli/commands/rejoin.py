@@ -1,4 +1,4 @@
-"""cluster rejoin"""
+"""Define the command `cluster rejoin`."""
 
 from typing import Any
 
@@ -14,11 +14,11 @@ from cluster_cli.commands.options import node_argument
 @click.option("--clone", is_flag=True, help="Copy all data, even if the node could catch up by replication.")
 @operation_options
 def command(node: str, database: str | None, clone: bool, **rest: Any) -> None:
-    """Bring NODE back into its database cluster, for example a former primary or a node with outdated data.
+    """Bring NODE back into its database cluster. NODE can be a former primary, or have outdated data, for example.
 
-    The command compares the data of NODE with that of the other nodes. If NODE is
-    only behind, it resumes replication. If NODE has writes that the other nodes lack,
-    the command shows those writes, moves the data of NODE aside, and copies all data from
+    The command compares NODE's data with the data of the other nodes. If NODE merely
+    lags behind, NODE resumes replication. If NODE has writes that the other nodes lack,
+    the command shows those writes, moves NODE's data aside, and copies all data from
     a healthy node over TLS.
 
     A standby node (`standby` in the topology) that cannot resume replication also gets a full

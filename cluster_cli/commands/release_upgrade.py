@@ -1,4 +1,4 @@
-"""An upgrade to a new Debian release: nodes of a lab are created again, and machines are upgraded in place."""
+"""Upgrade nodes to a new Debian release. Lab nodes are re-created, and existing machines are upgraded in place."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -9,22 +9,27 @@ import click
 from cluster_cli.base import counts
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_replacement import replacement
-from cluster_cli.commands.node_traffic import apply_all
-from cluster_cli.commands.node_turns import Turn
-from cluster_cli.commands.package_upgrade import INSTALL, continued_first
-from cluster_cli.lab.workspace_lab import build_images, suite_of
+from cluster_cli.commands.node_replacement import replacement_change
+from cluster_cli.commands.node_traffic import apply_unverified
+from cluster_cli.commands.node_turns import NodeChange
+from cluster_cli.commands.package_upgrade import INSTALL_STAGE, interrupted_first
+from cluster_cli.lab.workspace_lab import build_images, node_suite
 from cluster_cli.operations.status.gather import gather
-from cluster_cli.operations.topology_change import Refusal, change
+from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade import packages, progress, system_tables
-from cluster_cli.operations.upgrade.losses import losses
-from cluster_cli.operations.upgrade.order import effects, in_order
-from cluster_cli.operations.upgrade.packages import System
+from cluster_cli.operations.upgrade.losses import data_only_on_node
+from cluster_cli.operations.upgrade.order import client_effects, order_nodes
+from cluster_cli.operations.upgrade.packages import NodeUpdates
 from cluster_cli.operations.upgrade.plan import NodePlan, UpgradePlan
-from cluster_cli.operations.upgrade.releases import ORDER, no_return, only_copy, versions
+from cluster_cli.operations.upgrade.releases import (
+    RELEASE_ORDER,
+    describe_data_at_risk,
+    describe_point_of_no_return,
+    version_changes,
+)
 from cluster_cli.render.node_edits.release import set_release
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import recorded
+from cluster_cli.runs.run import record_run
 from cluster_cli.topology import by_node
 from cluster_cli.topology.model import Topology
 
@@ -34,11 +39,11 @@ class ReleaseUpgrade:
     """An upgrade to a new release.
 
     Attributes:
-        nodes: The nodes to upgrade; empty for all.
+        nodes: The nodes to upgrade; empty for all nodes.
         release: The name of the new Debian release.
-        reboots: Collects the machines that need a reboot after the upgrade.
-        old: The release of each node before the upgrade.
-        incomplete: The machines whose earlier upgrade was interrupted.
+        reboots: The machines that need a reboot afterwards. The list is filled during the upgrade.
+        old_releases: Each node's release before the upgrade.
+        incomplete_nodes: The machines whose earlier upgrade was interrupted.
     """
 
     workspace: Workspace
@@ -46,134 +51,153 @@ class ReleaseUpgrade:
     nodes: Sequence[str]
     release: str
     reboots: list[str] = field(default_factory=list)
-    old: Mapping[str, str] = field(default_factory=dict)
-    incomplete: Sequence[str] = ()
+    old_releases: Mapping[str, str] = field(default_factory=dict)
+    incomplete_nodes: Sequence[str] = ()
 
     def plan(self) -> UpgradePlan:
-        """Return the plan. Raises ClusterError if a node does not answer, or has a newer release."""
+        """Return the plan. Raises ClusterError if a node is unreachable, or has a newer release."""
         topology, names = self.workspace.topology, self.nodes or tuple(self.workspace.topology.nodes)
-        releases = self.releases()
-        self.old = {node: release for node, release in releases.items() if node in names}
-        refuse_older(self.old, self.release, lab=topology.is_lab)
-        continued = (*self.incomplete, *progress.to_repeat(self.workspace))
+        releases = self.current_releases()
+        self.old_releases = {node: release for node, release in releases.items() if node in names}
+        refuse_downgrade(self.old_releases, self.release, lab=topology.is_lab)
+        interrupted = (*self.incomplete_nodes, *progress.nodes_to_repeat(self.workspace))
         document = gather(topology, self.workspace.inventory)
-        kept = {node: only_copy(topology, document, node) for node in self.old} if topology.is_lab else {}
-        kept = {node: f"because {data} would be lost" for node, data in kept.items() if data}
+        skipped = (
+            {node: describe_data_at_risk(topology, document, node) for node in self.old_releases}
+            if topology.is_lab
+            else {}
+        )
+        skipped = {node: f"because {data} would be lost" for node, data in skipped.items() if data}
         changing = [
             node
-            for node, release in self.old.items()
-            if (release != self.release or node in continued) and node not in kept
+            for node, release in self.old_releases.items()
+            if (release != self.release or node in interrupted) and node not in skipped
         ]
-        nodes = continued_first(in_order(topology, document, changing), continued)
+        nodes = interrupted_first(order_nodes(topology, document, changing), interrupted)
         return UpgradePlan(
             [
                 NodePlan(
                     node,
-                    versions=list(versions(self.old[node], self.release, self.workspace.host(node).groups)),
-                    effects=list(effects(topology, document, node)),
-                    losses=list(losses(topology, node)) if topology.is_lab else (),
-                    continues=node in continued,
+                    versions=list(
+                        version_changes(self.old_releases[node], self.release, self.workspace.host(node).groups)
+                    ),
+                    effects=list(client_effects(topology, document, node)),
+                    losses=list(data_only_on_node(topology, node)) if topology.is_lab else (),
+                    continues=node in interrupted,
                 )
                 for node in nodes
             ],
-            kept,
-            no_return(topology, nodes, [node for node, each in releases.items() if each != self.release]),
+            skipped,
+            describe_point_of_no_return(
+                topology, nodes, [node for node, current in releases.items() if current != self.release]
+            ),
         )
 
-    def releases(self) -> dict[str, str]:
+    def current_releases(self) -> dict[str, str]:
         """Return the current release of each node."""
         topology = self.workspace.topology
         if topology.is_lab:
-            refuse_own_image(topology)
-            return {node: suite_of(topology, node) for node in topology.nodes}
-        systems = packages.available(self.workspace.inventory.hosts)
-        self.incomplete = [node for node, system in systems.items() if system.upgrading]
+            refuse_custom_image(topology)
+            return {node: node_suite(topology, node) for node in topology.nodes}
+        systems = packages.query_updates(self.workspace.inventory.hosts)
+        self.incomplete_nodes = [node for node, system in systems.items() if system.upgrading]
         changing = self.nodes or tuple(systems)
-        refuse_open_updates(
+        refuse_pending_updates(
             {node: systems[node] for node in changing if systems[node].release != self.release},
-            (*self.incomplete, *progress.to_repeat(self.workspace)),
+            (*self.incomplete_nodes, *progress.nodes_to_repeat(self.workspace)),
         )
         return {node: system.release for node, system in systems.items()}
 
     def prepare(self, nodes: Sequence[str]) -> None:
-        """Build the images of new lab nodes before the first node changes."""
+        """In a lab, build the container images for the new nodes before the first node is changed."""
         if self.workspace.topology.is_lab:
-            click.echo("preparing the image of the new nodes", err=True)
+            click.echo("preparing the container image for the new nodes", err=True)
             build_images(self.workspace, nodes, self.release)
 
-    def turn(self, plan: NodePlan) -> Turn:
-        """Return how a node is changed.
+    def node_change(self, plan: NodePlan) -> NodeChange:
+        """Return the change that upgrades one node.
 
-        A lab node can be rolled back to its old release, unless it runs a database: an older MariaDB cannot use
-        a copy of the data of a newer one.
+        A lab node can be rolled back to its old release, unless it runs a database. An older MariaDB version
+        cannot use data that was copied from a newer version.
         """
         if self.workspace.topology.is_lab:
-            turn, old = replacement(plan.node, {"release": self.release}, self.options), self.old[plan.node]
-            reversible = old != self.release and plan.node not in by_node.databases(self.workspace.topology)
-            back = replacement(plan.node, {"release": old}, self.options).work if reversible else None
-            return replace(turn, put_back=back)
-        return Turn(plan.node, "is upgraded to the new release", partial(self.upgrade_in_place, plan.node))
+            node_change, old_release = (
+                replacement_change(plan.node, {"release": self.release}, self.options),
+                self.old_releases[plan.node],
+            )
+            reversible = old_release != self.release and plan.node not in by_node.databases(
+                self.workspace.topology
+            )
+            rollback = (
+                replacement_change(plan.node, {"release": old_release}, self.options).action
+                if reversible
+                else None
+            )
+            return replace(node_change, rollback=rollback)
+        return NodeChange(plan.node, "is upgraded to the new release", partial(self.upgrade_in_place, plan.node))
 
     def upgrade_in_place(self, node: str, workspace: Workspace) -> None:
-        """Upgrade a machine with apt, and apply its roles again, because some settings depend on the release."""
+        """Upgrade a machine with apt. Then apply its roles again, because some settings depend on the release."""
         arguments = {"node": node, "release": self.release}
         with (
-            recorded(workspace, "upgrade", [INSTALL], arguments=arguments, detail="quiet") as run,
-            run.stage(INSTALL, f"Upgrade {node} to {self.release}"),
+            record_run(workspace, "upgrade", [INSTALL_STAGE], arguments=arguments, detail="quiet") as run,
+            run.stage(INSTALL_STAGE, f"Upgrade {node} to {self.release}"),
         ):
-            if packages.upgrade_release(workspace.host(node), self.old[node], self.release):
+            if packages.upgrade_release(workspace.host(node), self.old_releases[node], self.release):
                 self.reboots.append(node)
-        apply_all(workspace, self.options, needed=[node])
-        system_tables.adapt(workspace, node)
+        apply_unverified(workspace, self.options, required=[node])
+        system_tables.upgrade_system_tables(workspace, node)
 
     def finish(self) -> None:
-        """After a whole lab was upgraded, set `lab.release` in the file, and remove `release` from the nodes."""
+        """If a whole lab was upgraded, replace the nodes' `release` with `lab.release` in the topology file."""
         workspace = Workspace.open(self.options.cluster)
         topology = workspace.topology
         if not topology.is_lab or topology.lab.release == self.release or self.nodes:
             return
-        others = [(node, suite) for node in topology.nodes if (suite := suite_of(topology, node)) != self.release]
-        ours = [node for node, each in topology.nodes.items() if each.release == self.release]
-        refusal = Refusal("the release was not set for the whole lab", "the nodes have it as their own setting")
-        edited = partial(set_release, release=self.release, others=others, nodes=ours)
-        changed = change(workspace, tuple(topology.nodes), edited, refusal)
+        others = [
+            (node, suite) for node in topology.nodes if (suite := node_suite(topology, node)) != self.release
+        ]
+        upgraded = [node for node, settings in topology.nodes.items() if settings.release == self.release]
+        refusal = Refusal("`lab.release` could not be set", "each upgraded node keeps its own `release` setting")
+        edit = partial(set_release, release=self.release, exceptions=others, nodes=upgraded)
+        changed = prepare_change(workspace, tuple(topology.nodes), edit, refusal)
         changed.write(workspace.paths.lock)
 
 
-def refuse_own_image(topology: Topology) -> None:
+def refuse_custom_image(topology: Topology) -> None:
     """Raise ClusterError if the lab uses a custom image (`lab.image`), which determines its release."""
     if topology.lab.image:
         raise ClusterError(
-            "the image of this lab determines its release",
+            "the release of this lab is determined by its custom image",
             where=f"lab.image: {topology.lab.image}",
-            hint="name a newer image there, then for each node: cluster node replace NODE",
+            hint="set `lab.image` to a newer image, then run for each node: cluster node replace NODE",
             code=Exit.USAGE,
         )
 
 
-def refuse_open_updates(systems: Mapping[str, System], continued: Collection[str]) -> None:
+def refuse_pending_updates(systems: Mapping[str, NodeUpdates], interrupted: Collection[str]) -> None:
     """Raise ClusterError if a node has not installed all updates of its current release.
 
     Args:
-        continued: The nodes whose upgrade was interrupted. They are not checked.
+        interrupted: The nodes whose upgrade was interrupted. They are not checked.
     """
     for node, system in systems.items():
         count = sum(not update.held for update in system.updates)
-        if count and node not in continued:
+        if count and node not in interrupted:
             raise ClusterError(
-                f"{node} cannot get a new release yet",
-                why=f"it lacks updates of the old one: {counts.count(count, 'package')}",
-                hint="install them first: cluster upgrade --all",
+                f"{node} cannot be upgraded to a new release yet",
+                why=f"its current release has pending updates for {counts.count(count, 'package')}",
+                hint="install the updates first: cluster upgrade --all",
                 code=Exit.USAGE,
             )
 
 
-def refuse_older(releases: Mapping[str, str], wanted: str, *, lab: bool) -> None:
-    """Raise ClusterError if a node has a newer release than the wanted one, or an unknown release."""
+def refuse_downgrade(releases: Mapping[str, str], target: str, *, lab: bool) -> None:
+    """Raise ClusterError if a node's release is unknown, or is newer than the target release."""
     for node, release in releases.items():
-        if release not in ORDER or ORDER.index(release) > ORDER.index(wanted):
-            why = "a system cannot return to an older release"
-            other = f", or: cluster node replace {node} --release {wanted}" if lab else ""
-            hint = f"choose a newer release{other}"
-            what = f"{node} has {release or 'an unknown release'}, and cannot get {wanted}"
-            raise ClusterError(what, why=why, hint=hint, code=Exit.USAGE)
+        if release not in RELEASE_ORDER or RELEASE_ORDER.index(release) > RELEASE_ORDER.index(target):
+            reason = "a system cannot be downgraded to an older release"
+            alternative = f", or: cluster node replace {node} --release {target}" if lab else ""
+            hint = f"choose a newer release{alternative}"
+            message = f"{node} runs {release or 'an unknown release'}, and cannot be upgraded to {target}"
+            raise ClusterError(message, why=reason, hint=hint, code=Exit.USAGE)

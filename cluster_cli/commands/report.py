@@ -1,4 +1,4 @@
-"""cluster report"""
+"""Define the command `cluster report`."""
 
 from pathlib import Path
 
@@ -17,7 +17,7 @@ from cluster_cli.commands.options import cluster_argument, output_option
 )
 @output_option
 def command(cluster: Path, name: str | None, write: Path | None, output: str) -> None:
-    """Print the path of the report of a past run, such as the last `cluster up`.
+    """Print the path of a past run's report. By default, the run is the last `cluster up`.
 
     The report is a single HTML file that you can share. With `-o json`, the command prints
     the report's data as JSON instead.
@@ -36,21 +36,22 @@ def command(cluster: Path, name: str | None, write: Path | None, output: str) ->
     runs = [run for run in rundir.newest_first(state) if (run.name == name if name else run.verb == "up")]
     if not runs:
         raise ClusterError(
-            f"there is no run {name}" if name else "there is no run yet",
-            hint=f"see all: cluster history {cluster}" if name else f"cluster up {cluster}",
+            f"there is no run named {name}" if name else "`cluster up` has not been run yet",
+            hint=f"list the runs: cluster history {cluster}" if name else f"cluster up {cluster}",
             code=Exit.USAGE,
         )
     path = runs[0].path / "report.html"
-    # The nodes and endpoints in a report come from the topology, so a later topology would falsify them.
+    # A report takes its nodes and endpoints from the current topology. If the topology has changed since the run,
+    # a rewritten report would show the wrong nodes and endpoints, so keep the stored report.
     is_stored = path.is_file() and path.with_suffix(".json").is_file()
     if not is_stored or runs[0].facts().get("topology_sha256") == workspace.sha256:
         write_report(workspace, runs[0])
     if write:
-        copy(path, write)
+        copy_report(path, write)
     click.echo(path.with_suffix(".json").read_text() if output == "json" else str(write or path))
 
 
-def copy(report: Path, target: Path) -> None:
+def copy_report(report: Path, target: Path) -> None:
     """Copy a report. Raises ClusterError if the target cannot be written."""
     from cluster_cli.base.errors import ClusterError
 
@@ -58,5 +59,5 @@ def copy(report: Path, target: Path) -> None:
     try:
         target.write_bytes(content)
     except OSError as error:
-        why = error.strerror or str(error)
-        raise ClusterError(f"{target} cannot be written", why=why, hint="choose another file") from None
+        reason = error.strerror or str(error)
+        raise ClusterError(f"{target} cannot be written", why=reason, hint="choose another file") from None

@@ -1,11 +1,11 @@
-"""cluster restore"""
+"""Define the command `cluster restore`."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
-from cluster_cli.commands.database_options import dry_option
+from cluster_cli.commands.database_options import dry_run_option
 from cluster_cli.commands.options import RenamedOption, cluster_option, output_option, plain_option, yes_option
 
 if TYPE_CHECKING:
@@ -40,11 +40,11 @@ if TYPE_CHECKING:
     metavar="PATTERN",
     help="Restore to just before the statement that matches this regular expression.",
 )
+@click.option("--since", metavar="TIME", help="Start time of the search for --before-query. Default: one day ago.")
 @click.option(
-    "--since", metavar="TIME", help="With --before-query: search from this time on. Default: one day ago."
-)
-@click.option(
-    "--table", metavar="SCHEMA.TABLE", help="Restore only this table, under a new name. The existing table stays."
+    "--table",
+    metavar="SCHEMA.TABLE",
+    help="Restore only this table, under a new name. The existing table is kept.",
 )
 @click.option(
     "--into",
@@ -58,7 +58,8 @@ if TYPE_CHECKING:
     "--from",
     "source",
     metavar="NODE",
-    help="Backup node to restore from. Default: the first one; with --node, the one with the latest data.",
+    help="Backup node to restore from. Default: the first backup node. With --node, the default is the "
+    "backup node with the latest data.",
 )
 @click.option(
     "--discard", "discard", is_flag=True, help="Delete the separate instance that `--to scratch` created."
@@ -70,10 +71,10 @@ if TYPE_CHECKING:
     "delete_previous",
     cls=RenamedOption,
     is_flag=True,
-    help="Delete the data from before the restore. --undo is then impossible.",
+    help="Delete the data from before the restore. After that, you cannot use --undo.",
 )
 @cluster_option
-@dry_option
+@dry_run_option
 @yes_option
 @plain_option
 @output_option
@@ -97,8 +98,8 @@ def command(
     plain: bool,
     output: str,
 ) -> None:
-    """Restore a database to a point in time, either as a copy on a backup node or over the running
-    database. Also restores files, caches, the topology and the secrets.
+    """Restore a database to a point in time, either as a copy on a backup node or in place of the
+    running database. The command also restores files, caches, the topology and the secrets.
 
     For a database, choose the target with --to, --node or --table. Instead of a database,
     you can name a cache or an entry under `backup.files`. To restore the topology and the
@@ -107,28 +108,28 @@ def command(
     --at gives the point in time: a date and time, or a GTID position (for MySQL, a
     GTID set as in `@@gtid_executed`). Alternatively, `--before-query PATTERN` restores to just
     before the statement that matches PATTERN, a case-insensitive regular expression. Exactly one
-    statement must match: --dry-run lists all that do, with their times and positions.
+    statement must match. --dry-run lists all matching statements, with their times and positions.
 
     `--to scratch` creates a separate instance on the backup node, and does not change the
     running database. The instance listens on a Unix socket until you delete it with
     --discard.
 
     `--to cluster` restores in place: it replaces the data of the running database on all of
-    its nodes. The database stays in use until the restored data is on the first node. Then
-    the database is unavailable: briefly with Galera, otherwise until all nodes have copied the data.
-    You must type the database's name to confirm. The nodes keep the previous data: --undo
-    returns to it, and --delete-previous deletes it. If the command is interrupted, repeat
-    it to continue.
+    its nodes. The database stays available until the restored data is on the first node. After
+    that, a Galera database is briefly unavailable. Any other database is unavailable until all
+    nodes have copied the data. You must type the database's name to confirm. The nodes keep the
+    previous data: --undo returns to that data, and --delete-previous deletes it. If the command
+    is interrupted, repeat it to continue.
 
     Files and caches are restored either to a new directory on this machine (`--into
     DIRECTORY`), or to their original paths on the nodes (`--to cluster`). With `--to cluster`,
-    existing files are moved aside, and a cache stops briefly. The topology and the secrets can
-    only be restored with --into.
+    existing files are moved aside, and a cache stops briefly. To restore the topology and the
+    secrets, you must use --into.
 
     --node restores one node of the running database, for example after its disk was
     lost or its data became corrupt. The node gets the latest backup and the binary logs,
-    and then replicates the remaining changes from the other nodes, which stay in use. If
-    the node takes writes, run `cluster switchover` first. As with `--to cluster`,
+    and then replicates the remaining changes from the other nodes, which stay available. If
+    the node accepts writes, run `cluster switchover` first. As with `--to cluster`,
     you can repeat an interrupted command, and use --undo and --delete-previous.
 
     --table restores one table under the name `TABLE_restored_TIME`, without foreign keys and
@@ -144,37 +145,37 @@ def command(
     cluster restore uploads --to cluster                         files under backup.files.uploads
     cluster restore cluster --into shop-as-it-was                topology and secrets
     """
-    from cluster_cli.operations.backups.nodes import selection
+    from cluster_cli.operations.backups.nodes import resolve_selection
     from cluster_cli.operations.backups.restoring import RestoreRequest
     from cluster_cli.render.workspace import Workspace
 
     if dry and (undo or delete_previous or discard):
         raise click.UsageError("--dry-run cannot be used with --undo, --delete-previous or --discard")
     workspace = Workspace.open(cluster)
-    target, source = chosen_nodes(workspace, database, node, source)
+    target, source = target_and_source(workspace, database, node, source)
     request = RestoreRequest(database, at, backup, source, dry=dry, plain=plain, target=target)
-    names = selection(workspace, database)
+    names = resolve_selection(workspace, database)
     if target:
         if any((at, to, pattern, since, table, folder, discard, undo and delete_previous)):
             raise click.UsageError("--node can only be combined with --backup, --undo or --delete-previous")
-        run_on_node(workspace, request, yes=yes, undo=undo, delete_previous=delete_previous, output=output)
+        run_node_restore(workspace, request, yes=yes, undo=undo, delete_previous=delete_previous, output=output)
         return
     if folder or (database and not names.databases):
         if any((at, pattern, table, discard)):
             raise click.UsageError(
-                "files have no point in time; choose a backup with --backup, or omit it for the latest"
+                "files cannot be restored to a point in time; choose a backup with --backup (default: the latest)"
             )
         result = restore_files(
             workspace, request, names, to, folder, yes=yes, undo=undo, delete_previous=delete_previous
         )
-        click.echo(result.as_json() if output == "json" else files_result(result))
+        click.echo(result.as_json() if output == "json" else describe_restored_files(result))
         return
     if table and to:
-        raise click.UsageError("--table restores beside the existing table; remove --to")
-    only_search = pattern and dry and not (to or table)
-    if sum(map(bool, (to or discard, undo, delete_previous, table, only_search))) != 1:
+        raise click.UsageError("--table restores a copy next to the existing table; remove --to")
+    search_only = pattern and dry and not (to or table)
+    if sum(map(bool, (to or discard, undo, delete_previous, table, search_only))) != 1:
         raise click.UsageError(
-            "use one of --to scratch, --to cluster, --node NODE, --table, --discard, --undo, --delete-previous"
+            "use one of: --to scratch, --to cluster, --node NODE, --table, --discard, --undo, --delete-previous"
         )
     result = run_restore(
         workspace,
@@ -197,7 +198,7 @@ def command(
             click.echo(line, err=line.startswith("next:"))
 
 
-def chosen_nodes(
+def target_and_source(
     workspace: "Workspace", database: str | None, node: str | None, source: str | None
 ) -> tuple[str | None, str | None]:
     """Return the database node to restore, and the backup node to restore from.
@@ -206,14 +207,17 @@ def chosen_nodes(
     """
     databases = workspace.topology.databases
     candidates = [databases[database]] if database in databases else list(databases.values())
-    if node is None or any(node in each.nodes for each in candidates):
+    if node is None or any(node in candidate.nodes for candidate in candidates):
         return node, source
     if source:
-        raise click.UsageError(f"{node} is not a node of {database or 'a database'}; --from names the backup node")
+        raise click.UsageError(
+            f"{node} is not a node of {database or 'any database'}; --node must name a database node, "
+            "and --from a backup node"
+        )
     return None, node
 
 
-def run_on_node(
+def run_node_restore(
     workspace: "Workspace", request: "RestoreRequest", *, yes: bool, undo: bool, delete_previous: bool, output: str
 ) -> None:
     """Restore one node, undo its restore, or delete its previous data. Then print the result."""
@@ -232,13 +236,13 @@ def run_on_node(
         click.echo(
             f"{request.target} was restored from {result.node} to {result.result['to']}, and is in use again"
         )
-        click.echo(f"next: check it, then: {delete}; to go back: --undo instead", err=True)
+        click.echo(f"next: check the node, then: {delete}; to go back, use --undo instead", err=True)
 
 
 def restore_files(
     workspace: "Workspace",
     request: "RestoreRequest",
-    names: "Selection",
+    selection: "Selection",
     to: str | None,
     folder: Path | None,
     *,
@@ -246,19 +250,21 @@ def restore_files(
     undo: bool,
     delete_previous: bool,
 ) -> "RestoreResult":
-    """Restore files of nodes, or the topology and the secrets."""
+    """Restore files that were backed up from nodes, or restore the topology and the secrets."""
     from cluster_cli.operations.backups import filesets, own_files
 
-    if names.own and folder and request.database and not (to or undo or delete_previous):
+    if selection.own_files and folder and request.database and not (to or undo or delete_previous):
         return own_files.restore_into(workspace, request, folder)
     if (
-        len(names.sets) != 1
-        or names.databases
+        len(selection.sets) != 1
+        or selection.databases
         or sum(map(bool, (folder, to == "cluster", undo, delete_previous))) != 1
     ):
-        ways = "cluster restore NAME --into DIRECTORY, --to cluster, --undo or --delete-previous"
-        raise click.UsageError(f"to restore files of nodes: {ways}; topology and secrets: --into DIRECTORY")
-    name = names.sets[0]
+        usage = "cluster restore NAME --into DIRECTORY, --to cluster, --undo or --delete-previous"
+        raise click.UsageError(
+            f"to restore files from nodes, use: {usage}; to restore the topology and secrets, use --into DIRECTORY"
+        )
+    name = selection.sets[0]
     if folder:
         return filesets.restore_into(workspace, name, request, folder)
     operation = (
@@ -267,16 +273,17 @@ def restore_files(
     return operation(workspace, name, request, yes)
 
 
-def files_result(done: "RestoreResult") -> str:
-    """Return the result in words."""
-    result, verb = done.result, "would be restored" if done.dry else "restored"
-    if "files" in result:
-        return f"{', '.join(result['files'])} and the secrets of {result['id']}: {verb} to {result['into']}"
-    if "into" in result:
-        return f"{', '.join(result['copies'].values())}: {verb} to {result['into']}"
-    if "copies" in result:
-        return f"{', '.join(result['copies'].values())}: {verb} on {', '.join(result['nodes'])}"
-    return f"done on {', '.join(result['nodes'])}"
+def describe_restored_files(restored: "RestoreResult") -> str:
+    """Return a line that says which files were restored, and to where."""
+    details, verb = restored.result, "would be restored" if restored.dry else "restored"
+    if "files" in details:
+        file_names = ", ".join(details["files"])
+        return f"{file_names} and the secrets from backup {details['id']}: {verb} to {details['into']}"
+    if "into" in details:
+        return f"{', '.join(details['copies'].values())}: {verb} to {details['into']}"
+    if "copies" in details:
+        return f"{', '.join(details['copies'].values())}: {verb} on {', '.join(details['nodes'])}"
+    return f"done on {', '.join(details['nodes'])}"
 
 
 def run_restore(
@@ -291,11 +298,11 @@ def run_restore(
     undo: bool,
     delete_previous: bool,
 ) -> "RestoreResult":
-    """Do what the options ask for: restore, discard the separate instance, undo, or delete the previous data."""
+    """Run the selected operation: restore, discard the separate instance, undo, or delete the previous data."""
     from cluster_cli.operations.backups import in_place, one_table, restoring, statement_search
 
-    # Do not search again when continuing an in-place restore. The statement is then in the binary logs from
-    # before the restore, which the search does not read.
+    # Do not search again when continuing an in-place restore. The search would not find the statement, because it
+    # does not read the binary logs from before the restore.
     if search[0] and not (to == "cluster" and in_place.has_unfinished_restore(workspace, request)):
         search_result = statement_search.find_statement(workspace, request, search[0], search[1])
         if isinstance(search_result, restoring.RestoreResult):
@@ -314,22 +321,24 @@ def run_restore(
 
 
 def result_lines(
-    done: "RestoreResult", to: str | None, client: str, *, quiet: bool, undo: bool
+    restored: "RestoreResult", to: str | None, client: str, *, quiet: bool, undo: bool
 ) -> tuple[str, ...]:
     """Return the lines to print at the end: the result and the next step."""
     if quiet:
         return ()
     if undo:
-        return (f"{done.database} has its previous data again",)
-    if "table" in done.result:
-        return (f"{done.result['table']} has {done.result['rows']} rows, from {done.result['to']}",)
+        return (f"{restored.database} has its previous data again",)
+    if "table" in restored.result:
+        return (f"{restored.result['table']} has {restored.result['rows']} rows, as of {restored.result['to']}",)
     if to == "cluster":
         return (
-            f"{done.database} was restored to {done.result['to']}",
-            f"next: check it, then: cluster restore {done.database} --delete-previous; to go back: --undo",
+            f"{restored.database} was restored to {restored.result['to']}",
+            f"next: check the data, then: cluster restore {restored.database} --delete-previous; "
+            "to go back, use --undo instead",
         )
-    socket = done.result["socket"]
+    socket = restored.result["socket"]
     return (
-        f"{done.database} was restored to a separate instance on {done.node} in {done.result['seconds']:.1f} s",
-        f"next: cluster exec -n {done.node} -- {client} --socket={socket} -e ...",
+        f"{restored.database} was restored to a separate instance on backup node {restored.node} "
+        f"in {restored.result['seconds']:.1f} s",
+        f"next: cluster exec -n {restored.node} -- {client} --socket={socket} -e ...",
     )

@@ -1,4 +1,4 @@
-"""cluster schema"""
+"""Define the command `cluster schema`."""
 
 import json
 
@@ -9,8 +9,8 @@ import click
 def command() -> None:
     """Print the JSON Schema of topology.yml. Editors use it for completion and hover text.
 
-    `cluster init` writes the schema beside topology.yml. The first line of topology.yml
-    tells editors the name of the schema.
+    `cluster init` writes the schema to a file next to topology.yml. The first line of
+    topology.yml tells editors the name of that file.
     """
     from cluster_cli.topology.schema import schema
 

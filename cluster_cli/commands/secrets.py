@@ -1,4 +1,4 @@
-"""cluster secrets"""
+"""Define the command `cluster secrets` and its subcommands."""
 
 import json
 from pathlib import Path
@@ -20,7 +20,7 @@ from cluster_cli.commands.options import (
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: str | None, output: str) -> None:
-    """List, show and change the cluster's passwords and keys. By default, list them but not their values.
+    """List, show and change the cluster's passwords and keys. By default, list them without their values.
 
     `cluster up` creates missing secrets. They are stored encrypted in secrets.yml, in the
     directory of the topology. Back up secrets.yml and its encryption key. The key is in
@@ -62,17 +62,18 @@ def list_secrets(cluster: Path, output: str) -> None:
 def show(cluster: Path, name: str) -> None:
     """Print the value of the secret NAME, and nothing else, to standard output.
 
-    There is no confirmation, even on a terminal. `cluster history` records that the secret was shown, and to whom.
+    The command does not ask for confirmation, even on a terminal. `cluster history` records
+    that the secret was shown, and to whom.
 
     \b
     cluster secrets show stats_password -C shop | wl-copy
     """
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
     from cluster_cli.security.secrets.store import Secrets
 
     workspace = Workspace.open(cluster)
-    with noted(workspace, "secrets-show", {"secret": name}, locked=False):
+    with record_command(workspace, "secrets-show", {"secret": name}, locked=False):
         value = Secrets.open(workspace.paths.secrets, workspace.topology.name).get(name)
     click.echo(value.rstrip("\n"))
 
@@ -83,16 +84,16 @@ def show(cluster: Path, name: str) -> None:
 @click.option(
     "--keep-old",
     is_flag=True,
-    help="Pause the rotation while both the old and the new value work, so that you can update your applications. "
-    "To finish, repeat the command without this option.",
+    help="Pause the rotation at the step where both the old and the new value are valid, so that you can update "
+    "your applications. To finish, repeat the command without this option.",
 )
 @plain_option
 @click.pass_context
 def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, plain: bool) -> None:
     """Change the secret NAME in three steps. Each step runs on all nodes that use the secret.
 
-    First the nodes accept the new value as well as the old one, then they use the
-    new one, then they reject the old one. Each step is a recorded run like `up`, and
+    First, the nodes accept the new value as well as the old value. Second, they use the
+    new value. Third, they reject the old value. Each step is a recorded run like `up`, and
     is verified before the next one starts. If a step fails or is interrupted, run
     the same command again to continue. You can run `cluster up` in between.
 
@@ -109,12 +110,12 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
     from cluster_cli.security.secrets.store import Secrets
 
     workspace = Workspace.open(cluster)
-    declaration = rotation.rotatable(workspace, name)
+    declaration = rotation.require_rotatable(workspace, name)
     secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
     step: Step | None = rotation.current_step(secrets, declaration)
     continue_command = f"cluster secrets rotate {name} -C {short_path(workspace)}"
     while step:
-        click.echo(f"{name}: {rotation.WORDS[step]}", err=True)
+        click.echo(f"{name}: {rotation.STEP_DESCRIPTIONS[step]}", err=True)
         code = rotate_step(workspace, declaration, step, plain=plain, debug=context.find_root().obj.debug)
         if code != Exit.OK:
             click.echo(f"next: the rotation stopped at this step; continue with: {continue_command}", err=True)
@@ -127,41 +128,43 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
     click.echo(f"{name} has a new value")
 
 
-@command.command(short_help="Encrypt the secrets file with another key.")
+@command.command(short_help="Encrypt the secrets file with a new key.")
 @cluster_argument
 def rekey(cluster: Path) -> None:
     """Encrypt the secrets file (secrets.yml) with a new key. The secrets keep their values; no node is contacted.
 
-    Use this command if somebody may have seen the encryption key; then also replace the secrets
-    with `cluster secrets rotate`. If the command is interrupted, run it again: the secrets stay
-    readable. Copy the new key to other machines that manage the cluster, to CI and to your
-    backup.
+    Use this command if somebody may have seen the encryption key. In that case, also replace the
+    secrets with `cluster secrets rotate`. If the command is interrupted, the secrets stay
+    readable; run the command again. Afterwards, copy the new key to other machines that manage
+    the cluster, to CI and to your backup.
 
-    The old key is kept next to the new one, so that other files encrypted with it stay
-    readable, such as the private key of a certificate that you supplied.
+    The old key is kept next to the new key, so that other files encrypted with the old key
+    stay readable. An example is the private key of a certificate that you supplied.
 
     If the key comes from a helper program, or the secrets are kept with sops, the
-    command shows how to change the key there.
+    command shows how to change the key with that program.
     """
     from cluster_cli.operations.shared_key import clusters_with_same_key
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
     from cluster_cli.security.secrets.playbook_secrets import refuse_files_with_old_key
     from cluster_cli.security.secrets.rekey import rekey as change_key
-    from cluster_cli.security.secrets.rekey import replaceable
+    from cluster_cli.security.secrets.rekey import require_replaceable_key
     from cluster_cli.security.secrets.store import Secrets
 
     workspace = Workspace.open(cluster)
     refuse_files_with_old_key(workspace.topology, workspace.paths)
     secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
-    key = replaceable(secrets)
+    key = require_replaceable_key(secrets)
     if not key.is_managed:
-        others = ", ".join(clusters_with_same_key(workspace)) or "no other cluster that was used on this machine"
-        click.echo(f"{key.path} is your own key file; it is also the key of: {others}", err=True)
-        click.echo("other programs and machines that use this file need the new key, and the old one", err=True)
-    with noted(workspace, "secrets-rekey", {}):
+        others = ", ".join(clusters_with_same_key(workspace)) or "none found on this machine"
+        click.echo(f"{key.path} is a key file that you supplied; other clusters that use it: {others}", err=True)
+        click.echo("other programs and machines that use this file need both the new and the old key", err=True)
+    with record_command(workspace, "secrets-rekey", {}):
         path = change_key(secrets)
     click.echo(f"{workspace.paths.secrets} is encrypted with a new key: {path}")
-    for old in key.old[:1]:
-        click.echo(f"the old key is kept for other files that are encrypted with it: {old.path}", err=True)
-    click.echo("next: copy the file and its keys to your backup, and the keys to other control machines", err=True)
+    for old_key in key.old_keys[:1]:
+        click.echo(f"the old key is kept for other files that are encrypted with it: {old_key.path}", err=True)
+    click.echo(
+        "next: back up the secrets file and its keys, and copy the keys to other control machines", err=True
+    )

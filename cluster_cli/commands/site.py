@@ -1,21 +1,21 @@
-"""cluster site"""
+"""Define the command group `cluster site`."""
 
 import click
 
 from cluster_cli.commands import site_changes, site_link
 
 
-@click.group(name="site", short_help="Move the writes between sites, or cut a lab's site off.")
+@click.group(name="site", short_help="Move the writes between sites, or cut off a site in a lab.")
 def command() -> None:
     """Work with the sites of a cluster. A site consists of the nodes that have the same `site` in the topology.
 
     \b
-    cluster site switch west               let west take the writes, without losing data
-    cluster site promote west              let west take the writes after the other site was lost
-    cluster site rejoin east               make east a replica again; save its extra writes
+    cluster site switch west               move the writes to west, without losing data
+    cluster site promote west              move the writes to west after the other site was lost
+    cluster site rejoin east               make east a replica again; save its unreplicated writes
     cluster site writes east               show the writes that rejoin saved
     cluster site cut west                  in a lab: drop all packets to and from other sites
-    cluster site reconnect                 end the cut
+    cluster site reconnect                 reconnect all sites after a cut
     """
 
 

@@ -1,4 +1,4 @@
-"""cluster site switch, promote, rejoin and writes"""
+"""Define the subcommands `switch`, `promote`, `rejoin` and `writes` of `cluster site`."""
 
 import json
 from collections.abc import Callable, Collection, Mapping
@@ -14,7 +14,7 @@ from cluster_cli.commands.options import cluster_option, output_option
 if TYPE_CHECKING:
     from cluster_cli.databases.live import LiveShare
     from cluster_cli.databases.mode import Operation
-    from cluster_cli.operations.sites.caches import AtSite
+    from cluster_cli.operations.sites.caches import CacheSiteCommand
 
 site_argument = click.argument("site", shell_complete=database_names)
 
@@ -23,14 +23,15 @@ site_argument = click.argument("site", shell_complete=database_names)
 @site_argument
 @operation_options
 def switch(site: str, **rest: Any) -> None:
-    """Move the writes to SITE, without losing any data. Both sites must work.
+    """Move the writes to SITE, without losing any data. Both sites must be healthy.
 
     A database or share with two sites has two entries in the topology, such as `main` and `main-west`.
-    Name one of them as SITE. Or name a location, such as `west`, to move all its databases, shares and caches.
+    Give one of these entries as SITE. To move all databases, shares and caches at once, give a location
+    as SITE, such as `west`. A location is a value of the nodes' `site` field.
 
-    The other site stops its writes, SITE applies the last ones and takes over, and the other site
-    follows it. Clients must connect again. If the command is interrupted, the nodes finish the move by
-    themselves. The topology's `hook` then runs only if you repeat the command.
+    The other site stops accepting writes. SITE applies the remaining writes and takes over. The other site
+    then replicates from SITE. Clients must reconnect. If the command is interrupted, the nodes finish the
+    move by themselves, but you must repeat the command to run the topology's `hook`.
 
     \b
     cluster site switch main-west          move the writes of database main to its second site
@@ -42,18 +43,21 @@ def switch(site: str, **rest: Any) -> None:
     run_on_sites("site-switch", operation, operation, caches.Switch(site), site, {}, **rest)
 
 
-@click.command(short_help="Let a site take the writes after the other one was lost.")
+@click.command(short_help="Move the writes to a site after the other site was lost.")
 @site_argument
 @operation_options
 def promote(site: str, **rest: Any) -> None:
-    """Move the writes to SITE, although the other site cannot hand them over.
+    """Move the writes to SITE, even if the other site cannot hand them over.
 
     SITE is a database, a share or a location, as for `site switch`. A location includes its caches.
 
     The command shows what SITE has received and how many seconds of writes are probably
-    missing. You must type the name to confirm. If the other site answers, it is made
-    read-only. If it does not answer and the topology has a `witness`, the command waits until that site
-    stops taking writes. Without a witness, you must power that site off before you confirm.
+    missing. To confirm, you must type the name that the command shows.
+
+    If the other site answers, the command makes it read-only. If the other site does not answer
+    and the topology has a `witness`, the command waits until that site stops accepting writes.
+    If the other site does not answer and there is no witness, you must power that site off
+    before you confirm.
 
     When the other site is back, `cluster site rejoin` saves the missing writes.
 
@@ -67,26 +71,26 @@ def promote(site: str, **rest: Any) -> None:
     run_on_sites("site-promote", operation, operation, caches.Promotion(site), site, {}, **rest)
 
 
-@click.command(short_help="Make a site a replica of the site that takes the writes.")
+@click.command(short_help="Make a site a replica of the site that accepts writes.")
 @site_argument
 @click.option(
     "--clone",
     is_flag=True,
-    help="Always make a new copy of all data. Also continue if the extra writes cannot be saved.",
+    help="Always make a new copy of all data. Also continue if the unreplicated writes cannot be saved.",
 )
 @operation_options
 def rejoin(site: str, clone: bool, **rest: Any) -> None:
-    """Let SITE follow the active site again, for example after a disaster.
+    """Make SITE a replica of the active site again, for example after a disaster.
 
     SITE is a database, a share or a location, as for `site switch`. Caches and shares resume replication
-    automatically. For a share, the command waits until its copy is complete.
+    automatically. For a share, the command waits until SITE has a complete copy of the files.
 
-    If a database has writes that the active site lacks, the command saves them to a file, and lists the
-    tables that they change. It then moves the database's files aside, and copies all data from the
+    If a database has writes that the active site lacks, the command saves these writes to a file, and lists
+    the tables that they change. The command then moves the database's files aside, and copies all data from the
     active site. If the command is interrupted, repeat it.
 
     \b
-    cluster site rejoin east --dry-run     show the state, and the number of extra writes
+    cluster site rejoin east --dry-run     show the state, and the number of unreplicated writes
     cluster site rejoin east
     """
     from cluster_cli.operations.sites import rejoin as operation
@@ -97,30 +101,34 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
 
 @click.command(short_help="Show the unreplicated writes that `rejoin` saved.")
 @site_argument
-@click.option("--sql", is_flag=True, help="Print the latest saved writes as SQL. Lines with ### show each row.")
+@click.option(
+    "--sql",
+    is_flag=True,
+    help="Print the latest saved writes as SQL. Lines that start with ### show the changed rows.",
+)
 @cluster_option
 @output_option
 def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
-    """List the writes of SITE that never reached the active site. `cluster site rejoin` saved them.
+    """List the writes of SITE that never reached the active site. `cluster site rejoin` saves these writes.
 
     Review the writes before you apply them. A saved UPDATE can overwrite newer data, and a saved
     INSERT fails if another row now has the same key.
 
     For a share, the command lists the files that `cluster site rejoin` replaced or deleted on SITE.
-    Not every file is a lost write. Some are old versions of files that changed on the active site.
+    Not every listed file is a lost write. Some are old versions of files that changed on the active site.
 
     \b
-    cluster site writes main                                  the tables, and the number of rows
-    cluster site writes main --sql | grep '^###'              every changed row
-    cluster site writes main --sql | cluster db shell main-west    apply them to the active site
+    cluster site writes main                                  list the tables and the number of rows
+    cluster site writes main --sql | grep '^###'              show every changed row
+    cluster site writes main --sql | cluster db shell main-west    apply the writes to the active site
     """
-    from cluster_cli.databases.live import Live, LiveShare
-    from cluster_cli.operations.sites.extra_writes import print_file, saved_writes, summary
-    from cluster_cli.operations.sites.selection import named_sites
+    from cluster_cli.databases.live import LiveDatabase, LiveShare
+    from cluster_cli.operations.sites.extra_writes import print_file, saved_writes, summary_lines
+    from cluster_cli.operations.sites.selection import resolve_site_name
     from cluster_cli.render.workspace import Workspace
 
     workspace = Workspace.open(cluster)
-    name, *others = named_sites(workspace.topology, site)
+    name, *others = resolve_site_name(workspace.topology, site)
     if others:
         raise click.UsageError(f"{site} has several databases or shares; name one: {', '.join([name, *others])}")
     if name not in workspace.topology.databases:
@@ -128,41 +136,43 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
             raise click.UsageError(f"{name} is a share, and --sql is only for databases")
         show_saved_files(LiveShare(name, workspace.topology.shares[name], workspace), output)
         return
-    live = Live(
-        name, workspace.topology.databases[name], workspace, tell=lambda _, text: click.echo(text, err=True)
+    live = LiveDatabase(
+        name, workspace.topology.databases[name], workspace, report=lambda _, text: click.echo(text, err=True)
     )
     saved = saved_writes(live)
     if sql:
         click.get_current_context().exit(int(print_file(live, *saved[0]) != 0))
     if output == "json":
-        rows = [{"node": node, **each} for node, each in saved]
+        rows = [{"node": node, **entry} for node, entry in saved]
         click.echo(json.dumps({"schema_version": 1, "database": name, "saved": rows}, indent=1))
     else:
-        click.echo("\n".join(line for node, each in saved for line in summary(node, each)))
+        click.echo("\n".join(line for node, entry in saved for line in summary_lines(node, entry)))
         click.echo(f"next: cluster site writes {name} --sql | grep '^###'", err=True)
 
 
 def show_saved_files(live: "LiveShare", output: str) -> None:
-    """Print the files that a site of a share has saved. Raises ClusterError if there are none."""
+    """List the files that were saved when a share's site rejoined. Raises ClusterError if there are none."""
     from cluster_cli.base.errors import ClusterError
-    from cluster_cli.operations.sites.shares import saved_files, summary
+    from cluster_cli.operations.sites.shares import saved_files, summary_lines
 
     if not (saved := saved_files(live)):
-        hint = f"a site saves files while it begins to follow; to wait for that: cluster site rejoin {live.name}"
+        hint = f"files are saved when a site becomes a replica; to wait for that: cluster site rejoin {live.name}"
         raise ClusterError(f"no files of {live.name} have been saved", hint=hint)
     if output == "json":
         rows = [{"folder": folder, "files": files} for folder, files in saved.items()]
         click.echo(json.dumps({"schema_version": 1, "share": live.name, "saved": rows}, indent=1))
     else:
-        click.echo("\n".join(summary(live, saved)))
-        click.echo("next: copy the files that you want to a mount of the active site", err=True)
+        click.echo("\n".join(summary_lines(live, saved)))
+        click.echo(
+            "next: copy the files that you need into the share, through a mount at the active site", err=True
+        )
 
 
 def run_on_sites(
     verb: str,
-    for_databases: object,
-    for_shares: object,
-    for_caches: "AtSite | None",
+    database_operation: object,
+    share_operation: object,
+    cache_operation: "CacheSiteCommand | None",
     site: str,
     options: Mapping[str, Any],
     *,
@@ -170,19 +180,19 @@ def run_on_sites(
     output: str,
     **rest: bool,
 ) -> None:
-    """Run a command on each database, share and cache that `site` names. JSON output has a document for each."""
-    from cluster_cli.databases.operation import Request, operate
-    from cluster_cli.operations.sites.selection import caches_at, named_sites
+    """Run a command on each database, share and cache that `site` names. JSON output has one document for each."""
+    from cluster_cli.databases.operation import Request, run_operation
+    from cluster_cli.operations.sites.selection import caches_at, resolve_site_name
     from cluster_cli.render.workspace import Workspace
 
     topology = Workspace.open(cluster).topology
-    names = named_sites(topology, site, or_caches=bool(for_caches))
-    operations = {name: for_databases if name in topology.databases else for_shares for name in names}
-    if for_caches:
-        operations |= dict.fromkeys(caches_at(topology, site), for_caches)
+    names = resolve_site_name(topology, site, allow_caches=bool(cache_operation))
+    operations = {name: database_operation if name in topology.databases else share_operation for name in names}
+    if cache_operation:
+        operations |= dict.fromkeys(caches_at(topology, site), cache_operation)
 
     def run(name: str) -> None:
-        result = operate(cluster, Request(verb, name, options, **rest), cast("Operation", operations[name]))
+        result = run_operation(cluster, Request(verb, name, options, **rest), cast("Operation", operations[name]))
         if output == "json":
             click.echo(result.as_json(verb))
 
@@ -194,9 +204,10 @@ def run_on_sites(
 
 
 def run_despite_failures(names: Collection[str], run: Callable[[str], None]) -> None:
-    """Call `run` for each name, so that one failure does not keep other services down. Raise ClusterError last.
+    """Call `run` for each name even if a call fails, so that one failure does not keep other services down.
 
-    Stop at once if the user does not confirm, or if another run has the lock.
+    If any call failed, raise ClusterError at the end. If the user does not confirm, or if another run holds the
+    lock, stop at once.
     """
     from cluster_cli.base.errors import ClusterError, Exit
 
@@ -210,7 +221,10 @@ def run_despite_failures(names: Collection[str], run: Callable[[str], None]) -> 
             click.echo(f"error: {error}", err=True)
             failures.append((name, error))
     if failures:
-        what, first = f"the command failed for {', '.join(name for name, _ in failures)}", failures[0][1]
+        message, first_error = f"the command failed for {', '.join(name for name, _ in failures)}", failures[0][1]
         raise ClusterError(
-            what, why="; ".join(each.what for _, each in failures), hint=first.hint, code=first.code
+            message,
+            why="; ".join(failure.what for _, failure in failures),
+            hint=first_error.hint,
+            code=first_error.code,
         )

@@ -1,4 +1,4 @@
-"""cluster ssh"""
+"""Define the command `cluster ssh`."""
 
 import shlex
 from pathlib import Path
@@ -14,9 +14,9 @@ from cluster_cli.commands.options import cluster_option, node_argument
 @click.argument("words", nargs=-1, metavar="[COMMAND]...", type=click.UNPROCESSED)
 @click.pass_context
 def command(context: click.Context, cluster: Path, node: str, words: tuple[str, ...]) -> None:
-    """Open a shell on NODE, or run COMMAND there, over the SSH connection that Ansible uses.
+    """Open a shell on NODE, or run COMMAND there, through the SSH connection that Ansible uses.
 
-    The host key is checked. The exit code is that of the remote shell. The connection and the
+    The host key is checked. The command exits with the remote shell's exit code. The connection and the
     command are recorded in `cluster history`.
 
     \b
@@ -28,13 +28,13 @@ def command(context: click.Context, cluster: Path, node: str, words: tuple[str, 
 
     from cluster_cli.nodes import ssh
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
 
     workspace = Workspace.open(cluster)
     argv = ssh.argv(workspace.host(node), tty=not words)
     command_line = [words[0] if len(words) == 1 else shlex.join(words)] if words else []
-    signal.signal(signal.SIGINT, lambda *_: None)  # the shell handles Ctrl-C
-    with noted(workspace, "ssh", {"node": node, "words": command_line}, locked=False) as link:
+    signal.signal(signal.SIGINT, lambda *_: None)  # ignore Ctrl-C here, because the remote shell handles it
+    with record_command(workspace, "ssh", {"node": node, "words": command_line}, locked=False) as record:
         code = subprocess.run([*argv, *command_line], check=False).returncode
-        link.code = code
+        record.code = code
     context.exit(code if code >= 0 else 128 - code)

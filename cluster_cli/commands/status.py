@@ -1,4 +1,4 @@
-"""cluster status"""
+"""Define the command `cluster status`."""
 
 import json
 from pathlib import Path
@@ -35,10 +35,10 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.console import show
-    from cluster_cli.commands.show.status import table
+    from cluster_cli.commands.show.status import status_screen
     from cluster_cli.commands.show.watch import watch as watch_status
     from cluster_cli.lab.workspace_lab import is_down
-    from cluster_cli.nodes.lock.current_run import at_work_here, sentence
+    from cluster_cli.nodes.lock.current_run import active_local_run, describe_run
     from cluster_cli.operations.drills.last import last_drills
     from cluster_cli.operations.removed_nodes import removed_nodes
     from cluster_cli.operations.status.gather import gather
@@ -46,30 +46,30 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
 
     workspace = Workspace.open(cluster)
     removed = removed_nodes(workspace)
-    location = "" if short_path(workspace) == "." else f" -C {short_path(workspace)}"
+    cluster_flag = "" if short_path(workspace) == "." else f" -C {short_path(workspace)}"
 
     def read_status() -> dict[str, Any]:
         document = gather(workspace.topology, workspace.inventory)
-        document["at_work"] = document["at_work"] or at_work_here(workspace.paths.lock)
+        document["at_work"] = document["at_work"] or active_local_run(workspace.paths.lock)
         document["removed_nodes"] = removed
         document["drills"] = last_drills(workspace.paths.state, document["runs"])
-        document["next"] = [f"{command}{location}" for command in document["next"]]
+        document["next"] = [f"{command}{cluster_flag}" for command in document["next"]]
         return document
 
     if watch:
         watch_status(read_status, every, as_json=output == "json")
         return
-    if output != "json" and not at_work_here(workspace.paths.lock) and is_down(workspace):
+    if output != "json" and not active_local_run(workspace.paths.lock) and is_down(workspace):
         click.echo(f"the lab {workspace.topology.name} is down")
-        click.echo(f"next: start it: cluster up {short_path(workspace)}", err=True)
+        click.echo(f"next: start the lab: cluster up {short_path(workspace)}", err=True)
         context.exit(int(Exit.FAILED))
     document = read_status()
-    answering = any(row["reachable"] for row in document["nodes"].values())
+    any_reachable = any(row["reachable"] for row in document["nodes"].values())
     if output == "json":
         click.echo(json.dumps(document, indent=1))
     else:
         if document["at_work"]:
-            click.echo(sentence(document["at_work"]))
-        if answering or not document["at_work"]:
-            show(table(document))
+            click.echo(describe_run(document["at_work"]))
+        if any_reachable or not document["at_work"]:
+            show(status_screen(document))
     context.exit(int(Exit.OK if document["healthy"] else Exit.FAILED))

@@ -1,4 +1,4 @@
-"""Print what a command does with each node, and when."""
+"""Print the steps that a command performs on each node, with their times."""
 
 import time
 from dataclasses import dataclass, field
@@ -15,25 +15,26 @@ class Timeline:
     """The steps of a command, with their times.
 
     Attributes:
-        began: The value of time.monotonic() when the command began.
-        rows: For each step, the `seconds` since the start, the `node` and a `text`. Part of the JSON output.
+        started_at: The value of time.monotonic() when the command began.
+        rows: One row for each step, with the keys `seconds` (since the start), `node` and `text`. The rows are
+            part of the JSON output.
     """
 
-    began: float = field(default_factory=time.monotonic)
+    started_at: float = field(default_factory=time.monotonic)
     rows: list[dict[str, Any]] = field(default_factory=list)
 
-    def tell(self, node: str, text: str) -> None:
+    def log(self, node: str, text: str) -> None:
         """Add a row, and print it."""
-        seconds = round(time.monotonic() - self.began, 1)
+        seconds = round(time.monotonic() - self.started_at, 1)
         self.rows.append({"seconds": seconds, "node": node, "text": text})
         click.echo(f"{seconds:7.1f}s  {node}  {text}", err=True)
 
 
-def show_unapplied(workspace: Workspace) -> None:
+def warn_unapplied_changes(workspace: Workspace) -> None:
     """If the topology has unapplied changes, warn that this command will apply them, too."""
     if has_unapplied_changes(workspace):
         name = workspace.paths.topology.name
         click.echo(
-            f"{name} changed since the last complete `cluster up`; this command also applies these changes",
+            f"{name} has changed since the last complete `cluster up`; this command will also apply the changes",
             err=True,
         )

@@ -1,4 +1,4 @@
-"""cluster trust"""
+"""Define the command `cluster trust`."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -16,25 +16,25 @@ if TYPE_CHECKING:
 @yes_option
 @node_argument
 def command(cluster: Path, yes: bool, node: str) -> None:
-    """Replace the stored SSH host key of NODE with the key that it presents now.
+    """Replace the stored SSH host key of NODE with the key that the node presents now.
 
-    Use it after a machine was reinstalled. The command shows both fingerprints, and
-    you must type the node's name to confirm. Before you do, compare the new fingerprint
-    with the one that the node's console shows.
+    Use this command after a machine was reinstalled. It shows both fingerprints, and
+    you must type the node's name to confirm. Before you confirm, compare the new
+    fingerprint with the one on the node's console.
     """
     from cluster_cli.render.workspace import Workspace, command_line
-    from cluster_cli.runs.run import noted
+    from cluster_cli.runs.run import record_command
 
     workspace = Workspace.open(cluster)
     workspace.host(node)
     refuse_key_in_topology(workspace, node)
-    with noted(workspace, "trust", {"node": node}):
+    with record_command(workspace, "trust", {"node": node}):
         accept_key(workspace, node, yes=yes)
     click.echo(f"stored the new key of {node}; next: {command_line(workspace, f'up --node {node}')}")
 
 
 def refuse_key_in_topology(workspace: "Workspace", node: str) -> None:
-    """Raise ClusterError if the topology has the host key of a node."""
+    """Raise ClusterError if the node's host key is set in the topology."""
     from cluster_cli.base.errors import ClusterError, Exit
 
     if workspace.topology.nodes[node].ssh.host_key:
@@ -54,14 +54,14 @@ def accept_key(workspace: "Workspace", node: str, *, yes: bool) -> str:
 
     host = workspace.host(node)
     ssh.close_all([host])
-    before = contact.fingerprints(workspace.paths.known_hosts, host)
+    stored = contact.fingerprints(workspace.paths.known_hosts, host)
     offered = contact.offered_key(host)
     if not offered:
         raise ClusterError(
-            f"{node} presents no host key", hint="start it, and check its address", code=Exit.UNREACHABLE
+            f"{node} presents no host key", hint="start the node, and check its address", code=Exit.UNREACHABLE
         )
-    click.echo(f"stored:    {', '.join(before) or 'none'}", err=True)
+    click.echo(f"stored:    {', '.join(stored) or 'none'}", err=True)
     click.echo(f"presented: {contact.fingerprint(offered.split()[1])}", err=True)
     confirm_name(node, "the presented key will be trusted", yes)
-    contact.pin_given_keys(workspace, {node: (offered,)})
+    contact.pin_host_keys(workspace, {node: (offered,)})
     return offered

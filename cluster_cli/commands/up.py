@@ -1,4 +1,4 @@
-"""cluster up"""
+"""Define the command `cluster up`."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -37,21 +37,21 @@ if TYPE_CHECKING:
     "--restore-from",
     "store",
     metavar="STORE",
-    help="Rebuild a lost cluster from this backup repository, or from a copy of one: a directory, "
+    help="Rebuild a lost cluster from this backup repository, or from a copy of it. STORE is a directory, "
     "`sftp:USER@HOST:PATH`, or `s3:https://HOST/BUCKET/PREFIX`.",
 )
 @click.option(
     "--recovery-sheet",
     "saved",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --restore-from: the file that `cluster backup keys --print --to FILE` wrote. Default: ask for the "
-    "keys.",
+    help="With --restore-from: the file that `cluster backup keys --print --to FILE` wrote. Default: prompt for "
+    "the keys.",
 )
 @click.option(
     "--replace-services",
     is_flag=True,
-    help="Replace services that are already in use on the machines, without asking. Without a terminal, the "
-    "run fails if it finds such a service, unless you give this option or --yes.",
+    help="Replace services that are already in use on the machines, without asking. Without this option or "
+    "--yes, a run that has no terminal fails if it finds such a service.",
 )
 @click.option(
     "--verify/--no-verify", "verifying", default=True, help="Test every node afterwards. Default: --verify."
@@ -99,7 +99,7 @@ def command(
     """Create the cluster, or update it to match its topology file. Then test every node, and write a report.
 
     In a lab (a cluster of containers on this machine), missing nodes are created. You can run
-    the command at any time: it changes only what differs from the topology, and continues an
+    the command at any time: it changes only what differs from the topology, and resumes an
     interrupted run.
 
     \b
@@ -108,7 +108,7 @@ def command(
       1    a task failed
       2    the topology is invalid
       4    a node is unreachable; the other nodes were configured
-      5    a test of the nodes failed
+      5    a test failed on a node
       6    existing services would be replaced, and you did not agree
       75   another run is active on this cluster
       130  the run was interrupted
@@ -121,7 +121,7 @@ def command(
 
     \b
     cluster up shop                        apply everything
-    cluster up shop -y                     agree to every question, even to removals
+    cluster up shop -y                     confirm everything, even removals
     cluster up shop --only web -n web1     one stage on one node
     cluster up shop -o json | jq .changed  for scripts
     cluster up shop --restore-from /mnt/store --recovery-sheet sheet   rebuild a lost cluster
@@ -156,16 +156,18 @@ def command(
     workspace = Workspace.open(cluster)
     for name in nodes:
         workspace.host(name)
-    data_machines.forget(workspace, start_empty)
-    whole = not (nodes or only)
-    agreed = remove_nodes or (yes and whole)  # with --node or --only, --yes does not imply --remove-nodes
+    data_machines.forget_databases(workspace, start_empty)
+    is_whole_cluster = not (nodes or only)
+    agreed = remove_nodes or (
+        yes and is_whole_cluster
+    )  # with --node or --only, --yes does not imply --remove-nodes
     to_remove = nodes_to_remove(
-        workspace, short_path(workspace), agreed=agreed, may_ask=whole and output != "json"
+        workspace, short_path(workspace), agreed=agreed, may_ask=is_whole_cluster and output != "json"
     )
     request = Request(
         nodes=nodes,
         only=only,
-        verifying=verifying,
+        verify=verifying,
         to_remove=to_remove,
         may_delete=agreed,
         full=full,
@@ -183,7 +185,7 @@ def command(
 def rebuild_cluster(
     cluster: Path,
     store: str,
-    saved: Path | None,
+    sheet_file: Path | None,
     consent: "Consent",
     *,
     verifying: bool,
@@ -198,39 +200,44 @@ def rebuild_cluster(
     from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
     from cluster_cli.operations.existing import data_machines
     from cluster_cli.operations.sites import new_sites
-    from cluster_cli.operations.up import CONTACT, VERIFY, planned, up, verify_run
+    from cluster_cli.operations.up import CONTACT, VERIFY, planned_stage_names, up, verify_run
     from cluster_cli.render.stages import stages_for
     from cluster_cli.runs.outcome import write_report
-    from cluster_cli.runs.run import recorded
+    from cluster_cli.runs.run import record_run
     from cluster_cli.topology.site_pairs import pairs
 
     in_bucket = store.startswith(s3.SCHEME)
     if in_bucket:
         s3.refuse_invalid_address(store)
-    ask = partial(click.prompt, hide_input=True, err=True)
-    text = saved.read_text(errors="replace") if saved else ""
+    prompt = partial(click.prompt, hide_input=True, err=True)
+    text = sheet_file.read_text(errors="replace") if sheet_file else ""
     keys = (
-        recovery_sheet.sheet_keys(text, str(saved))
-        if saved
-        else recovery_sheet.typed_keys(ask("key of the repository"), ask("recovery key"))
+        recovery_sheet.sheet_keys(text, str(sheet_file))
+        if sheet_file
+        else recovery_sheet.typed_keys(prompt("key of the repository"), prompt("recovery key"))
     )
-    access = None
+    credentials = None
     if in_bucket:
-        accesses = {
-            bucket.repository: bucket for bucket in recovery_sheet.sheet_credentials(text, str(saved)).values()
+        credentials_by_store = {
+            bucket.repository: bucket
+            for bucket in recovery_sheet.sheet_credentials(text, str(sheet_file)).values()
         }
-        access = accesses.get(store) or s3.typed_credentials(store, ask("access key id"), ask("secret access key"))
-    rebuilt = rebuild.restore_description(cluster, store, keys, access)
+        credentials = credentials_by_store.get(store) or s3.typed_credentials(
+            store, prompt("access key id"), prompt("secret access key")
+        )
+    rebuilt = rebuild.restore_own_files(cluster, store, keys, credentials)
     workspace = rebuilt.workspace
-    data_machines.forget(workspace, workspace.topology.databases)  # their data comes from the repository
+    data_machines.forget_databases(workspace, workspace.topology.databases)  # their data comes from the repository
     click.echo(
         f"topology, secrets and certificate authorities of {workspace.topology.name} are in {cluster}", err=True
     )
     rebuild.print_results(rebuild.finish_restores(rebuilt, plain))
     stages = stages_for(set(workspace.render().groups()), (), workspace.stages)
-    names = planned(stages, lab=workspace.topology.is_lab, verifying=False)
-    names.insert(names.index(CONTACT) + 1, rebuild.STAGE)
-    with recorded(workspace, "up", names, arguments={"restore_from": store}, plain=plain, detail=detail) as run:
+    planned_stages = planned_stage_names(stages, lab=workspace.topology.is_lab, verifying=False)
+    planned_stages.insert(planned_stages.index(CONTACT) + 1, rebuild.STAGE)
+    with record_run(
+        workspace, "up", planned_stages, arguments={"restore_from": store}, plain=plain, detail=detail
+    ) as run:
         outcome = up(
             run, verifying=False, prepare_rebuild=partial(rebuild.install_repository, rebuilt), consent=consent
         )
@@ -239,10 +246,10 @@ def rebuild_cluster(
         new_sites.activate_for_restore(workspace, rebuild.repository_databases(rebuilt))
         rebuild.print_results(rebuild.restore(rebuilt, plain))
     if outcome.done and pairs(workspace.topology):
-        with recorded(workspace, "site-rejoin", [new_sites.STAGE], arguments={}, plain=plain) as copying:
-            new_sites.fill_empty_sites(copying, workspace.topology.nodes)
+        with record_run(workspace, "site-rejoin", [new_sites.STAGE], arguments={}, plain=plain) as rejoin_run:
+            new_sites.fill_empty_sites(rejoin_run, workspace.topology.nodes)
     if outcome.done and verifying:
-        with recorded(workspace, "verify", [VERIFY], arguments={}, plain=plain, detail=detail) as run:
+        with record_run(workspace, "verify", [VERIFY], arguments={}, plain=plain, detail=detail) as run:
             outcome.verified = verify_run(run)
             run.code = outcome.code
     report = write_report(workspace, run.folder)

@@ -1,4 +1,4 @@
-"""cluster upgrade"""
+"""Define the command `cluster upgrade`."""
 
 from typing import Any
 
@@ -10,7 +10,7 @@ from cluster_cli.commands.options import (
     node_option,
     output_option,
     plain_option,
-    releases,
+    release_names,
     yes_option,
 )
 
@@ -20,7 +20,7 @@ from cluster_cli.commands.options import (
 @click.option("--all", "everything", is_flag=True, help="Install all updates. Default: only security updates.")
 @click.option(
     "--release",
-    type=LazyChoice(releases),
+    type=LazyChoice(release_names),
     help="Upgrade to this Debian release, for example `trixie` (Debian 13).",
 )
 @node_option
@@ -33,17 +33,17 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, /, **options: Any) -> None:
     """Install security updates, named packages or a new Debian release, while the cluster stays in service.
 
-    First, the command shows the plan: the versions now and afterwards, the order of the
+    First, the command shows the plan: the current and new versions, the order of the
     nodes, and what clients will notice. You must type the cluster's name to start.
 
     One node is upgraded at a time. The command takes the node out of the load balancers,
-    installs the updates, tests its services, and puts it back. In each service, the nodes
-    that take writes or hold a virtual IP are upgraded last, after another node has taken
-    over from them.
+    installs the updates, tests the node's services, and puts the node back. In each service,
+    the nodes that accept writes or hold a virtual IP are upgraded last, after another node
+    has taken over from them.
 
-    The first failure ends the upgrade. The node gets its previous versions back if the
-    package mirrors still have them. Repeat the command to continue, even after an
-    interruption. Packages on hold (apt-mark hold) are not changed.
+    The upgrade stops at the first failure. The failed node is rolled back to its previous
+    package versions if the mirrors still have them. To continue after a failure or an
+    interruption, repeat the command. Packages on hold (apt-mark hold) are not changed.
 
     With --release, machines are upgraded in place. You can instead replace each machine with
     `cluster node replace`, in the order that the plan shows. In a lab, --release recreates
@@ -58,4 +58,4 @@ def command(context: click.Context, /, **options: Any) -> None:
     """
     from cluster_cli.commands.upgrade_steps import Request, upgrade
 
-    context.exit(upgrade(Request.of(context, options)))
+    context.exit(upgrade(Request.from_context(context, options)))

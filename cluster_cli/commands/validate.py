@@ -1,4 +1,4 @@
-"""cluster validate"""
+"""Define the command `cluster validate`."""
 
 import json
 from dataclasses import asdict
@@ -27,36 +27,36 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
     from cluster_cli.render.sites import site_risks
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
-    from cluster_cli.services.ntp import free_running
+    from cluster_cli.services.ntp import no_upstream_warning
     from cluster_cli.topology.walks import server_certificates
 
     try:
         workspace = Workspace.open(cluster)
-        if any(each.certificate for _, _, _, each in server_certificates(workspace.topology)):
+        if any(settings.certificate for _, _, _, settings in server_certificates(workspace.topology)):
             from cluster_cli.security.certificates.cluster_certificates import refuse_bad_certificates
 
             refuse_bad_certificates(workspace)
         refuse_missing_secrets(workspace)
         if workspace.topology.playbooks:
-            from cluster_cli.security.secrets.playbook_secrets import refuse_variables_of_roles
+            from cluster_cli.security.secrets.playbook_secrets import refuse_role_variables
 
-            refuse_variables_of_roles(workspace.topology, workspace.paths)
+            refuse_role_variables(workspace.topology, workspace.paths)
     except TopologyError as error:
         if output != "json":
             raise
         rows = [
             {
-                "line": place.line,
-                "column": place.column,
-                "path": list(p.path),
-                "message": p.message,
-                "hint": p.hint,
+                "line": position.line,
+                "column": position.column,
+                "path": list(problem.path),
+                "message": problem.message,
+                "hint": problem.hint,
             }
-            for place, p in error.problems
+            for position, problem in error.problems
         ]
         click.echo(json.dumps({"schema_version": 1, "valid": False, "problems": rows}, indent=1))
         context.exit(int(Exit.USAGE))
-    if warning := free_running(workspace.topology):
+    if warning := no_upstream_warning(workspace.topology):
         click.echo(f"warning: {warning}", err=True)
     risks = site_risks(workspace.topology)
     for risk in risks:

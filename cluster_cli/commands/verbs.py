@@ -1,4 +1,4 @@
-"""The names of all commands, in the groups of `cluster --help`."""
+"""The names of all commands, grouped as `cluster --help` shows them."""
 
 GROUPS = {
     "Set up and change a cluster": (

@@ -1,4 +1,4 @@
-"""cluster verify"""
+"""Define the command `cluster verify`."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from cluster_cli.runs.progress import Detail
 
 
-@click.command(short_help="Test that every node works, without changing anything.")
+@click.command(short_help="Test that every node is healthy, without changing anything.")
 @cluster_argument
 @node_option
 @click.option(
@@ -51,7 +51,7 @@ def command(
 ) -> None:
     """Test every node from a client's point of view, and change nothing.
 
-    For each node, the command runs the testinfra tests of the Ansible roles that the node has.
+    For each node, the command runs the testinfra tests for that node's Ansible roles.
     The nodes are tested in parallel. The exit code is 5 if a test fails.
     """
     import shutil
@@ -62,16 +62,18 @@ def command(
     from cluster_cli.operations.up import VERIFY, verify_run
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.outcome import Outcome, write_report
-    from cluster_cli.runs.run import recorded
+    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
     for name in nodes:
         workspace.host(name)
     for role in roles:
-        having = [host.name for host in workspace.group(role)]
-        if nodes and not set(having) & set(nodes):
-            what = f"{' and '.join(nodes)} {'does' if len(nodes) == 1 else 'do'} not have the role {role}"
-            raise ClusterError(what, hint=f"these nodes have it: {', '.join(having)}", code=Exit.USAGE)
+        role_nodes = [host.name for host in workspace.group(role)]
+        if nodes and not set(role_nodes) & set(nodes):
+            message = f"{' and '.join(nodes)} {'does' if len(nodes) == 1 else 'do'} not have the role {role}"
+            raise ClusterError(
+                message, hint=f"these nodes have the role: {', '.join(role_nodes)}", code=Exit.USAGE
+            )
     if output != "json" and not junit and is_down(workspace):  # otherwise each check would be listed as failed
         raise ClusterError(
             f"the lab {workspace.topology.name} is down",
@@ -79,11 +81,11 @@ def command(
             code=Exit.VERIFY_FAILED,
         )
     arguments = {"nodes": nodes, "roles": roles}
-    with recorded(workspace, "verify", [VERIFY], arguments=arguments, plain=plain, detail=detail) as run:
+    with record_run(workspace, "verify", [VERIFY], arguments=arguments, plain=plain, detail=detail) as run:
         outcome = Outcome(verified=verify_run(run, nodes, roles))
         run.code = outcome.code
     if junit:
         shutil.copyfile(run.folder.path / "junit.xml", junit)
     report = write_report(workspace, run.folder)
-    show_outcome(workspace, run.folder, outcome, report, as_json=output == "json", detail=detail, matrix=True)
+    show_outcome(workspace, run.folder, outcome, report, as_json=output == "json", detail=detail, show_checks=True)
     context.exit(int(outcome.code))

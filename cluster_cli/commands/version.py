@@ -1,4 +1,4 @@
-"""cluster version"""
+"""Define the command `cluster version`."""
 
 import click
 

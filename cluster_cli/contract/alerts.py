@@ -8,7 +8,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.monitoring import Monitoring, Severity
 
 RUNBOOK = "docs/how-to/alerts.md#{}"
-NOT_URGENT = 5  # an alert that is not urgent waits this many times as long as an urgent one before it fires
+NON_URGENT_FACTOR = 5  # before it fires, a non-urgent alert waits this many times as long as an urgent alert
 
 
 @dataclass(frozen=True)
@@ -17,8 +17,8 @@ class Alert:
 
     Attributes:
         expr: A PromQL expression. Each series in its result is one alert.
-        summary: One sentence about the problem. `<name>` in it is replaced by the label `name`, and `<value>` and
-            `<duration>` by the value of the series.
+        summary: One sentence about the problem. A placeholder `<name>` is replaced by the value of the label
+            `name`. The placeholders `<value>` and `<duration>` are replaced by the value of the series.
         seconds: How long a series must be in the result before its alert fires.
     """
 
@@ -41,7 +41,7 @@ class Alert:
 
 
 @dataclass(frozen=True)
-class Record:
+class RecordingRule:
     """A recording rule, which stores a result so that other rules can use its history."""
 
     name: str
@@ -58,16 +58,16 @@ def urgent_seconds(monitoring: Monitoring) -> int:
 
 
 def rate_window(monitoring: Monitoring) -> str:
-    """Return the PromQL time range over which rates are computed. It covers at least ten scrapes."""
-    return f"{NOT_URGENT * urgent_seconds(monitoring)}s"
+    """Return the PromQL time range for computing rates. The range covers at least ten scrapes."""
+    return f"{NON_URGENT_FACTOR * urgent_seconds(monitoring)}s"
 
 
 # Limits an alert to nodes that Prometheus can scrape, so that a node that is down causes only one alert.
-REACHED = "on (instance) max by (instance) (up) == 1"
+ONLY_REACHABLE = "on (instance) max by (instance) (up) == 1"
 
 
-def absent(metric: str, label: str, names: Iterable[str]) -> str:
-    """Return PromQL with one result for each of `names` whose series `metric{label=name}` is missing or not 1."""
+def absent_expr(metric: str, label: str, names: Iterable[str]) -> str:
+    """Return PromQL that has one result for each name whose series `metric{label=name}` is missing or is not 1."""
     return " or ".join(
         f'label_replace(absent({metric}{{{label}="{name}"}} == 1), "{label}", "{name}", "", "")' for name in names
     )

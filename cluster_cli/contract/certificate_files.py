@@ -2,7 +2,7 @@
 
 FOLDER = "/etc/cluster/certificates"
 BACKUP, MONITORING = "backup", "monitoring"  # names of certificates that several services use
-AUTHORITY = f"{FOLDER}/ca.pem"  # the root CA certificate, which services trust
+CA_FILE = f"{FOLDER}/ca.pem"  # the root CA certificate, which services trust
 
 
 def folder(name: str) -> str:
@@ -11,5 +11,5 @@ def folder(name: str) -> str:
 
 
 def frontend_certificate(balancer: str, frontend: str, number: int = 0) -> str:
-    """Return the name of a frontend's certificate. `number` is 0 for the main one, and 1, 2, ... for others."""
+    """Return the name of a frontend's certificate. `number` is 0 for the main certificate, else 1, 2 and so on."""
     return f"{balancer}-{frontend}" + (f".{number}" if number else "")

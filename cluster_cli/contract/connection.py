@@ -1,4 +1,4 @@
-"""Ansible's connection settings of a node."""
+"""Build the settings with which Ansible connects to a node."""
 
 import re
 import shlex
@@ -13,19 +13,19 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Node, Ssh, Topology
 
 SSH_PORT = 22
-SEPARATORS = re.compile(r"""[\s"'\\]""")  # characters that split or quote words, for ssh and for Ansible
+SEPARATORS = re.compile(r"""[\s"'\\]""")  # ssh and Ansible treat these characters as separators or quotes
 
 
 @dataclass(frozen=True)
 class Access:
-    """What Ansible needs from the control machine (the machine that runs `cluster`) to connect to the nodes.
+    """The paths and keys that Ansible uses to connect to the nodes from the machine that runs `cluster`.
 
     Attributes:
         topology: The path of the topology file.
         secrets: The path of the encrypted secrets file.
         known_hosts: The path of the cluster's own known_hosts file.
         sockets: The directory for SSH control sockets.
-        lab_key: The path of the private SSH key for lab nodes, which are containers on the control machine.
+        lab_key: The path of the private SSH key for lab nodes, which are containers on this machine.
         admin_keys: The public SSH keys that may log in as the admin user.
     """
 
@@ -37,8 +37,8 @@ class Access:
     admin_keys: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, paths: ClusterPaths, admin_keys: tuple[str, ...] = ()) -> "Access":
-        """Return the paths of a cluster, with the public keys that can log in as the admin user."""
+    def from_paths(cls, paths: ClusterPaths, admin_keys: tuple[str, ...] = ()) -> "Access":
+        """Build an `Access` from a cluster's paths and the public keys that may log in as the admin user."""
         return cls(
             topology=str(paths.topology),
             secrets=str(paths.secrets),
@@ -52,10 +52,10 @@ class Access:
 NO_PATHS = Access("", "", "", "", "")  # for callers that need no paths, such as validation
 
 
-def ssh_of(topology: Topology, node: Node) -> Ssh:
-    """Return the SSH settings of a node. Its own settings override those of the cluster."""
-    own = node.ssh.model_dump(exclude_none=True)
-    return topology.ssh.model_copy(update=own) if own else topology.ssh
+def ssh_settings(topology: Topology, node: Node) -> Ssh:
+    """Return a node's SSH settings. Settings on the node override the cluster-wide settings."""
+    overrides = node.ssh.model_dump(exclude_none=True)
+    return topology.ssh.model_copy(update=overrides) if overrides else topology.ssh
 
 
 def path_option(name: str, path: str | Path) -> str:
@@ -83,7 +83,7 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
 
 
 def ssh_destination(ssh: Ssh, address: str) -> tuple[str, int]:
-    """Return the host and port that SSH connects to. The host is the node's `address` unless `ssh` sets one."""
+    """Return the host and port that SSH connects to. The host is the node's `address` unless `ssh.host` is set."""
     if ssh.host is None:
         return address, ssh.port or SSH_PORT
     plain_ipv6 = ssh.host.count(":") > 1 and "]" not in ssh.host
@@ -92,8 +92,8 @@ def ssh_destination(ssh: Ssh, address: str) -> tuple[str, int]:
 
 
 def connection_vars(topology: Topology, access: Access, name: str, address: str) -> dict[str, Any]:
-    """Return Ansible's connection variables of a node, and the path of the cluster's secrets for lookups."""
-    ssh = ssh_of(topology, topology.nodes[name])
+    """Return a node's Ansible connection variables, and the path of the secrets file for lookup plugins."""
+    ssh = ssh_settings(topology, topology.nodes[name])
     options = ssh_options(access, ssh, is_lab=topology.is_lab)
     host, port = ssh_destination(ssh, address)
     key = access.lab_key if topology.is_lab else ssh.key

@@ -1,4 +1,4 @@
-"""What services declare besides their roles: ports, certificates, secrets and metrics."""
+"""The ports, certificates, secrets and metrics that services declare in addition to their roles."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -12,7 +12,7 @@ from cluster_cli.topology.sources import Sources
 
 @dataclass(frozen=True)
 class Listener:
-    """A port on which a program listens on a node. The firewall rules and port conflict checks use it.
+    """A port on which a program listens on a node. Listeners determine the firewall rules and port conflicts.
 
     Attributes:
         path: The field of the topology that sets the port.
@@ -21,10 +21,10 @@ class Listener:
             manage; such software might not be running.
         sources: The networks that may connect to the port; empty if the port is only used over loopback.
         address: The address that the program listens on; None for all addresses of the node.
-        limited: Whether the firewall limits the rate of new connections from each source address.
-        destination: The only address that the sources are allowed to connect to, if the program has several.
-        needs_resets: Whether the program hangs until it learns that a connection has ended. If so, the firewalls
-            of the service's other nodes answer packets of ended connections with a reset.
+        rate_limited: Whether the firewall limits the rate of new connections from each source address.
+        destination: If the program listens on several addresses, the only one that the sources may connect to.
+        needs_resets: Whether the program hangs until it learns that a connection is closed. If so, the firewalls
+            on the service's other nodes send a TCP reset in reply to packets of stale connections.
     """
 
     path: FieldPath
@@ -35,7 +35,7 @@ class Listener:
     sources: Sources
     address: IPAddress | None = None
     protocol: Literal["tcp", "udp"] = "tcp"
-    limited: bool = False
+    rate_limited: bool = False
     destination: IPAddress | None = None
     needs_resets: bool = False
 
@@ -44,10 +44,10 @@ class Listener:
         """Return whether the cluster manages the program."""
         return self.process != ""
 
-    def collides(self, other: "Listener") -> bool:
+    def conflicts_with(self, other: "Listener") -> bool:
         """Return whether this listener and `other` conflict, because they use the same port and address.
 
-        The result is False for two load balancers on one node, because a separate validation rule reports them.
+        The result is False for two load balancers on one node, because a separate validation rule reports that.
         """
         same_port = (self.node, self.port, self.protocol) == (other.node, other.port, other.protocol)
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
@@ -65,10 +65,10 @@ class Certificate:
         names: The DNS names in the certificate, in addition to those of the node.
         addresses: The IP addresses in the certificate, in addition to those of the node.
         usage: Whether the certificate identifies a server, a client, or both.
-        group: The Unix group that can read the key, besides root.
+        group: The Unix group that can read the key. Root can always read it.
         combined: Whether the service needs combined.pem, which has both the chain and the key.
         source: Where the certificate comes from: the cluster's CA, files that the operator supplies, or ACME.
-        files: Only if `source` is "files": the paths of the certificate and the key, relative to the topology.
+        files: If `source` is "files", the paths of the certificate and the key, relative to the topology file.
     """
 
     name: str
@@ -90,23 +90,23 @@ class SecretDeclaration:
     Attributes:
         name: The name of the secret. The name of a family has placeholders, such as `<account>` (see
             security/secrets/declared.py).
-        what: The purpose of the secret. It can use the same placeholders as the name.
-        make: Generates a new value for the secret.
-        needed: Returns the names of the secrets of this declaration that a topology needs.
-        stages: The stages that install the secret on the nodes. Each step of a rotation runs them.
-        fixed: Why the secret cannot be rotated; empty if it can. To allow rotation, the service must accept the
-            old and the new value at the same time. The Ansible lookup `cluster.core.secret` returns both values if
-            it is called with `valid=true`.
-        instead: Advice for the user on what to do if a secret that cannot be rotated has leaked.
+        purpose: The purpose of the secret. It can use the same placeholders as the name.
+        generate: Generates a new value for the secret.
+        needed_names: Returns the names of the secrets that a topology needs from this declaration.
+        stages: The stages that install the secret on the nodes. Each step of a rotation runs these stages.
+        why_not_rotatable: Why the secret cannot be rotated; empty if it can. To allow rotation, the service must
+            accept the old and the new value at the same time. The Ansible lookup `cluster.core.secret` returns
+            both values if it is called with `valid=true`.
+        leak_hint: Advice for the user on what to do if a secret that cannot be rotated has leaked.
     """
 
     name: str
-    what: str
-    make: Callable[[], str]
-    needed: Callable[[Topology], Iterable[str]]
+    purpose: str
+    generate: Callable[[], str]
+    needed_names: Callable[[Topology], Iterable[str]]
     stages: tuple[str, ...]
-    fixed: str = ""
-    instead: str = ""
+    why_not_rotatable: str = ""
+    leak_hint: str = ""
 
 
 @dataclass(frozen=True)
@@ -116,14 +116,14 @@ class Target:
     Attributes:
         job: The name of the job in Prometheus.
         process: The name of the process, as ss(8) shows it.
-        what: A description of the port, for messages.
+        description: A description of the port, for messages.
     """
 
     job: str
     node: str
     port: int
     process: str
-    what: str
+    description: str
 
 
 @dataclass(frozen=True)

@@ -5,16 +5,16 @@ from dataclasses import dataclass, field
 
 from cluster_cli.contract.members import Document, Members
 
-MAJORITY = 3  # the smallest number of voting nodes that tolerates the failure of one of them
+MIN_VOTERS = 3  # the smallest number of voting nodes that tolerates the failure of one node
 
 
-def too_few(voters: Sized, kind: str) -> str:
+def too_few_voters(voters: Sized, kind: str) -> str:
     """Return a message if there are too few voting nodes to tolerate one failure; otherwise an empty string.
 
     Args:
-        kind: What the message calls the voters, for example "nodes".
+        kind: The noun for the voters in the message, for example "nodes".
     """
-    return "" if len(voters) >= MAJORITY else f"fewer than three {kind} vote"
+    return "" if len(voters) >= MIN_VOTERS else f"it has fewer than three voting {kind}"
 
 
 @dataclass(frozen=True)
@@ -26,27 +26,27 @@ class DrillTarget:
         members: The service's groups of nodes. Faults are injected into the nodes of the first group.
         unit: The systemd unit of the service's server; empty if it has none.
         port: The port of the server; 0 if it has none.
-        needs_force: Why the service does not tolerate the failure of a node, so that its drills need `--force`;
-            empty if the service tolerates it.
-        not_survived: The individual faults that the service does not tolerate: the reason, by the fault's name.
-        only_process: Whether to omit the faults of a whole node and of its network.
+        needs_force: Why the service does not tolerate the failure of a node; empty if it does. If a reason is
+            given, the service's drills need `--force`.
+        not_survived: Maps the name of each fault that the service does not tolerate to the reason.
+        only_process: Whether to skip the faults that affect a whole node or its network.
         clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
             data until a node is back.
         data: The directory with the service's data; empty if it writes none.
-        self_contained: Whether that directory has all files of a database server, so that a drill can hide them.
-        copies_data: Whether a node that has lost this data fetches a new copy without an operator, while at
-            least two other nodes keep the data.
-        relays_messages: Whether two nodes that cannot reach each other keep working through a third one.
+        self_contained: Whether `data` holds all of a database server's files, so that a drill can hide them.
+        copies_data: Whether a node that has lost its data fetches a new copy automatically, and at least two
+            other nodes still have the data.
+        relays_messages: Whether two nodes that cannot reach each other can still communicate through a third node.
         waits_for_replica: Whether a primary acknowledges writes only after a replica has confirmed them.
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
-        restores_rows: Whether the job backs up a database, so that a drill can restore deleted rows.
+        restores_rows: Whether the job makes backups of a database, so that a drill can restore deleted rows.
         file_nodes: The nodes whose files the job backs up; empty if it backs up a database or snapshots.
         key: The file with the job's key, or with the service's secrets; empty if there is none.
-        repository: By node, the directory of the restic repository to which the job writes.
-        bucket_key: The file with the access key of the bucket; empty unless all nodes write to a bucket.
-        bucket_authority: The file with the authority of the bucket's certificate; empty unless all nodes have one.
+        repository: For each node, the directory of the restic repository to which the job writes.
+        bucket_key: The file with the S3 bucket's access key; empty unless all nodes write to a bucket.
+        bucket_authority: The CA file for the bucket's certificate; empty unless every node has such a file.
     """
 
     name: str
@@ -83,10 +83,10 @@ class DrillTarget:
         return self.members[0].nodes
 
     @property
-    def tolerates(self) -> int:
+    def tolerated_failures(self) -> int:
         """Return how many simultaneous node failures the service tolerates."""
-        return len(self.nodes) if self.clients_wait else min(group.may_fail for group in self.members)
+        return len(self.nodes) if self.clients_wait else min(group.tolerated_failures for group in self.members)
 
-    def active(self, document: Document) -> str | None:
-        """Return the one node that serves clients now, from the status document; None if several do."""
-        return self.members[0].active(document)
+    def active_node(self, document: Document) -> str | None:
+        """Return the single node that serves clients, according to the status document; None if several do."""
+        return self.members[0].active_node(document)

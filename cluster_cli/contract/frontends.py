@@ -43,10 +43,10 @@ def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBala
     conflict if a load balancer node also runs the service: the service listens on the node's own address.
     """
     vips, name = balancer.virtual_ips, frontend.backend
-    here = frontend.model_copy(update={"address": vips[0].address if len(vips) == 1 else None})
+    bound_frontend = frontend.model_copy(update={"address": vips[0].address if len(vips) == 1 else None})
     return balancer.model_copy(
         update={
-            "frontends": {**balancer.frontends, name: here},
+            "frontends": {**balancer.frontends, name: bound_frontend},
             "backends": {**balancer.backends, name: frontend.servers},
         }
     )
@@ -59,8 +59,8 @@ def port_field(balancer: str, name: str, frontend: Frontend) -> FieldPath:
     return ("load_balancers", balancer, "frontends", name, "bind")
 
 
-def impossible_frontends(topology: Topology, declared: Iterable[ServiceFrontend]) -> Iterator[Problem]:
-    """Report load balancers that do not exist, are not haproxy, or have another frontend with the same name."""
+def frontend_problems(topology: Topology, declared: Iterable[ServiceFrontend]) -> Iterator[Problem]:
+    """Report each frontend whose load balancer does not exist, is not haproxy, or already uses its name."""
     for frontend in declared:
         name = frontend.balancer
         balancer = topology.load_balancers.get(name)
@@ -68,8 +68,8 @@ def impossible_frontends(topology: Topology, declared: Iterable[ServiceFrontend]
             hint = did_you_mean(name, topology.load_balancers) or "add it"
             yield Problem(frontend.through, f'there is no "{name}" under load_balancers', hint)
         elif balancer.engine != "haproxy":
-            what = f"{name} is {balancer.engine}, which cannot detect the node that takes writes"
-            yield Problem(frontend.through, what, "use a load balancer with `engine: haproxy`")
+            message = f"{name} is {balancer.engine}, which cannot detect the writable node"
+            yield Problem(frontend.through, message, "use a load balancer with `engine: haproxy`")
         elif frontend.backend in {**balancer.frontends, **balancer.backends}:
-            what = f"{name} already has {frontend.backend}, which the cluster would replace"
-            yield Problem(frontend.through, what, "rename that frontend or backend")
+            message = f"{name} already uses the name `{frontend.backend}`, which the cluster needs"
+            yield Problem(frontend.through, message, "rename that frontend or backend")

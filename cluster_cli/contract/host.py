@@ -11,7 +11,7 @@ class Host:
 
     Attributes:
         address: The address to connect to.
-        groups: The node's Ansible groups: one for each of its roles, in the order in which they are applied.
+        groups: The node's Ansible groups: one for each role, in the order in which the roles are applied.
         addresses: The node's address in each network, by the name of the network.
         units: The systemd units that must run on the node.
     """

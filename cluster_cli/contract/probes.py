@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY
+from cluster_cli.contract.certificate_files import CA_FILE
 from cluster_cli.topology.addresses import ipv6_addresses, separate_addresses, separate_network, traffic_addresses
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.fields import SECOND, IPAddress, host_port
@@ -14,10 +14,10 @@ from cluster_cli.topology.health_page import health_path
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-SECONDS = 5  # timeout of a probe
+TIMEOUT_SECONDS = 5  # the timeout of a probe
 PERMANENT_REDIRECT = 308  # haproxy and nginx redirect from HTTP to TLS with this status (RFC 9110 section 15.4.9)
-NO_SERVER_ERROR = list(range(200, 500))
-MARGIN = 1.5  # a safety factor, because the rates that Prometheus computes are estimates
+NON_5XX_STATUSES = list(range(200, 500))
+SAFETY_FACTOR = 1.5  # a safety factor, because the rates that Prometheus computes are estimates
 Vars = dict[str, Any]
 
 
@@ -43,7 +43,7 @@ class Probe:
         return f"{self.balancer}-{self.frontend}-{self.address}"
 
     @property
-    def over_tls(self) -> bool:
+    def uses_tls(self) -> bool:
         """Return whether the probe uses TLS."""
         return "tls_config" in self.module[self.module["prober"]]
 
@@ -66,8 +66,8 @@ def probes(topology: Topology) -> Iterator[Probe]:
                 yield Probe(name, frontend_name, address, frontend.backend or "", url, module)
 
 
-def probes_of(topology: Topology, node: str) -> tuple[Probe, ...]:
-    """Return the probes that a monitoring node runs; none if the node is not in the `service` network."""
+def node_probes(topology: Topology, node: str) -> tuple[Probe, ...]:
+    """Return the probes that a monitoring node runs. A node outside the `service` network runs none."""
     unreachable = separate_network(topology, "service") is not None and node not in separate_addresses(
         topology, "service"
     )
@@ -76,7 +76,7 @@ def probes_of(topology: Topology, node: str) -> tuple[Probe, ...]:
 
 
 def client_addresses(topology: Topology, balancer: LoadBalancer, frontend: Frontend) -> tuple[IPAddress, ...]:
-    """Return the addresses that clients use: the virtual IPs, or the load balancer's nodes if there are none."""
+    """Return the addresses that clients use: the virtual IPs if there are any, else the nodes' addresses."""
     if frontend.address:
         return (frontend.address,)
     address_of = traffic_addresses(topology, "service")
@@ -93,8 +93,8 @@ def can_be_probed(frontend: Frontend, backend: Backend | None) -> bool:
 def accepts_empty_connections(backend: Backend | None) -> bool:
     """Return whether the servers of a backend tolerate connections that close without sending data.
 
-    They do if the load balancer checks them with such connections. Databases do not: they log each such connection
-    as a failed login (MariaDB's documentation, "log_warnings").
+    This is assumed if the load balancer's health check uses such connections. Databases do not tolerate them: they
+    log each one as a failed login (MariaDB's documentation, "log_warnings").
     """
     return backend is not None and backend.check.type in (None, "tcp") and backend.check.port is None
 
@@ -107,27 +107,31 @@ def probe_settings(
     tls = {"tls_config": tls_settings(frontend, address)} if frontend.tls else {}
     if frontend.mode == "tcp":
         module = {**family, **({"tls": True} if tls else {}), **tls}
-        return host_port(address, frontend.bind), {"prober": "tcp", "timeout": f"{SECONDS}s", "tcp": module}
+        return host_port(address, frontend.bind), {
+            "prober": "tcp",
+            "timeout": f"{TIMEOUT_SECONDS}s",
+            "tcp": module,
+        }
     path, host, statuses = health_request(topology, frontend, backend)
     module = {**family, "follow_redirects": False, "valid_status_codes": statuses, **tls}
     headers = {"headers": {"Host": host}} if host else {}
     scheme = "https" if frontend.tls else "http"
     url = f"{scheme}://{host_port(address, frontend.bind)}{path}"
-    return url, {"prober": "http", "timeout": f"{SECONDS}s", "http": module | headers}
+    return url, {"prober": "http", "timeout": f"{TIMEOUT_SECONDS}s", "http": module | headers}
 
 
 def health_request(topology: Topology, frontend: Frontend, backend: Backend | None) -> tuple[str, str, list[int]]:
-    """Return (path, Host header, valid status codes) for the health page of the servers, if they have one.
+    """Return (path, Host header, valid status codes) for a request to the backend's health page.
 
-    If they have none, the probe requests "/" and accepts any status except a server error, because the pages of
-    the application are unknown.
+    If the backend has no health page, the probe requests "/". It then accepts any status except a server error,
+    because the application's pages are unknown.
     """
     if frontend.redirect or backend is None:
         return "/", "", [PERMANENT_REDIRECT]
     check = backend.check
     if check.type in (None, "http") and check.port in (None, backend.port):
         return check.path or health_path(topology, backend), check.host or "", [check.expect]
-    return "/", "", NO_SERVER_ERROR
+    return "/", "", NON_5XX_STATUSES
 
 
 def tls_settings(frontend: Frontend, address: IPAddress) -> Vars:
@@ -138,15 +142,18 @@ def tls_settings(frontend: Frontend, address: IPAddress) -> Vars:
     tls = frontend.tls
     if tls and (tls.certificate or tls.acme):
         return {"insecure_skip_verify": True}
-    return {"ca_file": AUTHORITY, "server_name": str(address)}
+    return {"ca_file": CA_FILE, "server_name": str(address)}
 
 
-def own_requests(topology: Topology) -> float:
-    """Return the highest request rate (per second) that probes cause on a backend. Any excess is from clients."""
+def max_probe_rate(topology: Topology) -> float:
+    """Return the maximum number of requests per second that probes send to a backend.
+
+    Any requests above this rate come from clients.
+    """
     monitoring = topology.monitoring
     if monitoring is None:
         return 0
     probes_by_backend = Counter(
-        probe.backend for node in monitoring.nodes for probe in probes_of(topology, node) if probe.backend
+        probe.backend for node in monitoring.nodes for probe in node_probes(topology, node) if probe.backend
     )
-    return MARGIN * max(probes_by_backend.values(), default=0) * SECOND / monitoring.interval
+    return SAFETY_FACTOR * max(probes_by_backend.values(), default=0) * SECOND / monitoring.interval

@@ -5,7 +5,7 @@ OPERATOR_KEY = "operator_key"  # the SSH key with which the control machine logs
 TLS_ROOT, TLS_ISSUING = "tls_root_authority", "tls_issuing_authority"
 ACME_ACCOUNT = "acme_account_key"
 
-RECOVERY = "backup_recovery"  # decrypts the backups of the topology and the secrets; no node has this key
+RECOVERY_KEY = "backup_recovery"  # decrypts the backups of the topology and the secrets; no node has this key
 
 
 def database_account(database: str, account: str) -> str:

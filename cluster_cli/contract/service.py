@@ -1,4 +1,4 @@
-"""`Service` has the declarations of one service, and `Cluster` gives access to those of all services."""
+"""`Service` holds one service's declarations. `Cluster` gives access to the declarations of all services."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 from cluster_cli.topology.problems import Problem
-from cluster_cli.topology.sources import nodes
+from cluster_cli.topology.sources import node_sources
 
 Rule = Callable[[Topology], Iterable[Problem]]
 
@@ -48,7 +48,7 @@ class Role:
     metrics: tuple[str, ...] = ()
 
 
-def nothing(*_: object) -> tuple[()]:
+def no_items(*_: object) -> tuple[()]:
     """Return an empty tuple. This is the default for the functions of a `Service`."""
     return ()
 
@@ -63,13 +63,13 @@ class Service:
 
     Attributes:
         name: The name of the stage and of its playbook.
-        title: The title that `cluster up` shows. The names of the playbook's plays must begin with it.
+        title: The title that `cluster up` shows. The name of each play in the playbook must begin with this title.
         roles: The names of the roles, in the order in which they are applied.
         on_node: Returns the service's roles on a node.
         on_node_last: Like `on_node`, for roles that depend on the node's other roles. It is called last, and
             receives those other roles as its third argument.
         rules: The validation rules that need only the topology.
-        rules_on_all: The validation rules that need the declarations of all services.
+        cluster_rules: The validation rules that need the declarations of all services.
         members: Returns the service's groups of nodes, and what the loss of a node means for each. Commands such
             as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out of
             service.
@@ -79,7 +79,7 @@ class Service:
         secrets: The passwords and keys that the service needs.
         metrics: Returns the targets that Prometheus scrapes.
         alerts: Returns the service's alerting rules.
-        operable: Returns the systemd units on a node that operators may restart.
+        restartable_units: Returns the systemd units on a node that operators may restart.
         log_files: Returns the log files that the service writes on a node, as (service, path) pairs. Logs in the
             systemd journal are not listed.
         snapshots: Returns the snapshots of the service's data that are backed up.
@@ -88,33 +88,33 @@ class Service:
         precheck: Checks the nodes before a run changes them.
         stop_if_removed: The units to stop on a node that no longer has the service.
         may_fail: Whether a run continues after this service's stage failed.
-        together: Whether the nodes decide jointly which of them starts first. If so, the stage can fail if run on
-            a single node, so error hints suggest repeating it on all nodes.
+        starts_jointly: Whether the nodes decide jointly which of them starts first. Such a stage can fail when it
+            runs on a single node, so error hints suggest repeating the stage on all nodes.
     """
 
     name: str
     title: str
     roles: tuple[str, ...]
-    on_node: Callable[[Cluster, str], Iterable[Role]] = nothing
-    on_node_last: Callable[[Cluster, str, Sequence[Role]], Iterable[Role]] = nothing
+    on_node: Callable[[Cluster, str], Iterable[Role]] = no_items
+    on_node_last: Callable[[Cluster, str, Sequence[Role]], Iterable[Role]] = no_items
     rules: tuple[Rule, ...] = ()
-    rules_on_all: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
-    members: Callable[[Topology], Iterable[Members]] = nothing
-    frontends: Callable[[Topology], Iterable[ServiceFrontend]] = nothing
-    listeners: Callable[[Topology], Iterable[Listener]] = nothing
-    certificates: Callable[[Topology, str], Iterable[Certificate]] = nothing
+    cluster_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
+    members: Callable[[Topology], Iterable[Members]] = no_items
+    frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
+    listeners: Callable[[Topology], Iterable[Listener]] = no_items
+    certificates: Callable[[Topology, str], Iterable[Certificate]] = no_items
     secrets: tuple[SecretDeclaration, ...] = ()
-    metrics: Callable[[Topology], Iterable[Target]] = nothing
-    alerts: Callable[[Topology, Monitoring], Iterable[Alert]] = nothing
-    operable: Callable[[Topology, str], Iterable[RestartableUnit]] = nothing
-    log_files: Callable[[Topology, str], Iterable[tuple[str, str]]] = nothing
-    snapshots: Callable[[Topology], Iterable[Snapshots]] = nothing
-    drills: Callable[[Topology], Iterable[DrillTarget]] = nothing
+    metrics: Callable[[Topology], Iterable[Target]] = no_items
+    alerts: Callable[[Topology, Monitoring], Iterable[Alert]] = no_items
+    restartable_units: Callable[[Topology, str], Iterable[RestartableUnit]] = no_items
+    log_files: Callable[[Topology, str], Iterable[tuple[str, str]]] = no_items
+    snapshots: Callable[[Topology], Iterable[Snapshots]] = no_items
+    drills: Callable[[Topology], Iterable[DrillTarget]] = no_items
     status: tuple[Status, ...] = ()
     precheck: Precheck | None = None
     stop_if_removed: tuple[str, ...] = ()
     may_fail: bool = False
-    together: bool = False
+    starts_jointly: bool = False
 
 
 Services = tuple[Service, ...]
@@ -122,10 +122,10 @@ Services = tuple[Service, ...]
 
 @dataclass(frozen=True, eq=False)
 class Cluster:
-    """A topology and all services. It gives a service access to the declarations of the others.
+    """A topology together with all services. Through it, a service reads the other services' declarations.
 
     Attributes:
-        access: The paths on the control machine. They are empty while the topology is validated.
+        access: The paths on the control machine. They are empty while the topology is being validated.
     """
 
     topology: Topology
@@ -137,7 +137,7 @@ class Cluster:
         return managed_listeners(self.topology, self.services)
 
     def listeners(self) -> tuple[Listener, ...]:
-        """Return all ports: those of services, and those of applications, which the cluster does not manage."""
+        """Return all ports: those of the cluster's services, and those of unmanaged applications."""
         return listeners(self.topology, self.services)
 
     def listeners_by_node(self) -> Mapping[str, Sequence[Listener]]:
@@ -149,14 +149,14 @@ class Cluster:
         return certificates(self.topology, self.services, node)
 
     def members(self) -> tuple[Members, ...]:
-        """Return the groups of nodes of all services. Services with a single writer come first."""
+        """Return each service's groups of nodes. Services with a single writer come first."""
         declared = [tuple(service.members(self.topology)) for service in self.services]
         ordered = sorted(declared, key=lambda groups: not any(group.state for group in groups))
         return tuple(group for groups in ordered for group in groups)
 
-    def operable(self, node: str) -> Iterator[RestartableUnit]:
-        """Yield the units of a node that operators may restart."""
-        return (unit for service in self.services for unit in service.operable(self.topology, node))
+    def restartable_units(self, node: str) -> Iterator[RestartableUnit]:
+        """Yield the systemd units that operators may restart on a node."""
+        return (unit for service in self.services for unit in service.restartable_units(self.topology, node))
 
     def log_files(self, node: str) -> Iterator[tuple[str, str]]:
         """Yield the log files of a node, as (service, path) pairs."""
@@ -174,13 +174,19 @@ def metrics_listeners(topology: Topology, services: Services) -> Iterator[Listen
     """Yield the ports that serve metrics. Only the monitoring nodes may connect to them."""
     if topology.monitoring is None:
         return
-    address_of = traffic_addresses(topology, "management")
-    sources = nodes(topology, topology.monitoring.nodes, "management")
+    addresses = traffic_addresses(topology, "management")
+    sources = node_sources(topology, topology.monitoring.nodes, "management")
     for service in services:
         for target in service.metrics(topology):
             path = ("monitoring",)
             yield Listener(
-                path, target.node, target.port, target.what, target.process, sources, address_of.get(target.node)
+                path,
+                target.node,
+                target.port,
+                target.description,
+                target.process,
+                sources,
+                addresses.get(target.node),
             )
 
 

@@ -19,7 +19,7 @@ class Snapshots(FileSet):
         unused_units: The units that these packages install, and that must not start on the backup node.
         program: A module of `cluster_node` that implements the steps below.
 
-    The steps of the program:
+    The program implements these steps:
 
       count                  On a node of the service: print how many entries the service has.
       write DIRECTORY        On a node of the service: write a snapshot to the empty DIRECTORY, together with the
@@ -28,7 +28,7 @@ class Snapshots(FileSet):
                              compare the values, and print {"entries": number in the snapshot, "compared": number}.
       put DIRECTORY TARGET   On a node of the service: create new `paths` below TARGET from the snapshot.
 
-    A step that fails exits with a non-zero code, and its last line on stderr gives the reason. `write` may read
+    A step that fails exits with a non-zero code, and its last line on stderr gives the reason. `write` can read
     all files, but has no other privilege. `prove` runs as an unprivileged account.
     """
 
@@ -41,15 +41,15 @@ class Snapshots(FileSet):
 
 
 def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topology:
-    """Return a copy of the topology with these snapshots among the files that are backed up."""
+    """Return a copy of the topology in which these snapshots are added to `backup.files`."""
     assert topology.backup
-    snapshots = {each.name: known_nodes(topology, each) for each in declared}
-    files = {**topology.backup.files, **{name: each for name, each in snapshots.items() if each.nodes}}
+    snapshots = {snapshot.name: without_unknown_nodes(topology, snapshot) for snapshot in declared}
+    files = {**topology.backup.files, **{name: snapshot for name, snapshot in snapshots.items() if snapshot.nodes}}
     return topology.model_copy(update={"backup": topology.backup.model_copy(update={"files": files})})
 
 
-def known_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return the snapshots with only the nodes that are in the topology. Validation reports unknown nodes."""
+def without_unknown_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
+    """Return a copy of `snapshots` without nodes that the topology lacks. Validation reports such nodes."""
     nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
     return snapshots.model_copy(update={"nodes": nodes})
 
@@ -57,4 +57,4 @@ def known_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
 def snapshots_by_name(topology: Topology) -> dict[str, Snapshots]:
     """Return the snapshots that are backed up."""
     files = topology.backup.files if topology.backup else {}
-    return {name: each for name, each in files.items() if isinstance(each, Snapshots)}
+    return {name: file_set for name, file_set in files.items() if isinstance(file_set, Snapshots)}

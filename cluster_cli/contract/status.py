@@ -11,30 +11,30 @@ from cluster_cli.topology.model import Topology
 
 
 @dataclass(frozen=True)
-class Answers:
-    """The results of the "questions" on all nodes. A question is a named shell command from `Status.questions`.
+class QueryResults:
+    """The results of the status queries on all nodes. A query is a named shell command from `Status.queries`.
 
     Attributes:
-        outcomes: The outcome of each command, by node and then by the name of the question.
-        at: When the questions were asked.
+        outcomes: The outcome of each command, by node and then by the name of the query.
+        queried_at: When the queries were run.
     """
 
     topology: Topology
     hosts: tuple[Host, ...]
     outcomes: Mapping[str, Mapping[str, Outcome]]
-    at: datetime
+    queried_at: datetime
 
-    def to(self, question: str) -> dict[str, Outcome]:
-        """Return the outcome of a question on each node; `NOT_RUN` for a node that was not asked."""
-        return {node: row.get(question, NOT_RUN) for node, row in self.outcomes.items()}
+    def for_query(self, query: str) -> dict[str, Outcome]:
+        """Return the outcome of a query on each node; `NOT_RUN` for a node on which the query was not run."""
+        return {node: row.get(query, NOT_RUN) for node, row in self.outcomes.items()}
 
-    def group(self, role: str) -> tuple[Host, ...]:
+    def hosts_with_role(self, role: str) -> tuple[Host, ...]:
         """Return the nodes that have a role."""
         return tuple(host for host in self.hosts if role in host.groups)
 
 
 class StatusProblem(NamedTuple):
-    """A problem as a sentence, and the command that solves it or shows its cause."""
+    """A sentence that describes a problem, and the command that solves the problem or shows its cause."""
 
     text: str
     command: str = "cluster verify"
@@ -50,8 +50,8 @@ def no_rows(_part: Any) -> tuple[()]:
     return ()
 
 
-def no_split(_part: Any) -> bool:
-    """Report no split brain."""
+def no_split_brain(_part: Any) -> bool:
+    """Return False. This is the default for services that cannot have a split brain."""
     return False
 
 
@@ -61,22 +61,22 @@ class Status:
 
     Attributes:
         part: The key of this part in the document.
-        questions: Returns the shell commands to run as root on a node, each under a name.
-        describe: Builds this part of the document from the nodes' answers.
+        queries: Returns the shell commands to run as root on a node, by name.
+        describe: Builds this part of the document from the results of the queries.
         problems: Yields each problem that the document shows, as a StatusProblem or as a plain sentence.
         rows: Returns this part as (label, text) rows for the table of `cluster status`.
-        shows_split: Returns whether this part shows a split brain. If so, the nodes are asked again. They answer
-            at different moments, so a normal hand-over can look like a split brain.
+        shows_split_brain: Returns whether this part shows a split brain. If so, the nodes are queried again: they
+            respond at different times, so a normal switchover can look like a split brain.
     """
 
     part: str
-    questions: Callable[[Topology, Host], Mapping[str, str]]
-    describe: Callable[[Answers], Any]
+    queries: Callable[[Topology, Host], Mapping[str, str]]
+    describe: Callable[[QueryResults], Any]
     problems: Callable[[Topology, Mapping[str, Any]], Iterable[StatusProblem | str]] = no_problems
     rows: Callable[[Any], Iterable[tuple[str, str]]] = no_rows
-    shows_split: Callable[[Any], bool] = no_split
+    shows_split_brain: Callable[[Any], bool] = no_split_brain
 
 
-def reachable(document: Mapping[str, Any]) -> dict[str, bool]:
+def node_reachability(document: Mapping[str, Any]) -> dict[str, bool]:
     """Return for each node whether it is reachable, according to the status document."""
     return {name: row["reachable"] for name, row in document["nodes"].items()}

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from cluster_cli.contract.service import Role
 
-# Units are sorted by their role, in this order, both in configuration files on nodes and in `cluster status`.
+# Configuration files on nodes and `cluster status` both list units in this order of their roles.
 # Do not change the order: that would change the configuration of the Prometheus exporters, and restart them.
 ROLE_ORDER = (
     "ntp",
@@ -27,18 +27,19 @@ ROLE_ORDER = (
     "prometheus",
     "grafana",
 )
-# These units come after those of the roles above. `cluster-room` stops a database server before its disk is full.
-AFTER_ROLES = ("cluster-firewall", "cluster-log-receiver", "cluster-log-shipper", "cluster-room")
+# These units come after the units of the roles in ROLE_ORDER. `cluster-room` stops a database server before its
+# disk is full.
+TRAILING_UNITS = ("cluster-firewall", "cluster-log-receiver", "cluster-log-shipper", "cluster-room")
 
 
 def units(roles: Iterable[Role]) -> tuple[str, ...]:
     """Return the units of these roles. Units of roles that are not in ROLE_ORDER come last."""
-    positions = [(position(role.name, unit), unit) for role in roles for unit in role.units]
-    return tuple(unit for _, unit in sorted(positions, key=lambda each: each[0]))
+    positions = [(unit_sort_key(role.name, unit), unit) for role in roles for unit in role.units]
+    return tuple(unit for _, unit in sorted(positions, key=lambda entry: entry[0]))
 
 
-def position(role: str, unit: str) -> int:
+def unit_sort_key(role: str, unit: str) -> int:
     """Return the sort key of a unit."""
-    if unit in AFTER_ROLES:
-        return len(ROLE_ORDER) + AFTER_ROLES.index(unit)
-    return ROLE_ORDER.index(role) if role in ROLE_ORDER else len(ROLE_ORDER) + len(AFTER_ROLES)
+    if unit in TRAILING_UNITS:
+        return len(ROLE_ORDER) + TRAILING_UNITS.index(unit)
+    return ROLE_ORDER.index(role) if role in ROLE_ORDER else len(ROLE_ORDER) + len(TRAILING_UNITS)

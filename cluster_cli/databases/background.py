@@ -8,20 +8,20 @@ from typing import TypeVar
 T = TypeVar("T")
 
 
-def run_with_progress(work: Callable[[], T], report: Callable[[], None], period: float = 1.0) -> T:
-    """Run `work` and return its result. Call `report` regularly meanwhile. Errors of both functions propagate.
+def run_with_progress(work: Callable[[], T], report: Callable[[], None], interval: float = 1.0) -> T:
+    """Run `work` and return its result. While it runs, call `report` every `interval` seconds.
 
-    If this program is interrupted, it exits without waiting for `work`.
+    Exceptions from either function propagate. If this program is interrupted, it exits without waiting for `work`.
     """
-    outcome: Future[T] = Future()
+    future: Future[T] = Future()
 
     def run() -> None:
         try:
-            outcome.set_result(work())
-        except Exception as error:  # the waiting thread raises it
-            outcome.set_exception(error)
+            future.set_result(work())
+        except Exception as error:  # the calling thread re-raises the error
+            future.set_exception(error)
 
     Thread(target=run, daemon=True).start()
-    while not wait([outcome], timeout=period).done:
+    while not wait([future], timeout=interval).done:
         report()
-    return outcome.result()
+    return future.result()

@@ -1,6 +1,6 @@
 """Read and change the node to which the load balancers of a database send writes.
 
-The load balancers remember this node as the only entry of a stick table (docs/adr/0021). The commands are
+The load balancers store this node as the only entry of a stick table (docs/adr/0021). The commands used here are
 described in haproxy's management guide, section 9.3.
 """
 
@@ -8,94 +8,101 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.haproxy import haproxy_servers, table_server
+from cluster_cli.base.haproxy import haproxy_servers, stick_table_server
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases.active_site import wake_site
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.old_connections import close_old_connections
-from cluster_cli.databases.plan import refused
+from cluster_cli.databases.plan import refusal_error
 from cluster_cli.services.database.frontends import WRITE
 from cluster_cli.topology.site_pairs import first_site, writer_candidates
 
 # While this file exists and is recent, the node's health check for writes fails (see roles/doorbell).
-LEAVING = "/run/cluster-leaving"
-REPEATS = 3
-KEY = 1  # the key of the stick table's only entry (roles/haproxy has `stick on int(1)`)
+LEAVING_FILE = "/run/cluster-leaving"
+RETRIES = 3
+TABLE_KEY = 1  # the key of the stick table's only entry (roles/haproxy has `stick on int(1)`)
 
 
-def write_backend(live: Live) -> str:
+def write_backend(live: LiveDatabase) -> str:
     """Return the name of the backend for writes, which is also the name of its stick table."""
     return f"{first_site(live.workspace.topology, live.name)}-{WRITE}"
 
 
-def writer(live: Live) -> str | None:
+def current_writer(live: LiveDatabase) -> str | None:
     """Return the node to which all reachable load balancers send writes; None if they do not agree."""
     backend = write_backend(live)
-    tables = live.ask_balancers(f"show table {backend}").values()
+    tables = live.send_to_balancers(f"show table {backend}").values()
     servers = writer_candidates(live.workspace.topology, live.name)
-    nodes = {table_server(Outcome(0, text, ""), backend, servers) for text in tables} - {None}
+    nodes = {stick_table_server(Outcome(0, text, ""), backend, servers) for text in tables} - {None}
     return nodes.pop() if len(nodes) == 1 else None
 
 
-def nodes_up(live: Live) -> set[str]:
-    """Return the nodes that any load balancer considers healthy for writes, even if unreachable from here."""
+def healthy_nodes(live: LiveDatabase) -> set[str]:
+    """Return the nodes that any load balancer considers healthy for writes, even if SSH to them fails."""
     views = (
         haproxy_servers(Outcome(0, text, "")).get(write_backend(live), {})
-        for text in live.ask_balancers("show stat").values()
+        for text in live.send_to_balancers("show stat").values()
     )
     return {node for view in views for node, up in view.items() if up}
 
 
-def refuse_reachable(live: Live, excluded: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if a load balancer still reaches an excluded node, which could then accept writes too."""
-    if excluded and (running := sorted(set(excluded) & nodes_up(live))):
-        why = "the load balancers still reach it, so it could be taking writes:"
-        raise refused(f"{', '.join(running)} is still running", why, "make it reachable from here", lines)
+def refuse_reachable(live: LiveDatabase, excluded: Sequence[str], lines: tuple[str, ...]) -> None:
+    """Raise ClusterError if a load balancer still reaches an excluded node, as that node could accept writes."""
+    if excluded and (running := sorted(set(excluded) & healthy_nodes(live))):
+        reason = "the load balancers still reach it, so it could be accepting writes:"
+        raise refusal_error(
+            f"{', '.join(running)} is still running", reason, "make it reachable from this machine", lines
+        )
 
 
 @contextmanager
-def writes_paused(live: Live, node: str) -> Iterator[None]:
+def pause_writes(live: LiveDatabase, node: str) -> Iterator[None]:
     """Pause writes: close the sessions of a node, and queue new connections at the load balancers.
 
-    The node first reports itself as not writable; otherwise the next health check would undo the change. If this
-    process is killed, the node becomes writable again after a short time. Raises ClusterError if the node does not
-    answer.
+    First, the node is made to report itself as not writable; otherwise the next health check would undo the pause.
+    If this process is killed, the node becomes writable again after a short time. Raises ClusterError if the node
+    does not respond.
     """
     backend = write_backend(live)
-    if (answer := live.run(node, f"touch {LEAVING}")).rc != 0:
-        raise refused(f"the handover could not be started on {node}", answer.err.strip(), "see: cluster status")
+    if (result := live.run(node, f"touch {LEAVING_FILE}")).rc != 0:
+        raise refusal_error(
+            f"the handover could not be started on {node}", result.err.strip(), "see: cluster status"
+        )
     try:
-        live.ask_balancers(
+        live.send_to_balancers(
             f"set server {backend}/{node} health down", f"shutdown sessions server {backend}/{node}"
         )
         yield
     finally:
-        live.run(node, f"rm -f {LEAVING}")
+        live.run(node, f"rm -f {LEAVING_FILE}")
 
 
-def send_writes(live: Live, to: str, before: str | None = None) -> None:
-    """Send all writes to the node `to`, and close the sessions of `before`, the previous primary.
+def redirect_writes(live: LiveDatabase, to: str, old_primary: str | None = None) -> None:
+    """Send all writes to the node `to`, and close the sessions of `old_primary`.
 
-    The servers' health is set by hand, so that the change does not wait for the next health check, which will
-    confirm it. Raises ClusterError if the load balancers do not agree afterwards. With two sites, the function
-    first waits until the node is writable. At the passive site, it changes nothing.
+    The function sets the servers' health state directly, so that the change takes effect before the next health
+    check confirms it. If the database has two sites, the function first waits until the node is writable. At the
+    passive site, it changes nothing. Raises ClusterError if the load balancers do not agree afterwards.
     """
     if not wake_site(live, to):
         return
-    backend, number = write_backend(live), writer_candidates(live.workspace.topology, live.name).index(to) + 1
-    health = [f"set server {backend}/{before} health down"] if before else []
-    health += [f"set server {backend}/{to} health up"]
-    move = [f"clear table {backend} key {KEY}", f"set table {backend} key {KEY} data.server_id {number}"]
-    if before:
-        move.append(f"shutdown sessions server {backend}/{before}")
-    live.ask_balancers(*health, *move)
-    if before:
-        close_old_connections(live.balancers(), backend, before)
-    after = writer(live)
-    for _ in range(REPEATS):  # a client or another load balancer may have changed the entry meanwhile
-        if after != to:
-            live.ask_balancers(*move)
-            after = writer(live)
-    if live.balancers() and after != to:
-        why = f"the load balancers send writes to {after or 'different nodes'}"
-        raise ClusterError("the writes were not moved", why=why, hint="see: cluster status")
+    backend, server_id = write_backend(live), writer_candidates(live.workspace.topology, live.name).index(to) + 1
+    health_commands = [f"set server {backend}/{old_primary} health down"] if old_primary else []
+    health_commands += [f"set server {backend}/{to} health up"]
+    move_commands = [
+        f"clear table {backend} key {TABLE_KEY}",
+        f"set table {backend} key {TABLE_KEY} data.server_id {server_id}",
+    ]
+    if old_primary:
+        move_commands.append(f"shutdown sessions server {backend}/{old_primary}")
+    live.send_to_balancers(*health_commands, *move_commands)
+    if old_primary:
+        close_old_connections(live.balancers(), backend, old_primary)
+    actual_writer = current_writer(live)
+    for _ in range(RETRIES):  # a client or another load balancer may have changed the entry meanwhile
+        if actual_writer != to:
+            live.send_to_balancers(*move_commands)
+            actual_writer = current_writer(live)
+    if live.balancers() and actual_writer != to:
+        reason = f"the load balancers send writes to {actual_writer or 'different nodes'}"
+        raise ClusterError("the writes were not moved", why=reason, hint="see: cluster status")

@@ -1,15 +1,18 @@
-"""Promote a replica after the loss of the primary, in modes without elections."""
+"""Promote a replica after the primary is lost. This is for replication modes that do not elect a primary."""
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import mode_of, required
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import get_mode, require_support
 from cluster_cli.databases.plan import Plan
 
 
-def make_plan(live: Live, to: str | None, accept_loss: bool) -> Plan:
-    """Return the plan with the new primary. Raises ClusterError on a risk of lost writes, unless `accept_loss`."""
-    return required(live, mode_of(live).failover, "failover").make_plan(live, to, accept_loss)
+def make_plan(live: LiveDatabase, to: str | None, accept_loss: bool) -> Plan:
+    """Return a plan that names the new primary.
+
+    Raises ClusterError if writes could be lost, unless `accept_loss` is set.
+    """
+    return require_support(live, get_mode(live).failover, "failover").make_plan(live, to, accept_loss)
 
 
-def carry_out(live: Live, plan: Plan) -> None:
-    """Promote the node, and let all others follow it."""
-    required(live, mode_of(live).failover, "failover").carry_out(live, plan)
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
+    """Promote the node, and make all other nodes replicate from it."""
+    require_support(live, get_mode(live).failover, "failover").carry_out(live, plan)

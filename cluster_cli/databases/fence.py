@@ -1,25 +1,25 @@
-"""Block all writes of applications to a database."""
+"""Prevent all applications from writing to a database."""
 
 from cluster_cli.databases.active_site import refuse_passive
 from cluster_cli.databases.fence_file import write_fence
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import mode_of
-from cluster_cli.databases.plan import Plan, refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import get_mode
+from cluster_cli.databases.plan import Plan, refusal_error
 
 
-def make_plan(live: Live) -> Plan:
+def make_plan(live: LiveDatabase) -> Plan:
     """Return the plan. Raises ClusterError if a node is unreachable, or if a group has no primary."""
     refuse_passive(live, f"{live.name} cannot be fenced")
-    state = mode_of(live).writes.check_block(live)
-    if state.silent:
-        what = f"{', '.join(state.silent)} cannot be reached, and could be writable after returning"
-        raise refused(what, "state of the nodes:", "make it reachable first: cluster up", state.evidence)
-    stake = f"applications cannot write to {live.name} until `cluster db unfence {live.name}`"
-    return Plan(state.node, f"block all writes of applications to {live.name}", state.evidence, stake)
+    state = get_mode(live).writes.check_block(live)
+    if state.unresponsive:
+        message = f"{', '.join(state.unresponsive)} cannot be reached, and could come back writable"
+        raise refusal_error(message, "state of the nodes:", "make it reachable first: cluster up", state.evidence)
+    stake = f"applications cannot write to {live.name} until you run `cluster db unfence {live.name}`"
+    return Plan(state.node, f"block all application writes to {live.name}", state.evidence, stake)
 
 
-def carry_out(live: Live, _plan: Plan) -> None:
+def carry_out(live: LiveDatabase, _plan: Plan) -> None:
     """Block the writes. The configuration files are written first, so that a restarted server stays read-only."""
     write_fence(live, live.nodes)
-    mode_of(live).writes.block(live, live.nodes)
-    live.tell("", f"{live.name} takes no writes")
+    get_mode(live).writes.block(live, live.nodes)
+    live.report("", f"{live.name} accepts no writes")

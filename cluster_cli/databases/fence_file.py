@@ -1,52 +1,52 @@
-"""The fence of a database: a configuration file that makes the server read-only, also after a restart."""
+"""Manage the fence file: a configuration file that keeps a database server read-only, even after a restart."""
 
 from collections.abc import Sequence
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.plan import refused
-from cluster_cli.databases.questions import outcomes
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.plan import refusal_error
+from cluster_cli.databases.questions import collect_outcomes
 from cluster_cli.services.database import restore_note as notes
-from cluster_cli.services.database.status import FENCES
+from cluster_cli.services.database.status import FENCE_FILES
 
 HEADER = "# Written by `cluster db fence`; removed by `cluster db unfence`.\n"
-TEXTS = {
+FENCE_CONTENTS = {
     "mariadb": f"{HEADER}[mariadbd]\nread_only = ON\n",
     "mysql": f"{HEADER}[mysqld]\nsuper_read_only = ON\n",
 }
 
 
-def refuse_half_restored(live: Live) -> None:
+def refuse_during_restore(live: LiveDatabase) -> None:
     """Raise ClusterError if the whole database is being restored, because all nodes must then stay read-only."""
-    for answer in live.on_all(live.nodes, lambda node: live.run(node, notes.QUESTION)).values():
-        note = notes.parse_answer(answer.out)
-        if note and not note.node and note.phase in notes.SHUT:
-            raise refused(f"{live.name} cannot be unfenced now", notes.sentence(note), "see: cluster status")
+    for result in live.on_all(live.nodes, lambda node: live.run(node, notes.READ_COMMAND)).values():
+        note = notes.parse_output(result.out)
+        if note and not note.node and note.phase in notes.NO_WRITE_PHASES:
+            raise refusal_error(f"{live.name} cannot be unfenced now", notes.describe(note), "see: cluster status")
 
 
-def is_fenced(live: Live) -> bool:
-    """Return whether any node has the configuration file of the fence."""
-    marks = outcomes(live, live.nodes, f"test -e {FENCES[live.database.engine]}")
-    return any(answer.rc == 0 for answer in marks.values())
+def is_fenced(live: LiveDatabase) -> bool:
+    """Return whether any node has the fence file."""
+    results = collect_outcomes(live, live.nodes, f"test -e {FENCE_FILES[live.database.engine]}")
+    return any(result.rc == 0 for result in results.values())
 
 
-def write_fence(live: Live, nodes: Sequence[str]) -> None:
-    """Write the configuration file of the fence on these nodes. Raises ClusterError if that fails."""
-    path = FENCES[live.database.engine]
-    put = f"cat > {path}.new && chmod 644 {path}.new && mv {path}.new {path}"  # 644, so the server can read it
-    run_on_nodes(live, nodes, put, TEXTS[live.database.engine])
+def write_fence(live: LiveDatabase, nodes: Sequence[str]) -> None:
+    """Write the fence file on these nodes. Raises ClusterError if that fails."""
+    path = FENCE_FILES[live.database.engine]
+    command = f"cat > {path}.new && chmod 644 {path}.new && mv {path}.new {path}"  # 644, so the server can read it
+    run_on_nodes(live, nodes, command, FENCE_CONTENTS[live.database.engine])
 
 
-def remove_fence(live: Live, nodes: Sequence[str]) -> None:
-    """Remove the configuration file of the fence from these nodes. Raises ClusterError if that fails."""
-    run_on_nodes(live, nodes, f"rm -f {FENCES[live.database.engine]}", "")
+def remove_fence(live: LiveDatabase, nodes: Sequence[str]) -> None:
+    """Remove the fence file from these nodes. Raises ClusterError if that fails."""
+    run_on_nodes(live, nodes, f"rm -f {FENCE_FILES[live.database.engine]}", "")
 
 
-def run_on_nodes(live: Live, nodes: Sequence[str], command: str, text: str) -> None:
-    """Run a command on all these nodes. Raises ClusterError with the nodes on which it failed."""
-    answers = {node: live.run(node, command, stdin=text) for node in nodes}
-    if failures := [f"{node}: {answer.err.strip()}" for node, answer in answers.items() if answer.rc != 0]:
-        raise refused(
+def run_on_nodes(live: LiveDatabase, nodes: Sequence[str], command: str, stdin: str) -> None:
+    """Run a command on all these nodes. If it fails on any of them, raise a ClusterError that names them."""
+    results = {node: live.run(node, command, stdin=stdin) for node in nodes}
+    if failures := [f"{node}: {result.err.strip()}" for node, result in results.items() if result.rc != 0]:
+        raise refusal_error(
             "the file that makes the server read-only could not be written or removed on some nodes",
             "; ".join(failures),
-            "make the node reachable, then run this again",
+            "make these nodes reachable, then repeat the command",
         )

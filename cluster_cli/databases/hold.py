@@ -1,26 +1,31 @@
 """Stop applying changes on a delayed node, to keep data that was deleted by mistake."""
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import hold_of
-from cluster_cli.databases.plan import Plan, refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import hold_functions
+from cluster_cli.databases.plan import Plan, refusal_error
 
 
-def make_plan(live: Live, node: str) -> Plan:
-    """Return the plan. Raises ClusterError if the server does not run, or if the node is not delayed."""
-    applying = hold_of(live, node, "hold").applying(live, node)
-    if not applying.running:
-        raise refused(
-            f"{node} cannot be held", "its server does not run:", "see: cluster status", applying.evidence
+def make_plan(live: LiveDatabase, node: str) -> Plan:
+    """Return the plan. Raises ClusterError if the server is not running, or if the node is not delayed."""
+    state = hold_functions(live, node, "hold").applier_state(live, node)
+    if not state.running:
+        raise refusal_error(
+            f"{node} cannot be held", "its server is not running:", "see: cluster status", state.evidence
         )
-    if not applying.can_be_held:
-        why, hint = "it has already applied what it received:", f"restore instead: cluster restore {live.name}"
-        raise refused(f"{node} is not delayed", why, hint, applying.evidence)
+    if not state.can_be_held:
+        reason, hint = (
+            "it has already applied the changes that it received:",
+            f"restore a backup instead: cluster restore {live.name}",
+        )
+        raise refusal_error(f"{node} is not delayed", reason, hint, state.evidence)
     return Plan(
-        node, f"stop applying changes on {node} until `cluster db release {node} {live.name}`", applying.evidence
+        node,
+        f"stop applying changes on {node} until you run `cluster db release {node} {live.name}`",
+        state.evidence,
     )
 
 
-def carry_out(live: Live, plan: Plan) -> None:
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
     """Stop applying changes on the node, and report the position at which it stopped."""
-    answer = hold_of(live, plan.node, "hold").step(live, plan.node, "hold")
-    live.tell("", f"{plan.node} is held at {answer['position'] or 'nothing'}")
+    result = hold_functions(live, plan.node, "hold").run_step(live, plan.node, "hold")
+    live.report("", f"{plan.node} is held at {result['position'] or 'an empty position'}")

@@ -1,4 +1,4 @@
-"""All replication modes, and the lookup of a mode's functions for a command."""
+"""List the replication modes, and look up a mode's functions for a command."""
 
 from collections.abc import Mapping
 from typing import TypeVar
@@ -7,7 +7,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.databases import standby
 from cluster_cli.databases.galera.mode import GALERA
 from cluster_cli.databases.group_replication.mode import GROUP_REPLICATION
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import HoldAndRelease, Mode, Rejoin
 from cluster_cli.databases.replication.mode import REPLICATION
 
@@ -17,29 +17,31 @@ MODES: Mapping[str, Mode] = {
     "replication": REPLICATION,
 }
 DB_COMMANDS = ("hold", "release")  # subcommands of `cluster db`
-Part = TypeVar("Part")
+Functions = TypeVar("Functions")
 
 
-def mode_of(live: Live) -> Mode:
+def get_mode(live: LiveDatabase) -> Mode:
     """Return the replication mode of a database."""
     return MODES[live.database.mode]
 
 
-def required(live: Live, part: Part | None, command: str) -> Part:
-    """Return `part`, the mode's functions for `command`. Raises ClusterError (exit 2) if `part` is None."""
-    if part is None:
-        why, hint = mode_of(live).missing_commands[command]
-        typed = f"cluster db {command}" if command in DB_COMMANDS else f"cluster {command}"
-        what = f"`{typed}` does not work with mode {live.database.mode}"
-        raise ClusterError(what, why=why, hint=hint, code=Exit.USAGE)
-    return part
+def require_support(live: LiveDatabase, functions: Functions | None, command: str) -> Functions:
+    """Return the mode's `functions` for `command`. Raises ClusterError (exit 2) if the mode has none."""
+    if functions is None:
+        reason, hint = get_mode(live).missing_commands[command]
+        full_command = f"cluster db {command}" if command in DB_COMMANDS else f"cluster {command}"
+        message = f"`{full_command}` does not work with mode {live.database.mode}"
+        raise ClusterError(message, why=reason, hint=hint, code=Exit.USAGE)
+    return functions
 
 
-def hold_of(live: Live, node: str, command: str) -> HoldAndRelease:
-    """Return the functions for `hold` and `release` of a node, which may be a standby."""
-    return standby.HOLD if node in live.database.standby else required(live, mode_of(live).hold, command)
+def hold_functions(live: LiveDatabase, node: str, command: str) -> HoldAndRelease:
+    """Return the functions that hold and release a node. For a standby, they do not depend on the mode."""
+    return standby.HOLD if node in live.database.standby else require_support(live, get_mode(live).hold, command)
 
 
-def rejoin_of(live: Live, node: str) -> Rejoin:
-    """Return the functions for `rejoin` of a node, which may be a standby."""
-    return standby.REJOIN if node in live.database.standby else required(live, mode_of(live).rejoin, "rejoin")
+def rejoin_functions(live: LiveDatabase, node: str) -> Rejoin:
+    """Return the functions that let a node rejoin. For a standby, they do not depend on the mode."""
+    return (
+        standby.REJOIN if node in live.database.standby else require_support(live, get_mode(live).rejoin, "rejoin")
+    )

@@ -1,8 +1,8 @@
 """Close the connections to a server that were opened before haproxy was reloaded.
 
-After a reload, the old haproxy processes serve their open connections, which can last for days. Only the master
-socket reaches these processes (haproxy's management guide, section 9.4). They refuse `shutdown sessions server`,
-so each session is closed individually.
+After a reload, the old haproxy processes keep serving their open connections, which can last for days. These
+processes can be reached only through the master socket (haproxy's management guide, section 9.4). They refuse
+`shutdown sessions server`, so each session is closed individually.
 """
 
 from collections.abc import Iterable
@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
-SECONDS = 10  # closing 1400 connections takes about one second
+TIMEOUT_SECONDS = 10  # closing 1400 connections takes about one second
 COMMAND = """
 ask() { socat -t 2 stdio /run/haproxy-master.sock; }
 echo show proc | ask | awk '/^#/ {old = /old workers/} old && $2 == "worker" {print $1}' | while read -r worker; do
@@ -21,6 +21,6 @@ done | { echo prompt; cat; echo quit; } | ask
 
 
 def close_old_connections(balancers: Iterable[Host], backend: str, server: str) -> None:
-    """Close the connections that old haproxy processes on these nodes have to a server of a backend."""
+    """Close all connections from old haproxy processes on these nodes to one backend server."""
     command = COMMAND.replace("BACKEND", backend).replace("SERVER", server)
-    ssh.on_all(balancers, lambda host: ssh.run(host, command, timeout=SECONDS))
+    ssh.on_all(balancers, lambda host: ssh.run(host, command, timeout=TIMEOUT_SECONDS))

@@ -1,4 +1,4 @@
-"""Execute a command on a database: plan, ask for confirmation, plan again under the lock, and carry out."""
+"""Run a database command: make a plan, ask for confirmation, plan again under the lock, and carry the plan out."""
 
 import importlib
 import json
@@ -15,13 +15,13 @@ from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.databases import cache
-from cluster_cli.databases.live import Apply, Live, LiveShare, Tell
+from cluster_cli.databases.live import LiveDatabase, LiveShare, ProgressReporter, RoleApplier
 from cluster_cli.databases.mode import Operation
-from cluster_cli.databases.plan import Plan, refused
+from cluster_cli.databases.plan import Plan, refusal_error
 from cluster_cli.render.stages import stages_for
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.outcome import Outcome, errors
-from cluster_cli.runs.run import Run, recorded
+from cluster_cli.runs.outcome import Outcome, collect_errors
+from cluster_cli.runs.run import Run, record_run
 from cluster_cli.runs.runner import converge
 from cluster_cli.topology.problems import did_you_mean
 from cluster_cli.topology.site_pairs import share_pair_of
@@ -66,16 +66,16 @@ class Result:
         )
 
 
-def operate(cluster: Path, request: Request, module: Operation | None = None) -> Result:
+def run_operation(cluster: Path, request: Request, module: Operation | None = None) -> Result:
     """Execute a command on a database, and return its result. Pass `module` for a command outside this package.
 
-    Raises ClusterError: exit 2 for an unknown database, 1 for a refused command (nothing was changed), 75 while
-    another run is active.
+    Raises ClusterError. Its exit code is 2 if the database is unknown, 1 if the command is refused (nothing was
+    changed), and 75 if another run is active.
     """
     workspace = Workspace.open(cluster)
-    live, command = target(workspace, request, module)
+    live, command = resolve_target(workspace, request, module)
     name = live.name
-    plan = prepared_plan(live, command, request)
+    plan = prepare_plan(live, command, request)
     for line in plan.evidence:
         click.echo(line, err=True)
     if request.dry:
@@ -83,87 +83,92 @@ def operate(cluster: Path, request: Request, module: Operation | None = None) ->
         return Result(name, plan, None)
     if plan.stake:
         confirm_name(name, plan.stake, request.yes)
-    began = monotonic()
-    with locked(live, request, plan.will) as live:
+    start_time = monotonic()
+    with locked_run(live, request, plan.will) as live:
         current_plan = command.make_plan(live, **request.options)
         refuse_changed_risk(plan, current_plan, yes=request.yes)
         command.carry_out(live, current_plan)
-    click.echo(f"next: cluster {current_plan.then} {short_path(workspace)}", err=True)
-    return Result(name, current_plan, round(monotonic() - began, 3))
+    click.echo(f"next: cluster {current_plan.next_command} {short_path(workspace)}", err=True)
+    return Result(name, current_plan, round(monotonic() - start_time, 3))
 
 
-def prepared_plan(live: Live, command: Operation, request: Request) -> Plan:
+def prepare_plan(live: LiveDatabase, command: Operation, request: Request) -> Plan:
     """Return the plan. If it needs a preparation step, run that step and plan again.
 
     A dry run only describes the preparation step.
     """
     plan = command.make_plan(live, **request.options)
-    if plan.first is None:
+    if plan.preparation is None:
         return plan
     if request.dry:
-        return replace(plan, will=f"{plan.first.will}; the next step depends on the result", stake="")
-    with locked(live, request, plan.first.will) as locked_live:
-        plan.first.run(locked_live)
+        return replace(plan, will=f"{plan.preparation.description}; the next step depends on the result", stake="")
+    with locked_run(live, request, plan.preparation.description) as locked_live:
+        plan.preparation.run(locked_live)
     return command.make_plan(live, **request.options)
 
 
 @contextmanager
-def locked(live: Live, request: Request, title: str) -> Iterator[Live]:
-    """Hold the cluster's lock in a recorded run, and yield a `Live` that can report progress and apply roles."""
+def locked_run(live: LiveDatabase, request: Request, title: str) -> Iterator[LiveDatabase]:
+    """Lock the cluster and record a run. Yield a copy of `live` that can report progress and apply roles."""
     arguments = {"database": live.name, **request.options}
     with (
-        recorded(live.workspace, request.verb, [request.verb], arguments=arguments, plain=request.plain) as run,
+        record_run(live.workspace, request.verb, [request.verb], arguments=arguments, plain=request.plain) as run,
         run.stage(request.verb, title),
     ):
-        yield replace(live, tell=progress_reporter(run, request.verb), apply=role_applier(run))
+        yield replace(live, report=progress_reporter(run, request.verb), apply=role_applier(run))
 
 
 def refuse_changed_risk(plan: Plan, current: Plan, *, yes: bool) -> None:
-    """Raise ClusterError if the current plan has a different risk than the one that the user confirmed.
+    """Raise ClusterError if the risk of the current plan differs from the risk that the user confirmed.
 
-    With `yes`, a risk is accepted if the first plan had none. A changed risk is refused even with `yes`.
+    If the first plan had no risk, `yes` accepts a new risk. If it had one, a different risk is refused even with
+    `yes`.
     """
     if current.stake and (current.node, current.stake) != (plan.node, plan.stake) and (plan.stake or not yes):
-        why = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"
-        raise refused("the state changed since the plan was shown", why, "run the same command again")
+        reason = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"
+        raise refusal_error("the state has changed since the plan was shown", reason, "run the same command again")
 
 
-def target(workspace: Workspace, request: Request, module: Operation | None = None) -> tuple[Any, Operation]:
-    """Return the database, cache or share that a command concerns, and the module of the command."""
+def resolve_target(
+    workspace: Workspace, request: Request, module: Operation | None = None
+) -> tuple[Any, Operation]:
+    """Return the database, cache or share that a command acts on, and the module that implements the command."""
     if request.verb == "switchover" and (
-        found := cache.chosen(workspace, request.database, request.options["to"])
+        live_cache := cache.select_cache(workspace, request.database, request.options["to"])
     ):
-        return found, cast("Operation", cache)
+        return live_cache, cast("Operation", cache)
     if module and (name := request.database) and share_pair_of(workspace.topology, name):
         return LiveShare(name, workspace.topology.shares[name], workspace), module
     if module and (name := request.database) and name not in workspace.topology.databases:
         return cache.LiveCache(name, workspace.topology.caches[name], workspace), module
     name = database_name(workspace, request)
-    return Live(name, workspace.topology.databases[name], workspace), module or operation_module(request.verb)
+    return LiveDatabase(name, workspace.topology.databases[name], workspace), module or operation_module(
+        request.verb
+    )
 
 
-def progress_reporter(run: Run, verb: str) -> Tell:
+def progress_reporter(run: Run, verb: str) -> ProgressReporter:
     """Return a function that reports progress as steps of the run."""
     return lambda node, text: run.emit(Step(verb, text, node, keep=not node))
 
 
-def role_applier(run: Run) -> Apply:
+def role_applier(run: Run) -> RoleApplier:
     """Return a function that applies the stage `database` to some nodes, as part of the run."""
 
     def apply(nodes: Sequence[str], variables: Mapping[str, Any]) -> None:
         inventory = run.workspace.render().with_vars(variables)
         stages = stages_for(set(inventory.groups()), ("database",))
-        done = converge(inventory, stages, run.folder.path, run.emit, limit=nodes, redact=run.redact)
-        if done.interrupted:
+        result = converge(inventory, stages, run.folder.path, run.emit, limit=nodes, redact=run.redact)
+        if result.interrupted:
             raise KeyboardInterrupt
-        if done.failed or done.unreachable:
-            raise errors(Outcome(converged=done), run.folder, short_path(run.workspace))[0]
+        if result.failed or result.unreachable:
+            raise collect_errors(Outcome(converged=result), run.folder, short_path(run.workspace))[0]
 
     return apply
 
 
 def database_name(workspace: Workspace, request: Request) -> str:
-    """Return the database that the user named, else the database of the given node, else the only database."""
+    """Return the database that the user named. The default is the given node's database, or the only database."""
     databases = workspace.topology.databases
     if request.database in databases:
         return str(request.database)
@@ -176,8 +181,14 @@ def database_name(workspace: Workspace, request: Request) -> str:
     ]
     if len(names) == 1:
         return names[0]
-    why = f"there are {', '.join(names)}" if names else "the topology has none" + (f" on {node}" if node else "")
-    raise ClusterError("no database is specified", why=why, hint="specify one", code=Exit.USAGE)
+    reason = (
+        f"there are several: {', '.join(names)}"
+        if names
+        else "the topology has no database" + (f" on {node}" if node else "")
+    )
+    raise ClusterError(
+        "no database is specified", why=reason, hint="name a database in the command", code=Exit.USAGE
+    )
 
 
 def operation_module(command: str) -> Operation:

@@ -5,10 +5,12 @@ from collections.abc import Sequence
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases.live import NodeAccess
 
-SECONDS = 6.0
+TIMEOUT_SECONDS = 6.0
 
 
-def outcomes(live: NodeAccess, nodes: Sequence[str], command: str, seconds: float = SECONDS) -> dict[str, Outcome]:
-    """Return the result of a shell command on each of these nodes."""
-    answers = live.on_all(nodes, lambda node: live.run(node, command, seconds=seconds))
-    return {node: Outcome(answer.rc, answer.out, answer.err) for node, answer in answers.items()}
+def collect_outcomes(
+    live: NodeAccess, nodes: Sequence[str], command: str, seconds: float = TIMEOUT_SECONDS
+) -> dict[str, Outcome]:
+    """Run a shell command on these nodes in parallel, and return the results by node."""
+    results = live.on_all(nodes, lambda node: live.run(node, command, seconds=seconds))
+    return {node: Outcome(result.rc, result.out, result.err) for node, result in results.items()}

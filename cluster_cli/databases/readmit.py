@@ -1,22 +1,22 @@
 """Bring a node that was restored from a backup back into its database, while the other nodes stay in use."""
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import mode_of
-from cluster_cli.databases.plan import Plan, refuse_unknown, refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import get_mode
+from cluster_cli.databases.plan import Plan, refusal_error, refuse_unknown_nodes
 
 
-def make_plan(live: Live, node: str) -> Plan:
-    """Return the plan. Raises ClusterError if the node takes writes, or if no other node has all data."""
-    refuse_unknown(live, node)
-    conditions = mode_of(live).readmission.preconditions(live, node)
+def make_plan(live: LiveDatabase, node: str) -> Plan:
+    """Return the plan. Raises ClusterError if the node accepts writes, or if no other node has all data."""
+    refuse_unknown_nodes(live, node)
+    conditions = get_mode(live).readmission.preconditions(live, node)
     if conditions.no_source:
-        why, hint = conditions.no_source
-        raise refused(why, "state of the nodes:", hint, conditions.evidence)
+        message, hint = conditions.no_source
+        raise refusal_error(message, "state of the nodes:", hint, conditions.evidence)
     if conditions.hint_if_in_use:
-        raise refused(
-            f"{node} takes writes",
-            "applications would be disconnected:",
+        raise refusal_error(
+            f"{node} accepts writes",
+            "restoring it would disconnect applications:",
             conditions.hint_if_in_use,
             conditions.evidence,
         )
-    return Plan(node, conditions.will, conditions.evidence, conditions.stake)
+    return Plan(node, conditions.description, conditions.evidence, conditions.stake)

@@ -1,22 +1,22 @@
-"""Apply changes again on a delayed node after `hold`."""
+"""Let a delayed node resume applying changes after `cluster db hold`."""
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import hold_of
-from cluster_cli.databases.plan import Plan, refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import hold_functions
+from cluster_cli.databases.plan import Plan, refusal_error
 
 
-def make_plan(live: Live, node: str) -> Plan:
+def make_plan(live: LiveDatabase, node: str) -> Plan:
     """Return the plan. Raises ClusterError if the node is not on hold."""
-    applying = hold_of(live, node, "release").applying(live, node)
-    if not applying.held:
-        raise refused(f"{node} is not held", "there is nothing to do", "see: cluster status", applying.evidence)
+    state = hold_functions(live, node, "release").applier_state(live, node)
+    if not state.held:
+        raise refusal_error(f"{node} is not held", "there is nothing to do", "see: cluster status", state.evidence)
     delay = live.database.delayed.get(node) or live.database.standby.get(node)
     return Plan(
-        node, f"let {node} apply changes again, {'with its delay' if delay else 'immediately'}", applying.evidence
+        node, f"let {node} apply changes again, {'with its delay' if delay else 'immediately'}", state.evidence
     )
 
 
-def carry_out(live: Live, plan: Plan) -> None:
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
     """Let the node apply changes again."""
-    hold_of(live, plan.node, "release").step(live, plan.node, "release")
-    live.tell("", f"{plan.node} applies changes again")
+    hold_functions(live, plan.node, "release").run_step(live, plan.node, "release")
+    live.report("", f"{plan.node} is applying changes again")

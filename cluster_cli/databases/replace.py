@@ -1,100 +1,115 @@
-"""Replace a failed node of a database with a spare, in the topology. `cluster up` then applies the change."""
+"""Edit the topology so that a spare replaces a failed database node. `cluster up` then applies the change."""
 
 from collections.abc import Collection, Sequence
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases import balancers
-from cluster_cli.databases.fence_file import refuse_half_restored
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import mode_of
-from cluster_cli.databases.plan import Plan, refuse_unknown, refused
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.databases.fence_file import refuse_during_restore
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import get_mode
+from cluster_cli.databases.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render import edit
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.services.database.status import described, is_working, question
+from cluster_cli.services.database.status import describe_database, is_working, state_command
 
-ASK_SECONDS = 6.0
+QUERY_SECONDS = 6.0
 PROBE = "timeout 3 bash -c '</dev/tcp/{}/{}'"
 
 
-def make_plan(live: Live, node: str, by: str | None) -> Plan:
-    """Return the plan. Raises ClusterError if the node takes writes, or if it may be running but unreachable."""
-    refuse_unknown(live, node)
-    refuse_half_restored(live)
-    command = question(live.database)
-    answers = live.on_all(live.nodes, lambda name: live.run(name, command, seconds=ASK_SECONDS))
-    outcomes = {name: Outcome(answer.rc, answer.out, answer.err) for name, answer in answers.items()}
-    row = described(live.workspace.topology, live.name, outcomes, balancers.writer(live))
-    states = {name: member["state"] or no_answer(answers[name]) for name, member in row["nodes"].items()}
-    roles = {row["primary"]: " (takes writes)"}
+def make_plan(live: LiveDatabase, node: str, by: str | None) -> Plan:
+    """Return the plan. Raises ClusterError if the node accepts writes, or if it may be running but unreachable."""
+    refuse_unknown_nodes(live, node)
+    refuse_during_restore(live)
+    command = state_command(live.database)
+    results = live.on_all(live.nodes, lambda name: live.run(name, command, seconds=QUERY_SECONDS))
+    outcomes = {name: Outcome(result.rc, result.out, result.err) for name, result in results.items()}
+    row = describe_database(live.workspace.topology, live.name, outcomes, balancers.current_writer(live))
+    states = {
+        name: member["state"] or describe_no_response(results[name]) for name, member in row["nodes"].items()
+    }
+    roles = {row["primary"]: " (accepts writes)"}
     lines = tuple(f"{name}: {state}{roles.get(name, '')}" for name, state in states.items())
     if row["primary"] == node:
-        hint = f"move them first: cluster switchover {live.name}"
-        raise refused(f"{node} takes the writes of {live.name}", "it cannot be replaced now:", hint, lines)
-    # A primary whose writes wait for the dead node is not writable. Accept it, because its data can be copied.
+        hint = f"move the writes first: cluster switchover {live.name}"
+        raise refusal_error(f"{node} accepts writes for {live.name}", "it cannot be replaced now:", hint, lines)
+    # If the primary's writes are waiting for the dead node, the database is not writable. Continue in that case,
+    # because the primary's data can still be copied.
     if not is_working(row) and not row.get("writers"):
-        hint = f"{mode_of(live).after_outage} {live.name}; if it is fenced: cluster db unfence {live.name}"
-        raise refused(f"no node of {live.name} takes writes", "there is no node to copy from:", hint, lines)
-    if not answers[node].reached:
-        refuse_running(live, node, [name for name in live.nodes if name != node and answers[name].reached], lines)
+        hint = (
+            f"{get_mode(live).recovery_command} {live.name}; "
+            f"if the database is fenced: cluster db unfence {live.name}"
+        )
+        raise refusal_error(
+            f"no node of {live.name} accepts writes", "there is no node to copy from:", hint, lines
+        )
+    if not results[node].reached:
+        refuse_running(live, node, [name for name in live.nodes if name != node and results[name].reached], lines)
     spare = choose_spare(live, by, lines)
-    will = f"replace {node} with {spare} in {live.name}, and make {node} a spare, in the topology"
-    stake = f"the next `cluster up` removes {node} from {live.name}; its files stay on the node"
-    return Plan(node, will, (*lines, f"{spare}: answers, and is free"), stake, {"spare": spare}, then="up")
+    description = f"edit the topology: replace {node} with {spare} in {live.name}, and make {node} a spare"
+    stake = f"the next `cluster up` will remove {node} from {live.name}; the node will keep its files"
+    return Plan(
+        node, description, (*lines, f"{spare}: reachable and unused"), stake, {"spare": spare}, next_command="up"
+    )
 
 
-def no_answer(answer: Answer) -> str:
-    """Return the state of a node whose server does not answer, as text."""
-    return "its server does not answer" if answer.reached else "does not answer"
+def describe_no_response(result: CommandResult) -> str:
+    """Return a text that says whether the whole node or only its server does not respond."""
+    return "its server does not answer" if result.reached else "does not answer"
 
 
-def refuse_running(live: Live, node: str, others: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if other nodes reach a server that is unreachable from here.
+def refuse_running(live: LiveDatabase, node: str, others: Sequence[str], lines: tuple[str, ...]) -> None:
+    """Raise ClusterError if other nodes can reach a server that is unreachable from this machine.
 
     Such a server could still vote or acknowledge writes after it has been replaced.
     """
-    port = mode_of(live).peer_port
-    answers = live.on_all(others, lambda name: live.run(name, PROBE.format(live.address(node), port)))
-    reaching = sorted(name for name, answer in answers.items() if answer.rc == 0)
-    reaching += ["the load balancers"] if node in balancers.nodes_up(live) else []
-    if reaching:
-        why = f"its server answers {', '.join(reaching)}, and could still acknowledge writes or vote:"
+    port = get_mode(live).peer_port
+    results = live.on_all(others, lambda name: live.run(name, PROBE.format(live.address(node), port)))
+    reachable_from = sorted(name for name, result in results.items() if result.rc == 0)
+    reachable_from += ["the load balancers"] if node in balancers.healthy_nodes(live) else []
+    if reachable_from:
+        reason = (
+            f"its server is reachable from {', '.join(reachable_from)}, "
+            "and could still acknowledge writes or vote:"
+        )
         hint = "make it reachable from here, or power it off"
-        raise refused(f"{node} is running, but unreachable from here", why, hint, lines)
+        raise refusal_error(f"{node} is running, but unreachable from here", reason, hint, lines)
 
 
-def refuse_running_servers(workspace: Workspace, silent: Collection[str]) -> None:
-    """Raise ClusterError if other nodes reach the database server of a node that does not answer."""
+def refuse_running_servers(workspace: Workspace, unreachable: Collection[str]) -> None:
+    """Raise ClusterError if a node does not respond, but other nodes can still reach its database server."""
     for name, database in workspace.topology.databases.items():
-        others = [node for node in database.nodes if node not in silent]
+        others = [node for node in database.nodes if node not in unreachable]
         for node in set(database.nodes) - set(others):
-            refuse_running(Live(name, database, workspace), node, others, ())
+            refuse_running(LiveDatabase(name, database, workspace), node, others, ())
 
 
-def choose_spare(live: Live, by: str | None, lines: tuple[str, ...]) -> str:
-    """Return the requested spare, or else the first that answers. Raises ClusterError if none is available."""
+def choose_spare(live: LiveDatabase, requested: str | None, lines: tuple[str, ...]) -> str:
+    """Return the requested spare, by default the first reachable one. Raises ClusterError if none is available."""
     spares = live.database.spares
-    if by and by not in spares:
-        why = f"its spares are {', '.join(spares)}" if spares else "it has no spares"
-        hint = f"choose one of them, or add it to `spares` of {live.name}"
-        raise ClusterError(f"{by} is not a spare of database {live.name}", why=why, hint=hint, code=Exit.USAGE)
+    if requested and requested not in spares:
+        reason = f"its spares are {', '.join(spares)}" if spares else "it has no spares"
+        hint = f"choose a spare, or add {requested} to `spares` of {live.name}"
+        raise ClusterError(
+            f"{requested} is not a spare of database {live.name}", why=reason, hint=hint, code=Exit.USAGE
+        )
     if not spares:
         hint = f"add a node without a database to `spares` of {live.name} in the topology"
-        raise refused(f"database {live.name} has no spare", "no node can replace another one:", hint, lines)
-    wanted = (by,) if by else spares
-    answers = live.on_all(wanted, lambda name: live.run(name, "true", seconds=ASK_SECONDS))
-    answering = [name for name in wanted if answers[name].rc == 0]
-    if not answering:
-        raise refused(
-            f"{' and '.join(wanted)} cannot be reached", "no spare answers:", "see: cluster status", lines
+        raise refusal_error(f"database {live.name} has no spare", "only a spare can replace a node:", hint, lines)
+    candidates = (requested,) if requested else spares
+    results = live.on_all(candidates, lambda name: live.run(name, "true", seconds=QUERY_SECONDS))
+    reachable = [name for name in candidates if results[name].rc == 0]
+    if not reachable:
+        raise refusal_error(
+            f"{' and '.join(candidates)} cannot be reached", "no spare answers:", "see: cluster status", lines
         )
-    return answering[0]
+    return reachable[0]
 
 
-def carry_out(live: Live, plan: Plan) -> None:
-    """Exchange the names of the two nodes in the topology."""
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
+    """Swap the names of the failed node and the spare in the topology."""
     spare, path = str(plan.details["spare"]), live.workspace.paths.topology
-    for line in edit.exchange(path, plan.node, spare).splitlines():
-        live.tell("", line)
-    live.tell("", f"only {path} was changed; to undo it, exchange the two names again")
+    for line in edit.swap_with_spare(path, plan.node, spare).splitlines():
+        live.report("", line)
+    live.report("", f"only {path} was changed; to undo the change, swap the two names back")

@@ -6,44 +6,49 @@ from pathlib import Path
 
 from cluster_cli.databases import balancers
 from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.operation import Request, database_name
-from cluster_cli.databases.plan import refused
-from cluster_cli.databases.questions import outcomes
+from cluster_cli.databases.plan import refusal_error
+from cluster_cli.databases.questions import collect_outcomes
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import noted
+from cluster_cli.runs.run import record_command
 from cluster_cli.services.database.sql import CLIENT_COMMANDS
-from cluster_cli.services.database.status import described, question
+from cluster_cli.services.database.status import describe_database, state_command
 
 
 def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
-    """Open the database client on `node`, and return its exit code. The default is the node that takes writes.
+    """Open the database client on `node`, and return its exit code. The default node is the writer.
 
     Raises ClusterError if there is no such database or node, or if no node accepts writes.
     """
     workspace = Workspace.open(cluster)
     options = {"node": workspace.host(node).name} if node else {}
     name = database_name(workspace, Request("shell", database, options))
-    live = Live(name, workspace.topology.databases[name], workspace)
-    chosen = node or writer(live)
-    terminal = sys.stdin.isatty()
-    sudo = "sudo -n " if live.host(chosen).vars["ansible_become"] else ""
-    socket = f" --socket=/run/mysqld/{name}.sock" if chosen in live.database.standby else ""
-    words = [*ssh.argv(live.host(chosen), tty=terminal), sudo + CLIENT_COMMANDS[live.database.engine] + socket]
-    with noted(workspace, "db-shell", {"database": name, "node": chosen}, locked=False) as link:
-        link.code = subprocess.run(words, check=False).returncode
-    return int(link.code)
+    live = LiveDatabase(name, workspace.topology.databases[name], workspace)
+    target_node = node or find_writer(live)
+    is_terminal = sys.stdin.isatty()
+    sudo = "sudo -n " if live.host(target_node).vars["ansible_become"] else ""
+    socket = f" --socket=/run/mysqld/{name}.sock" if target_node in live.database.standby else ""
+    argv = [
+        *ssh.argv(live.host(target_node), tty=is_terminal),
+        sudo + CLIENT_COMMANDS[live.database.engine] + socket,
+    ]
+    with record_command(
+        workspace, "db-shell", {"database": name, "node": target_node}, locked=False
+    ) as history_link:
+        history_link.code = subprocess.run(argv, check=False).returncode
+    return int(history_link.code)
 
 
-def writer(live: Live) -> str:
-    """Return the node that takes writes, according to the servers. It may be at the other site."""
+def find_writer(live: LiveDatabase) -> str:
+    """Return the node that accepts writes, according to the servers. It may be at the other site."""
     live = active_site(live)
-    answers = outcomes(live, live.nodes, question(live.database))
-    row = described(live.workspace.topology, live.name, answers, balancers.writer(live))
+    results = collect_outcomes(live, live.nodes, state_command(live.database))
+    row = describe_database(live.workspace.topology, live.name, results, balancers.current_writer(live))
     if row["primary"]:
         return str(row["primary"])
     running: list[str] = [node for node, state in row["replicas"].items() if state["running"]]
-    if row["writable"] and running:  # any of them takes writes
+    if row["writable"] and running:  # every running node accepts writes
         return running[0]
-    raise refused("no node takes writes", row["guarantee"], "choose a node: cluster db shell -n NODE")
+    raise refusal_error("no node accepts writes", row["guarantee"], "choose a node: cluster db shell -n NODE")

@@ -1,1 +1,1 @@
-"""The lab provider: nodes as systemd containers in podman or docker."""
+"""The lab provider runs nodes as systemd containers in podman or docker."""

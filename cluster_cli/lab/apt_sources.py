@@ -1,4 +1,4 @@
-"""The package mirrors of this machine, so that nodes use the same ones."""
+"""Find this machine's package mirrors, so that the nodes can use the same mirrors."""
 
 import platform
 import re
@@ -8,18 +8,19 @@ from pathlib import Path
 from cluster_cli.lab.command import run_unchecked
 from cluster_cli.lab.host import program_path
 
-APT = Path("/etc/apt")
+APT_DIR = Path("/etc/apt")
 SUITE_SUFFIXES = ("", "-updates", "-security", "/updates")
-ROLLING_SUITES = ("sid", "unstable")  # these include updates and security fixes
+ROLLING_SUITES = ("sid", "unstable")  # these have no separate suites for updates and security fixes
 COMPONENTS = ("main", "contrib", "non-free", "non-free-firmware")
 LOOPBACK = r"//(127\.|localhost|\[::1\])"
 COPIED_OPTIONS = r'(Acquire::(?:https?::Proxy|Check-Valid-Until|Check-Date)) "([^"]+)";'
 
 
-def host_sources(suite: str, apt: Path = APT) -> list[str]:
-    """Return sources for a suite, its updates and security fixes, from the mirrors that this Debian host uses.
+def host_sources(suite: str, apt: Path = APT_DIR) -> list[str]:
+    """Return apt sources for a suite, including updates and security fixes, that use this host's mirrors.
 
-    Empty if the host is not Debian or its sources cannot be parsed. mmdebstrap then uses its default.
+    The list is empty if the host does not run Debian, or if its sources cannot be parsed. mmdebstrap then uses its
+    default mirror.
     """
     release = _os_release()
     codename = release.get("VERSION_CODENAME", "")
@@ -31,20 +32,21 @@ def host_sources(suite: str, apt: Path = APT) -> list[str]:
         *apt.glob("sources.list.d/*.sources"),
     ]
     texts = [(path.suffix, path.read_text()) for path in paths if path.is_file()]
-    return translated(texts, codename, suite)
+    return translate_sources(texts, codename, suite)
 
 
-def translated(texts: list[tuple[str, str]], codename: str, suite: str) -> list[str]:
+def translate_sources(texts: list[tuple[str, str]], codename: str, suite: str) -> list[str]:
     """Return the Debian sources in the texts, with the host's codename replaced by the suite.
 
-    Third-party repositories are left out: those not signed by Debian's key, or whose suite is not one of Debian's.
+    Third-party repositories are left out. A repository counts as third-party if it is not signed by Debian's key,
+    or if its suite is not a Debian suite.
 
     Args:
-        texts: The (suffix, content) pair of each of the host's source files.
+        texts: One (file name suffix, content) pair for each of the host's source files.
     """
     lines: list[str] = []
     for suffix, text in texts:
-        for uri, host_suite, components in _deb822(text) if suffix == ".sources" else _one_line(text):
+        for uri, host_suite, components in _parse_deb822(text) if suffix == ".sources" else _parse_one_line(text):
             suite_suffix = host_suite.removeprefix(codename)
             if suite_suffix and suite in ROLLING_SUITES:
                 continue
@@ -56,7 +58,7 @@ def translated(texts: list[tuple[str, str]], codename: str, suite: str) -> list[
 
 
 def apt_options(dump: str | None = None) -> dict[str, str]:
-    """Return the host's apt settings that its mirror may need: a proxy, or options for expired dates.
+    """Return the host's apt settings that its mirror may need: a proxy, or options that relax date checks.
 
     A proxy on a loopback address is left out, because nodes cannot reach it.
     """
@@ -66,10 +68,10 @@ def apt_options(dump: str | None = None) -> dict[str, str]:
     return {key: value for key, value in options.items() if not re.search(LOOPBACK, value)}
 
 
-def _deb822(text: str) -> Iterator[tuple[str, str, list[str]]]:
+def _parse_deb822(text: str) -> Iterator[tuple[str, str, list[str]]]:
     """Yield (uri, suite, components) of every enabled binary stanza in a .sources file."""
-    plain = "\n".join(line for line in text.splitlines() if not line.startswith("#"))
-    for stanza in re.split(r"\n\s*\n", plain):
+    uncommented = "\n".join(line for line in text.splitlines() if not line.startswith("#"))
+    for stanza in re.split(r"\n\s*\n", uncommented):
         folded = re.sub(r"\n[ \t]+", " ", stanza)
         pairs = (line.partition(":") for line in folded.splitlines())
         fields = {key.strip().lower(): value.strip() for key, _, value in pairs}
@@ -80,7 +82,7 @@ def _deb822(text: str) -> Iterator[tuple[str, str, list[str]]]:
                     yield uri, suite, fields.get("components", "").split()
 
 
-def _one_line(text: str) -> Iterator[tuple[str, str, list[str]]]:
+def _parse_one_line(text: str) -> Iterator[tuple[str, str, list[str]]]:
     """Yield (uri, suite, components) of every `deb` line in a sources.list."""
     for line in text.splitlines():
         match = re.match(r"deb\s+(?:\[([^]]*)\]\s+)?(\S+)\s+(\S+)\s+([^#]+)", line.strip())

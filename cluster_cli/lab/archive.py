@@ -1,4 +1,4 @@
-"""Small tar archives, which the container engine unpacks in a node."""
+"""Build small tar archives, which the container engine unpacks in a node."""
 
 import io
 import tarfile
@@ -6,8 +6,8 @@ import time
 from collections.abc import Mapping
 
 
-def archive(files: Mapping[str, str], links: Mapping[str, str]) -> str:
-    """Return a tar archive of files that belong to root, as a string. All paths and contents must be ASCII.
+def tar_archive(files: Mapping[str, str], links: Mapping[str, str]) -> str:
+    """Return a tar archive as a string. Its files belong to root. All paths and contents must be ASCII.
 
     Args:
         files: The content of each file, by its absolute path.

@@ -1,17 +1,17 @@
-"""Run a program on this machine with a time limit, and report its error."""
+"""Run a program on this machine with a time limit, and report failures."""
 
 import subprocess
 from collections.abc import Sequence
 
 from cluster_cli.base.errors import ClusterError
 
-Done = subprocess.CompletedProcess[str]
+ProcessResult = subprocess.CompletedProcess[str]
 
 
-def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Done:
+def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> ProcessResult:
     """Run a program and return the result, whatever its exit code.
 
-    The timeout is in seconds. Raises ClusterError if the program is missing or does not end in time.
+    The timeout is in seconds. Raises ClusterError if the program is missing or does not exit in time.
     """
     try:
         return subprocess.run(
@@ -22,38 +22,38 @@ def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = No
             capture_output=True,
             timeout=timeout,
             check=False,
-            start_new_session=True,  # shield it from Ctrl-C: an interrupted engine leaves incomplete objects
+            start_new_session=True,  # ignore Ctrl-C, because an interrupted engine leaves incomplete objects
         )
-    except FileNotFoundError as missing:
+    except FileNotFoundError as error:
         raise ClusterError(
-            f"{argv[0]} is not installed", why=str(missing), hint="install it, and try again"
-        ) from missing
-    except subprocess.TimeoutExpired as late:
+            f"{argv[0]} is not installed", why=str(error), hint="install it, and try again"
+        ) from error
+    except subprocess.TimeoutExpired as expired:
         raise ClusterError(
-            f"{program(argv)} did not answer in {timeout:.0f} s",
-            why=last_lines(_text(late.stderr) or _text(late.stdout)),
-            hint="run it yourself to see what it waits for: " + " ".join(argv[:12]),
-        ) from late
+            f"{command_name(argv)} did not finish within {timeout:.0f} s",
+            why=last_lines(_as_text(expired.stderr) or _as_text(expired.stdout)),
+            hint="run it yourself to see what it is waiting for: " + " ".join(argv[:12]),
+        ) from expired
 
 
 def run(argv: Sequence[str], *, timeout: float, stdin: str | None = None, hint: str = "") -> str:
     """Run a program and return its standard output. Raises ClusterError with its error message if it fails."""
-    done = run_unchecked(argv, timeout=timeout, stdin=stdin)
-    if done.returncode:
-        raise ClusterError(f"{program(argv)} failed", why=error_text(done), hint=hint)
-    return done.stdout
+    result = run_unchecked(argv, timeout=timeout, stdin=stdin)
+    if result.returncode:
+        raise ClusterError(f"{command_name(argv)} failed", why=error_text(result), hint=hint)
+    return result.stdout
 
 
-def program(argv: Sequence[str]) -> str:
+def command_name(argv: Sequence[str]) -> str:
     """Return the program and its subcommand, without sudo and options."""
-    words = [word for word in argv if not word.startswith("-") and word != "sudo"]
+    args = [arg for arg in argv if not arg.startswith("-") and arg != "sudo"]
     skip = 1 if "--runtime" in argv[:4] else 0
-    return " ".join([words[0], *words[1 + skip : 2 + skip]])
+    return " ".join([args[0], *args[1 + skip : 2 + skip]])
 
 
-def error_text(done: Done) -> str:
-    """Return the error message of a failed program, or its exit code if there is none."""
-    return last_lines(done.stderr or done.stdout) or f"exit code {done.returncode}"
+def error_text(result: ProcessResult) -> str:
+    """Return a failed program's error message, or its exit code if it printed nothing."""
+    return last_lines(result.stderr or result.stdout) or f"exit code {result.returncode}"
 
 
 def last_lines(text: str, lines: int = 4) -> str:
@@ -61,6 +61,6 @@ def last_lines(text: str, lines: int = 4) -> str:
     return "\n         ".join([line.strip() for line in text.splitlines() if line.strip()][-lines:])
 
 
-def _text(output: bytes | str | None) -> str:
+def _as_text(output: bytes | str | None) -> str:
     """Return the output of a timed-out program as text. Depending on the Python version, `output` can be bytes."""
     return output.decode(errors="replace") if isinstance(output, bytes) else output or ""

@@ -10,9 +10,9 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.lab import command, host
-from cluster_cli.lab.command import Done
+from cluster_cli.lab.command import ProcessResult
 from cluster_cli.lab.engine_differences import DIALECTS, Dialect, node_flags
-from cluster_cli.lab.runtime import working_runtime
+from cluster_cli.lab.runtime import find_working_runtime
 
 NEEDS_ROOT = (
     "a lab needs a network bridge that this machine can reach (for VRRP and SSH), which rootless {name} "
@@ -20,16 +20,17 @@ NEEDS_ROOT = (
 )
 
 
-SUBNETS = "{{range .IPAM.Config}}{{.Subnet}} {{end}}"  # template of docker's `network inspect`
-RUNNING = ("running", "paused")
-DEAD = "dead"  # a container that the engine reports as running, but that has no processes; it can only be removed
-ATTEMPTS = 5  # how often `inspect` is tried, because other processes may remove the objects meanwhile
-# Eight times the usual share of processor time. If keepalived pauses for 0.3 s, another node takes its address.
-URGENT = "--cpu-shares=8192"
+SUBNETS_FORMAT = "{{range .IPAM.Config}}{{.Subnet}} {{end}}"  # a format for docker's `network inspect`
+RUNNING_STATES = ("running", "paused")
+# The state of a container that the engine reports as running, but that has no processes. It can only be removed.
+DEAD = "dead"
+ATTEMPTS = 5  # `inspect` is retried, because other processes may remove the listed objects meanwhile
+# Nodes that can hold a virtual IP get eight times the usual share of processor time. The reason is that another
+# node takes over the address if keepalived is not scheduled for 0.3 s.
+HIGH_PRIORITY_FLAG = "--cpu-shares=8192"
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-NetworkAddresses = Sequence[
-    tuple[str, IPv4Address]
-]  # the engine's names of a container's networks, with its addresses
+# For each network of a container: the network's name in the engine, and the container's address in it.
+NetworkAddresses = Sequence[tuple[str, IPv4Address]]
 
 
 @dataclass(frozen=True)
@@ -38,7 +39,7 @@ class Container:
 
     Attributes:
         state: The state that the engine reports (running, exited, paused, created), or DEAD.
-        pid: The ID of the container's first process; 0 if it has none.
+        pid: The ID of the container's first process, or 0 if it has none.
     """
 
     name: str
@@ -49,12 +50,12 @@ class Container:
 
     @property
     def running(self) -> bool:
-        """Whether the container's processes exist; also True for a paused container."""
-        return self.state in RUNNING
+        """Whether the container's processes exist. This is also true for a paused container."""
+        return self.state in RUNNING_STATES
 
 
 class Engine:
-    """Calls one engine, with the privileges that it needs."""
+    """Calls podman or docker with the privileges that the engine needs."""
 
     def __init__(self, dialect: Dialect, *, sudo: Sequence[str] = (), runtime: str = "") -> None:
         self.dialect, self.sudo, self.runtime = dialect, tuple(sudo), runtime
@@ -63,16 +64,16 @@ class Engine:
     def detect(cls, name: str) -> "Engine":
         """Return the engine of that name, ready to run nodes.
 
-        Raises ClusterError if it is missing, if its daemon does not answer, if it cannot be run as root, or if no
+        Raises ClusterError if it is missing, if its daemon does not respond, if it cannot be run as root, or if no
         OCI runtime works.
         """
         dialect = DIALECTS[name]
         if not host.program_path(name):
             raise ClusterError(
-                f"{name} is not installed", where="this machine", why="no such program", hint=dialect.install
+                f"{name} is not installed", where="this machine", why="no such program", hint=dialect.install_hint
             )
         sudo = _privilege_prefix(dialect)
-        return cls(dialect, sudo=sudo, runtime=working_runtime(dialect, [*sudo, name]))
+        return cls(dialect, sudo=sudo, runtime=find_working_runtime(dialect, [*sudo, name]))
 
     @property
     def name(self) -> str:
@@ -80,7 +81,7 @@ class Engine:
         return self.dialect.name
 
     def argv(self, *args: str) -> list[str]:
-        """Return the command line for a call of the engine."""
+        """Return the command line that calls the engine with these arguments."""
         runtime = ["--runtime", self.runtime] if self.runtime else []
         return [*self.sudo, self.name, *runtime, *args]
 
@@ -88,90 +89,90 @@ class Engine:
         """Call the engine and return its standard output. Raises ClusterError with the engine's error."""
         return command.run(self.argv(*args), timeout=timeout, stdin=stdin, hint=hint)
 
-    def attempt(self, *args: str, timeout: float = 60, stdin: str | None = None) -> Done:
+    def run_unchecked(self, *args: str, timeout: float = 60, stdin: str | None = None) -> ProcessResult:
         """Call the engine and return the result, whatever its exit code."""
         return command.run_unchecked(self.argv(*args), timeout=timeout, stdin=stdin)
 
     def exec(
         self, container: str, argv: Sequence[str], *, stdin: str | None = None, timeout: float = 60, pid: int = 0
-    ) -> Done:
+    ) -> ProcessResult:
         """Run a program as root in a running container, and return the result.
 
         Args:
-            pid: The container's first process, if known. The program then runs through nsenter, which takes a
-                tenth of the time of the engine's exec.
+            pid: The ID of the container's first process, if known. With it, the program runs through nsenter,
+                which is ten times as fast as the engine's `exec`.
         """
         if pid and (self.sudo or os.geteuid() == 0) and host.program_path("nsenter"):
-            inside = [*self.sudo, "nsenter", f"--target={pid}", "--all", "env", "--ignore-environment", PATH]
-            return command.run_unchecked([*inside, *argv], timeout=timeout, stdin=stdin)
+            nsenter = [*self.sudo, "nsenter", f"--target={pid}", "--all", "env", "--ignore-environment", PATH]
+            return command.run_unchecked([*nsenter, *argv], timeout=timeout, stdin=stdin)
         flags = [] if stdin is None else ["--interactive"]
-        return self.attempt("exec", *flags, container, *argv, stdin=stdin, timeout=timeout)
+        return self.run_unchecked("exec", *flags, container, *argv, stdin=stdin, timeout=timeout)
 
-    def node_flags(self, *, unified: bool = False, urgent: bool = False) -> list[str]:
-        """Return the options of `run` for a node on this host.
+    def node_flags(self, *, unified: bool = False, high_priority: bool = False) -> list[str]:
+        """Return the options for the engine's `run` command that a node needs on this host.
 
         Args:
-            unified: Whether its systemd needs cgroup v2.
-            urgent: Whether it must get a processor quickly on a busy host.
+            unified: Whether the node's systemd needs cgroup v2, the unified hierarchy.
+            high_priority: Whether the node must be scheduled promptly even on a busy host.
         """
         fuse = Path("/dev/fuse").exists()
         flags = node_flags(self.dialect, host.cgroup_layout(), host.ulimits(), fuse=fuse, unified=unified)
-        flags += [URGENT] if urgent and host.can_weigh_processes() else []
-        return [*flags, *(self.dialect.own_share_flags if host.schedules_by_session() else ())]
+        flags += [HIGH_PRIORITY_FLAG] if high_priority and host.supports_cpu_shares() else []
+        return [*flags, *(self.dialect.cpu_share_flags if host.schedules_by_session() else ())]
 
-    def run_node(self, name: str, networks: NetworkAddresses, words: Sequence[str], hint: str) -> None:
-        """Create and start a container on these networks. `words` are the rest of the engine's command line."""
-        (first, address), *others = networks
+    def run_node(self, name: str, networks: NetworkAddresses, args: Sequence[str], hint: str) -> None:
+        """Create and start a container on these networks. `args` is the rest of the engine's command line."""
+        (first_network, address), *others = networks
         if not others:
-            flags = ("--network", first, "--ip", str(address), "--mac-address", hardware_address(address))
-            self.run("run", "--detach", *flags, *words, timeout=120, hint=hint)
+            flags = ("--network", first_network, "--ip", str(address), "--mac-address", mac_address(address))
+            self.run("run", "--detach", *flags, *args, timeout=120, hint=hint)
         elif self.dialect.multiple_networks:
-            joined = (
-                f"{bridge}:ip={at},mac={hardware_address(at)},interface_name=eth{i}"
-                for i, (bridge, at) in enumerate(networks)
+            network_specs = (
+                f"{bridge}:ip={ip},mac={mac_address(ip)},interface_name=eth{i}"
+                for i, (bridge, ip) in enumerate(networks)
             )
-            network_flags = [word for network in joined for word in ("--network", network)]
-            self.run("run", "--detach", *network_flags, *words, timeout=120, hint=hint)
+            network_flags = [arg for network in network_specs for arg in ("--network", network)]
+            self.run("run", "--detach", *network_flags, *args, timeout=120, hint=hint)
         else:
-            self.run("create", "--network", first, "--ip", str(address), *words, timeout=120, hint=hint)
-            for bridge, at in others:
-                self.run("network", "connect", "--ip", str(at), bridge, name, hint=hint)
+            self.run("create", "--network", first_network, "--ip", str(address), *args, timeout=120, hint=hint)
+            for bridge, ip in others:
+                self.run("network", "connect", "--ip", str(ip), bridge, name, hint=hint)
             self.run("start", name, timeout=120, hint=hint)
 
     def containers(self, label: str) -> list[Container]:
         """Return all containers with this label (key or key=value), including dead ones."""
         if self.dialect.full_listing:
-            listed = self.run("ps", "--all", "--format", "json", "--filter", f"label={label}")
-            return [_listed_container(each) for each in json.loads(listed or "[]")]
+            output = self.run("ps", "--all", "--format", "json", "--filter", f"label={label}")
+            return [_container_from_ps(row) for row in json.loads(output or "[]")]
         listing = ("ps", "--all", "--quiet", "--filter", f"label={label}")
         raw = self._inspect(listing, ("inspect", "--type", "container"))
-        return [_container(each) for each in json.loads(raw or "[]")]
+        return [_container_from_inspect(row) for row in json.loads(raw or "[]")]
 
     def remove(self, containers: Sequence[str]) -> None:
-        """Remove containers, running or not, with their anonymous volumes. Missing ones are ignored."""
+        """Remove containers, running or not, with their anonymous volumes. Missing containers are ignored."""
         if containers:
-            self.run("rm", "--force", "--volumes", *self._at_once(), *containers, timeout=120)
+            self.run("rm", "--force", "--volumes", *self._no_wait_flags(), *containers, timeout=120)
 
     def networks(self, label: str = "") -> dict[str, list[str]]:
-        """Return the engine's networks (with this label) and their subnets."""
+        """Return the engine's networks and their subnets. With `label`, list only the networks that have it."""
         if self.dialect.full_listing:
-            only = ["--filter", f"label={label}"] if label else []
-            rows = json.loads(self.run("network", "ls", "--format", "json", *only) or "[]")
+            filter_flags = ["--filter", f"label={label}"] if label else []
+            rows = json.loads(self.run("network", "ls", "--format", "json", *filter_flags) or "[]")
             return {row["name"]: [subnet["subnet"] for subnet in row.get("subnets") or ()] for row in rows}
-        lines = self._inspect_networks(label, "{{.Name}} " + SUBNETS).splitlines()
-        return {words[0]: words[1:] for words in (line.split() for line in lines) if words}
+        lines = self._inspect_networks(label, "{{.Name}} " + SUBNETS_FORMAT).splitlines()
+        return {fields[0]: fields[1:] for fields in (line.split() for line in lines) if fields}
 
     def network_labels(self, label: str) -> set[str]:
         """Return the values of a label on the networks that have it."""
         return set(self._inspect_networks(label, f'{{{{index .Labels "{label}"}}}}').split())
 
     def _inspect_networks(self, label: str, template: str) -> str:
-        only = ["--filter", f"label={label}"] if label else []
-        listing = ("network", "ls", "--format", "{{.Name}}", *only)
+        filter_flags = ["--filter", f"label={label}"] if label else []
+        listing = ("network", "ls", "--format", "{{.Name}}", *filter_flags)
         return self._inspect(listing, ("network", "inspect", "--format", template))
 
     def _inspect(self, listing: Sequence[str], inspect: Sequence[str]) -> str:
-        """Return the output of `inspect` for all objects in a listing; "" if there are none.
+        """Return the output of `inspect` for all objects that the `listing` command prints, or "" for none.
 
         If another process removes an object between the two calls, `inspect` fails as a whole. The objects are
         then listed again.
@@ -180,22 +181,25 @@ class Engine:
             names = self.run(*listing).split()
             if not names:
                 return ""
-            inspected = self.attempt(*inspect, *names)
+            inspected = self.run_unchecked(*inspect, *names)
             if inspected.returncode == 0:
                 return inspected.stdout
         raise ClusterError(f"{self.name} inspect failed", why=command.error_text(inspected))
 
     def has_image(self, reference: str) -> bool:
         """Return whether the engine has the image."""
-        return self.attempt("image", "inspect", "--format", "{{.Id}}", reference).returncode == 0
+        return self.run_unchecked("image", "inspect", "--format", "{{.Id}}", reference).returncode == 0
 
-    def _at_once(self) -> list[str]:
+    def _no_wait_flags(self) -> list[str]:
         """Return the option that keeps podman from waiting ten seconds for systemd to stop. Docker needs none."""
-        return [] if self.dialect.daemon else ["--time", "0"]
+        return [] if self.dialect.needs_daemon else ["--time", "0"]
 
 
 def sudo_prefix() -> tuple[str, ...] | None:
-    """Return the prefix to run a command as root: empty for root, else `sudo -n`. Return None if sudo fails."""
+    """Return the prefix that runs a command as root: () for root, otherwise `sudo -n`.
+
+    Return None if sudo does not work without a password.
+    """
     if os.geteuid() == 0:
         return ()
     if host.program_path("sudo") and command.run_unchecked(["sudo", "-n", "true"], timeout=10).returncode == 0:
@@ -204,17 +208,17 @@ def sudo_prefix() -> tuple[str, ...] | None:
 
 
 def _privilege_prefix(dialect: Dialect) -> tuple[str, ...]:
-    """Return the prefix with which the engine can be called. Raises ClusterError if there is none."""
-    if dialect.daemon and not (refusal := _daemon_refusal(dialect.name, ())):
+    """Return the sudo prefix that the engine needs, if any. Raises ClusterError if the engine cannot be called."""
+    if dialect.needs_daemon and not (error := _daemon_error(dialect.name, ())):
         return ()
     sudo = sudo_prefix()
-    if dialect.daemon:
-        if not sudo or (refusal := _daemon_refusal(dialect.name, sudo)):
+    if dialect.needs_daemon:
+        if not sudo or (error := _daemon_error(dialect.name, sudo)):
             raise ClusterError(
                 f"the {dialect.name} daemon does not answer",
                 where="this machine",
-                why=refusal,
-                hint=dialect.install,
+                why=error,
+                hint=dialect.install_hint,
             )
         return sudo
     if sudo is None:
@@ -222,30 +226,30 @@ def _privilege_prefix(dialect: Dialect) -> tuple[str, ...]:
             f"{dialect.name} cannot be run as root here",
             where="this machine",
             why=NEEDS_ROOT.format(name=dialect.name),
-            hint="run as root, or allow this user sudo without a password",
+            hint="run as root, or let this user run sudo without a password",
         )
     return sudo
 
 
-def _daemon_refusal(name: str, sudo: Sequence[str]) -> str:
-    """Return why the daemon does not answer; "" if it does."""
-    done = command.run_unchecked([*sudo, name, "version", "--format", "{{.Server.Version}}"], timeout=20)
-    return command.error_text(done) if done.returncode else ""
+def _daemon_error(name: str, sudo: Sequence[str]) -> str:
+    """Return the reason why the daemon does not respond, or "" if it responds."""
+    result = command.run_unchecked([*sudo, name, "version", "--format", "{{.Server.Version}}"], timeout=20)
+    return command.error_text(result) if result.returncode else ""
 
 
-def _listed_container(row: dict[str, Any]) -> Container:
+def _container_from_ps(row: dict[str, Any]) -> Container:
     """Return a container from the JSON of podman's `ps`."""
     container = Container(
         name=str(row["Names"][0]),
         state=str(row["State"]),
         labels=dict(row["Labels"] or {}),
         networks=tuple(row["Networks"] or ()),
-        pid=int(row["Pid"]) if row["State"] in RUNNING else 0,
+        pid=int(row["Pid"]) if row["State"] in RUNNING_STATES else 0,
     )
-    return _dead_if_ended(container)
+    return _mark_dead_if_exited(container)
 
 
-def _container(raw: dict[str, Any]) -> Container:
+def _container_from_inspect(raw: dict[str, Any]) -> Container:
     """Return a container from the output of `inspect`."""
     container = Container(
         name=str(raw["Name"]).lstrip("/"),
@@ -254,29 +258,29 @@ def _container(raw: dict[str, Any]) -> Container:
         networks=tuple(raw["NetworkSettings"].get("Networks") or {}),
         pid=int(raw["State"]["Pid"]),  # 0 if the engine knows that the container does not run
     )
-    return _dead_if_ended(container)
+    return _mark_dead_if_exited(container)
 
 
-def _dead_if_ended(container: Container) -> Container:
-    """Return the container with the state DEAD if its first process no longer exists."""
-    return replace(container, state=DEAD, pid=0) if container.pid and _has_ended(container.pid) else container
+def _mark_dead_if_exited(container: Container) -> Container:
+    """Return the container. If its first process no longer exists, its state is changed to DEAD."""
+    return replace(container, state=DEAD, pid=0) if container.pid and _has_exited(container.pid) else container
 
 
-def _has_ended(pid: int) -> bool:
-    """Return whether no process has this id, for example after the machine was restored from a snapshot."""
+def _has_exited(pid: int) -> bool:
+    """Return whether the process is gone, for example because the machine was restored from a snapshot."""
     try:
         os.kill(pid, 0)
     except ProcessLookupError:
         return True
-    except PermissionError:  # it belongs to another user
+    except PermissionError:  # the process exists, but belongs to another user
         return False
     return False
 
 
-def hardware_address(address: IPv4Address) -> str:
+def mac_address(address: IPv4Address) -> str:
     """Return the MAC address of a node's interface, derived from its IP address as docker does.
 
-    Otherwise podman would choose a new MAC address at each start, and neighbours would keep sending to the old one
-    for up to a minute.
+    Without a fixed MAC address, podman would choose a new one at each start, and neighbours would keep sending to
+    the old address for up to a minute.
     """
     return "02:42:" + address.packed.hex(":")

@@ -1,8 +1,8 @@
-"""The differences between podman and docker, as data.
+"""Describe the differences between podman and docker as data.
 
-The options for a systemd node were found by tests (podman 4.3, docker 20.10, runc and crun, cgroup hybrid). Nodes
-get a list of capabilities instead of --privileged, so that they cannot access the host's devices or, without
-CAP_SYS_TIME, its clock.
+The options for a systemd node were found by experiment (podman 4.3, docker 20.10, runc and crun, hybrid cgroups).
+Nodes get a list of capabilities instead of --privileged, so that they cannot access the host's devices. The list
+omits CAP_SYS_TIME, so that they cannot change the host's clock either.
 """
 
 from collections.abc import Mapping
@@ -31,56 +31,58 @@ class Dialect:
     """The properties of an engine."""
 
     name: str
-    install: str  # how to install it
-    storage: str  # directory of its images and containers
-    daemon: bool  # whether it needs a daemon
+    install_hint: str  # how to install it
+    storage_dir: str  # directory of its images and containers
+    needs_daemon: bool  # whether it needs a daemon
     multiple_networks: bool  # whether `run` accepts several networks; if not, they are connected before the start
     runtimes: Mapping[str, tuple[str, ...]]  # OCI runtimes to try, by cgroup layout; empty if the daemon chooses
     node_flags: tuple[str, ...]
     cgroup_flags: Mapping[str, tuple[str, ...]]  # by cgroup layout
     unified_flags: tuple[str, ...]  # for a node whose systemd supports only cgroup v2, on a hybrid host
-    full_listing: bool  # whether the JSON of `ps` and `network ls` has all properties, so `inspect` is not needed
+    full_listing: bool  # true if `ps` and `network ls` print all properties as JSON, so `inspect` is not needed
     import_changes: tuple[str, ...] = ()
-    own_share_flags: tuple[str, ...] = ()  # give each node its own share of processor time; see host.py
+    cpu_share_flags: tuple[str, ...] = ()  # give each node its own share of processor time; see host.py
 
 
-_TEMPORARY = ("--tmpfs=/run:mode=755", "--tmpfs=/tmp:exec,mode=1777")
-# systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host has that hierarchy, too.
-_UNIFIED = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/cgroup:rw")
+_TMPFS_FLAGS = ("--tmpfs=/run:mode=755", "--tmpfs=/tmp:exec,mode=1777")
+# systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host also has a v2 hierarchy,
+# so the node mounts that hierarchy.
+_CGROUP_V2_FLAGS = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/cgroup:rw")
 
 PODMAN = Dialect(
     name="podman",
-    install="apt-get install podman runc crun netavark aardvark-dns, or: make setup",
-    storage="/var/lib/containers",
-    daemon=False,
+    install_hint="run `apt-get install podman runc crun netavark aardvark-dns` or `make setup`",
+    storage_dir="/var/lib/containers",
+    needs_daemon=False,
     multiple_networks=True,
-    # On a hybrid host, runc comes first: crun fails there while any controller is in cgroup v2. A running lab can
-    # move the last controller to v1, and a reboot moves it back. So crun could work now, but fail later.
+    # On a hybrid host, runc is tried first, because crun fails there while any controller is in cgroup v2. A
+    # running lab can move the last controller to v1, and a reboot moves it back. So crun could work at first, but
+    # fail after a reboot.
     runtimes={"v2": ("crun", "runc"), "v1": ("crun", "runc"), "hybrid": ("runc", "crun"), "none": ("runc",)},
     node_flags=("--systemd=always", "--security-opt=label=disable"),
     cgroup_flags={},
-    # podman's systemd mode mounts the v1 hierarchies, so it is turned off. These flags do the rest of its setup.
-    unified_flags=("--systemd=false", *_TEMPORARY, "--env=container=podman", *_UNIFIED),
+    # podman's systemd mode mounts the v1 hierarchies, so it is turned off. The other flags replace that mode.
+    unified_flags=("--systemd=false", *_TMPFS_FLAGS, "--env=container=podman", *_CGROUP_V2_FLAGS),
     full_listing=True,
     import_changes=("STOPSIGNAL SIGRTMIN+3",),
-    own_share_flags=("--cgroup-parent=/",),
+    cpu_share_flags=("--cgroup-parent=/",),
 )
 
-# v1 and hybrid hosts: only systemd's hierarchy is mounted. With the whole /sys/fs/cgroup, the node's systemd would
-# remount the host's tmpfs read-only and mount new hierarchies.
-_OWN_HIERARCHY = ("--cgroupns=host", "--volume=/sys/fs/cgroup/systemd:/sys/fs/cgroup/systemd:rw")
-_WHOLE_TREE = ("--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw")
+# On v1 and hybrid hosts, only systemd's hierarchy is mounted. If all of /sys/fs/cgroup were mounted, the node's
+# systemd would remount the host's tmpfs read-only and mount new hierarchies.
+_SYSTEMD_HIERARCHY = ("--cgroupns=host", "--volume=/sys/fs/cgroup/systemd:/sys/fs/cgroup/systemd:rw")
+_ALL_HIERARCHIES = ("--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw")
 
 DOCKER = Dialect(
     name="docker",
-    install="apt-get install docker.io, then: systemctl start docker",
-    storage="/var/lib/docker",
-    daemon=True,
+    install_hint="run `apt-get install docker.io`, then `systemctl start docker`",
+    storage_dir="/var/lib/docker",
+    needs_daemon=True,
     multiple_networks=False,
     runtimes={},
-    node_flags=(*_TEMPORARY, "--env=container=docker"),
-    cgroup_flags={"v1": _OWN_HIERARCHY, "hybrid": _OWN_HIERARCHY, "v2": _WHOLE_TREE},
-    unified_flags=_UNIFIED,
+    node_flags=(*_TMPFS_FLAGS, "--env=container=docker"),
+    cgroup_flags={"v1": _SYSTEMD_HIERARCHY, "hybrid": _SYSTEMD_HIERARCHY, "v2": _ALL_HIERARCHIES},
+    unified_flags=_CGROUP_V2_FLAGS,
     full_listing=False,
 )
 
@@ -90,7 +92,7 @@ DIALECTS: Mapping[str, Dialect] = {dialect.name: dialect for dialect in (PODMAN,
 def node_flags(
     dialect: Dialect, layout: str, limits: Mapping[str, int], *, fuse: bool, unified: bool = False
 ) -> list[str]:
-    """Return the options of `run` for a systemd node with this cgroup layout and these limits.
+    """Return the engine's `run` options for a systemd node, given the host's cgroup layout and the node's ulimits.
 
     Args:
         unified: Whether the node's systemd supports only cgroup v2.

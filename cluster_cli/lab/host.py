@@ -1,23 +1,24 @@
-"""Facts about this machine that affect containers."""
+"""Read the properties of this machine that affect containers."""
 
 import os
 import resource
 import shutil
 from pathlib import Path
 
-# The process limit of a node. It is enough for a database, and the most that podman gives to a container.
+# A node's limit on processes and on open files. It is enough for a database, and it is the highest process limit
+# that podman gives to a container.
 NODE_LIMIT = 32768
-ROOT_CONTROLLERS = "/sys/fs/cgroup/cgroup.subtree_control"  # those that containers can use with cgroup v2
-SBIN = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])
+ROOT_CONTROLLERS = "/sys/fs/cgroup/cgroup.subtree_control"  # the cgroup v2 controllers for containers
+SEARCH_PATH = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])
 
 
 def program_path(name: str) -> str | None:
     """Return the path of a program, even if it is in an sbin directory outside of PATH."""
-    return shutil.which(name, path=SBIN)
+    return shutil.which(name, path=SEARCH_PATH)
 
 
 def boot_id() -> str:
-    """Return the id of this boot. Cached facts about the kernel are valid until it changes."""
+    """Return the kernel's boot ID. Cached facts about the kernel are valid until this ID changes."""
     return _read("/proc/sys/kernel/random/boot_id")
 
 
@@ -31,22 +32,22 @@ def cgroup_layout(mounts: str | None = None) -> str:
 
 
 def schedules_by_session() -> bool:
-    """Return whether each session of processes gets as much processor time as all containers together.
+    """Return whether the scheduler gives each process session as much processor time as all containers together.
 
-    That is the case with autogroups (sched(7)) on a host without systemd. Each of Ansible's workers is a session,
-    so a run would leave the nodes little processor time.
+    That is the case with autogroups (sched(7)) on a host without systemd. Each Ansible worker has its own
+    session, so an Ansible run would leave the nodes little processor time.
     """
     autogroups = _read("/proc/sys/kernel/sched_autogroup_enabled").strip() == "1"
     return autogroups and cgroup_layout() in ("v1", "hybrid") and not Path("/run/systemd/system").exists()
 
 
-def can_weigh_processes() -> bool:
+def supports_cpu_shares() -> bool:
     """Return whether a container can get a larger share of processor time, with the cgroup controller `cpu`."""
     return Path("/sys/fs/cgroup/cpu/cpu.shares").exists() or "cpu" in _read(ROOT_CONTROLLERS).split()
 
 
 def ulimits(files: int | None = None, processes: int | None = None) -> dict[str, int]:
-    """Return the limits for a node, within the hard limits of this machine."""
+    """Return the ulimits for a node, capped at the hard limits of this machine."""
     hard = {
         "nofile": resource.getrlimit(resource.RLIMIT_NOFILE)[1] if files is None else files,
         "nproc": resource.getrlimit(resource.RLIMIT_NPROC)[1] if processes is None else processes,
@@ -54,18 +55,18 @@ def ulimits(files: int | None = None, processes: int | None = None) -> dict[str,
     return {name: NODE_LIMIT if limit < 0 else min(limit, NODE_LIMIT) for name, limit in hard.items()}
 
 
-def kernel_number(path: str) -> int | None:
-    """Return a number in /proc/sys, or None if the kernel does not have the setting."""
+def read_sysctl(path: str) -> int | None:
+    """Return the value of a numeric setting in /proc/sys, or None if the kernel does not have the setting."""
     text = _read(f"/proc/sys/{path}")
     return int(text) if text.isdigit() else None
 
 
 def free_gib(path: str) -> float:
-    """Return the free disk space in GiB at a path, which may not exist yet."""
-    place = Path(path)
-    while not place.exists():
-        place = place.parent
-    return shutil.disk_usage(place).free / 2**30
+    """Return the free disk space in GiB at a path. The path does not have to exist yet."""
+    existing = Path(path)
+    while not existing.exists():
+        existing = existing.parent
+    return shutil.disk_usage(existing).free / 2**30
 
 
 def _read(path: str) -> str:

@@ -1,4 +1,4 @@
-"""Build the node image once per recipe: from Debian packages, or from an existing image."""
+"""Build the node image, either from Debian packages or from an existing image. Each recipe is built only once."""
 
 import os
 import shlex
@@ -21,57 +21,66 @@ from cluster_cli.lab import host
 from cluster_cli.lab.apt_sources import apt_options, host_sources
 from cluster_cli.lab.command import last_lines
 from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.recipe import DPKG_OPTIONS, MARIADB, SUITE, UNIFIED, WITHOUT_DATES, Recipe
+from cluster_cli.lab.recipe import (
+    CGROUP_V2_SUITES,
+    DEFAULT_SUITE,
+    DPKG_OPTIONS,
+    IGNORE_EXPIRY,
+    MARIADB_PACKAGES,
+    Recipe,
+)
 
 LABEL = "io.cluster.image-source"
 BUILD_SECONDS = 1200
 TIMED_OUT = 124  # used as the exit code of a builder that ran longer than BUILD_SECONDS
 NEEDED_GIB = 2.0
 Notify = Callable[[str], None]
-NOISE = ("tmp", "cleanup", "hook", "automatically", "equal to the host", "signed-by")
+IGNORED_OUTPUT = ("tmp", "cleanup", "hook", "automatically", "equal to the host", "signed-by")
 
-NO_REGISTRY = "no such image, or no answer: remove lab.image to build it from Debian packages"
-# Text in a builder's output, and what to do about it.
-REMEDIES = (
+REGISTRY_HINT = (
+    "the image is missing or its registry does not answer: remove lab.image to build from Debian packages"
+)
+# Each pair has a text that can appear in a failed builder's output, and the hint to show for that text.
+FAILURE_HINTS = (
     ("No space left on device", "free some disk space (2 GiB are needed), then run the same command again"),
-    ("Could not resolve", "the package mirror has no DNS answer: check /etc/resolv.conf"),
-    ("Temporary failure resolving", "the package mirror has no DNS answer: check /etc/resolv.conf"),
+    ("Could not resolve", "the package mirror's name cannot be resolved: check /etc/resolv.conf"),
+    ("Temporary failure resolving", "the package mirror's name cannot be resolved: check /etc/resolv.conf"),
     ("Unable to connect", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
     ("Failed to fetch", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
     ("NO_PUBKEY", "apt-get install debian-archive-keyring"),
     ("Release file", "the mirror's index is expired or missing: check the clock and /etc/apt/sources.list*"),
-    ("pinging container registry", NO_REGISTRY),
-    ("registry", NO_REGISTRY),
+    ("pinging container registry", REGISTRY_HINT),
+    ("registry", REGISTRY_HINT),
 )
 
 
-def recipe(base: str | None = None, suite: str = SUITE) -> Recipe:
-    """Return the recipe for this host: with its own mirrors, or with an existing base image."""
+def make_recipe(base: str | None = None, suite: str = DEFAULT_SUITE) -> Recipe:
+    """Return a recipe that uses the image `base` if one is given, and this host's package mirrors otherwise."""
     if base:
         return Recipe(base=base)
-    options = apt_options() | (WITHOUT_DATES if suite in UNIFIED else {})
+    options = apt_options() | (IGNORE_EXPIRY if suite in CGROUP_V2_SUITES else {})
     return Recipe(suite=suite, sources=tuple(host_sources(suite)), apt_options=options)
 
 
-def with_mariadb(plain: Recipe) -> Recipe:
-    """Return the recipe of the same image with MariaDB."""
-    return replace(plain, packages=(*plain.packages, *MARIADB))
+def with_mariadb(base_recipe: Recipe) -> Recipe:
+    """Return a copy of the recipe that also installs MariaDB."""
+    return replace(base_recipe, packages=(*base_recipe.packages, *MARIADB_PACKAGES))
 
 
-def ensure_image(engine: Engine, wanted: Recipe, notify: Notify) -> str:
-    """Return the name of the image for a recipe. Build it if it is missing, and remove older ones.
+def ensure_image(engine: Engine, recipe: Recipe, notify: Notify) -> str:
+    """Return the name of the image for a recipe. If the image is missing, build it and remove older images.
 
     Raises ClusterError with a hint, for example if the disk is full or the mirror is unreachable.
     """
-    if engine.has_image(wanted.reference):
-        return wanted.reference
+    if engine.has_image(recipe.reference):
+        return recipe.reference
     with FileLock(cache_dir() / f"image-{engine.name}.lock"):  # concurrent labs build the image only once
-        if not engine.has_image(wanted.reference):
+        if not engine.has_image(recipe.reference):
             _check_disk(engine)
-            notify(f"building the node image from {wanted.source} (once, about a minute)")
-            (_build_on_stock if wanted.base else _build_from_packages)(engine, wanted, notify)
-            prune(engine, wanted)
-    return wanted.reference
+            notify(f"building the node image from {recipe.source} (needed once, takes about a minute)")
+            (_build_on_base if recipe.base else _build_from_packages)(engine, recipe, notify)
+            prune(engine, recipe)
+    return recipe.reference
 
 
 def prune(engine: Engine, keep: Recipe) -> None:
@@ -80,61 +89,65 @@ def prune(engine: Engine, keep: Recipe) -> None:
         "images", "--filter", f"label={LABEL}={keep.kind}", "--format", "{{.Repository}}:{{.Tag}}"
     ).split()
     for reference in set(images) - {keep.reference}:
-        engine.attempt("rmi", reference)
+        engine.run_unchecked("rmi", reference)
 
 
-def mmdebstrap_command(wanted: Recipe, target: Path) -> list[str]:
+def mmdebstrap_command(recipe: Recipe, target: Path) -> list[str]:
     """Return the mmdebstrap command for the root file system. It keeps apt's index and cache for the nodes."""
     return [
         "mmdebstrap",
         "--variant=minbase",
-        "--include=" + ",".join(wanted.packages),
+        "--include=" + ",".join(recipe.packages),
         *(f"--dpkgopt={option}" for option in DPKG_OPTIONS),
-        *(f'--aptopt={key} "{value}"' for key, value in sorted(wanted.apt_options.items())),
+        *(f'--aptopt={key} "{value}"' for key, value in sorted(recipe.apt_options.items())),
         '--aptopt=Acquire::Languages "none"',
         "--skip=cleanup/apt",
-        f'--customize-hook=chroot "$1" sh -c {shlex.quote(wanted.finish)}',
-        wanted.suite,
+        f'--customize-hook=chroot "$1" sh -c {shlex.quote(recipe.finish_script)}',
+        recipe.suite,
         str(target),
-        *wanted.sources,
+        *recipe.sources,
     ]
 
 
-def _build_from_packages(engine: Engine, wanted: Recipe, notify: Notify) -> None:
+def _build_from_packages(engine: Engine, recipe: Recipe, notify: Notify) -> None:
     """Create a root file system from packages with mmdebstrap, and import it."""
     if not shutil.which("mmdebstrap"):
         raise ClusterError(
             "mmdebstrap is not installed",
             where="the node image",
             why="the image is built from Debian packages, because the topology has no lab.image",
-            hint="apt-get install mmdebstrap, or: make setup, or use an existing image: lab: {image: debian:12}",
+            hint="run `apt-get install mmdebstrap` or `make setup`, "
+            "or name an existing image in the topology: `lab: {image: debian:12}`",
         )
-    with tempfile.TemporaryDirectory(dir=cache_dir()) as scratch:
-        rootfs = Path(scratch) / "rootfs.tar"
-        _stream([*engine.sudo, *mmdebstrap_command(wanted, rootfs)], notify)
+    with tempfile.TemporaryDirectory(dir=cache_dir()) as temp_dir:
+        rootfs = Path(temp_dir) / "rootfs.tar"
+        _run_builder([*engine.sudo, *mmdebstrap_command(recipe, rootfs)], notify)
         notify("importing the image")
-        changes = ['CMD ["/sbin/init"]', f"LABEL {LABEL}={wanted.kind}", *engine.dialect.import_changes]
-        flags = [word for change in changes for word in ("--change", change)]
-        _stream(engine.argv("import", *flags, str(rootfs), wanted.reference), notify)
+        changes = ['CMD ["/sbin/init"]', f"LABEL {LABEL}={recipe.kind}", *engine.dialect.import_changes]
+        flags = [arg for change in changes for arg in ("--change", change)]
+        _run_builder(engine.argv("import", *flags, str(rootfs), recipe.reference), notify)
 
 
-def _build_on_stock(engine: Engine, wanted: Recipe, notify: Notify) -> None:
+def _build_on_base(engine: Engine, recipe: Recipe, notify: Notify) -> None:
     """Pull an existing image, and add a layer with the required packages."""
-    with tempfile.TemporaryDirectory(dir=cache_dir()) as scratch:
+    with tempfile.TemporaryDirectory(dir=cache_dir()) as temp_dir:
         for name, text in (
-            ("Containerfile", wanted.containerfile),
-            ("finish", wanted.finish),
+            ("Containerfile", recipe.containerfile),
+            ("finish", recipe.finish_script),
             ("options", "\n".join(DPKG_OPTIONS) + "\n"),
         ):
-            (Path(scratch) / name).write_text(text)
-        label, file = f"{LABEL}={wanted.kind}", f"{scratch}/Containerfile"
+            (Path(temp_dir) / name).write_text(text)
+        label, file = f"{LABEL}={recipe.kind}", f"{temp_dir}/Containerfile"
         limits = [f"--ulimit={name}={limit}:{limit}" for name, limit in host.ulimits().items()]
-        names = ["--label", label, "--tag", wanted.reference, "--file", file]
-        _stream(engine.argv("build", *limits, *names, scratch), notify)
+        build_flags = ["--label", label, "--tag", recipe.reference, "--file", file]
+        _run_builder(engine.argv("build", *limits, *build_flags, temp_dir), notify)
 
 
-def _stream(argv: Sequence[str], notify: Notify) -> None:
-    """Run a builder, and pass its progress to `notify`. Raises ClusterError with its last lines and a hint."""
+def _run_builder(argv: Sequence[str], notify: Notify) -> None:
+    """Run a builder, and pass its progress to `notify`.
+
+    If the builder fails, raise ClusterError with the last lines of its output and a hint.
+    """
     output: list[str] = []
     deadline = time.monotonic() + BUILD_SECONDS
     with subprocess.Popen(
@@ -155,13 +168,13 @@ def _stream(argv: Sequence[str], notify: Notify) -> None:
                     notify(progress)
             builder.wait()
         except BaseException:
-            _stop(builder)  # Ctrl-C does not reach its process group
-            builder.communicate()  # the builder removes its mounts first
+            _stop(builder)  # the builder has its own process group, which Ctrl-C does not reach
+            builder.communicate()  # wait, so that the builder can remove its mounts
             raise
         finally:
             timer.cancel()
     if builder.returncode:
-        raise build_failed(TIMED_OUT if time.monotonic() >= deadline else builder.returncode, "".join(output))
+        raise build_error(TIMED_OUT if time.monotonic() >= deadline else builder.returncode, "".join(output))
 
 
 def _stop(builder: subprocess.Popen[str]) -> None:
@@ -171,29 +184,31 @@ def _stop(builder: subprocess.Popen[str]) -> None:
 
 
 def progress_line(line: str) -> str:
-    """Return a line of a builder's output as progress; "" for unimportant lines."""
+    """Return the progress message for a line of a builder's output, or "" if the line is unimportant."""
     for start in ("I: ", "STEP "):
-        if line.startswith(start) and not any(noise in line for noise in NOISE):
+        if line.startswith(start) and not any(noise in line for noise in IGNORED_OUTPUT):
             return line.removeprefix("I: ").strip().rstrip(".")[:100]
     return ""
 
 
-def build_failed(code: int, output: str) -> ClusterError:
+def build_error(code: int, output: str) -> ClusterError:
     """Return the error for a failed builder, from its exit code and its whole output."""
     error_lines = [line for line in output.splitlines() if line.startswith(("E:", "W:", "Error", "Err:"))]
     timeout = f"not finished after {BUILD_SECONDS} s" if code == TIMED_OUT else ""
-    remedy = next((remedy for text, remedy in REMEDIES if text in output), "run the same command again")
-    why = timeout or last_lines("\n".join(error_lines)) or last_lines(output) or f"exit code {code}"
-    return ClusterError("the node image could not be built", where="the node image", why=why, hint=remedy)
+    hint = next((hint for text, hint in FAILURE_HINTS if text in output), "run the same command again")
+    reason = timeout or last_lines("\n".join(error_lines)) or last_lines(output) or f"exit code {code}"
+    return ClusterError("the node image could not be built", where="the node image", why=reason, hint=hint)
 
 
 def _check_disk(engine: Engine) -> None:
     """Raise ClusterError if there is not enough disk space for the image."""
-    for place in (engine.dialect.storage, str(cache_dir())):
-        if (free := host.free_gib(place)) < NEEDED_GIB:
+    for directory in (engine.dialect.storage_dir, str(cache_dir())):
+        if (free := host.free_gib(directory)) < NEEDED_GIB:
             raise ClusterError(
                 "not enough disk space for the node image",
-                where=place,
+                where=directory,
                 why=f"{free:.1f} GiB free, {NEEDED_GIB:.0f} GiB needed",
-                hint="free some disk space, for example unused images: " + engine.name + " image prune",
+                hint="free some disk space, for example by removing unused images: "
+                + engine.name
+                + " image prune",
             )

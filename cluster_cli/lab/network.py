@@ -1,4 +1,4 @@
-"""The networks of a lab. They never overlap with a subnet that this machine uses."""
+"""Create, find and remove a lab's networks. They never overlap with a subnet that this machine uses."""
 
 import json
 import secrets
@@ -15,8 +15,8 @@ from cluster_cli.lab import command
 from cluster_cli.lab.engine import Engine, sudo_prefix
 
 LAB_LABEL = "io.cluster.lab"
-CLUSTER = "cluster"  # every lab has this network; others are named by purpose
-SET_BY_HAND = "3"  # NET_ADDR_SET in linux/netdevice.h
+MAIN_NETWORK = "cluster"  # the purpose of the main network, which every lab has
+ADDRESS_SET_MANUALLY = "3"  # NET_ADDR_SET in linux/netdevice.h
 
 
 @dataclass(frozen=True)
@@ -30,12 +30,12 @@ class Bridge:
 def find_networks(engine: Engine, lab: str) -> dict[str, Bridge]:
     """Return the lab's networks by purpose, from their labels and names."""
     networks = engine.networks(f"{LAB_LABEL}={lab}")
-    return {purpose_of(lab, name): Bridge(name, tuple(subnets)) for name, subnets in networks.items()}
+    return {network_purpose(lab, name): Bridge(name, tuple(subnets)) for name, subnets in networks.items()}
 
 
-def purpose_of(lab: str, bridge: str) -> str:
-    """Return a network's purpose from its name: "cluster-LAB-PURPOSE-XXXX", or "cluster-LAB-XXXX" for CLUSTER."""
-    return bridge.removeprefix(f"cluster-{lab}-").rpartition("-")[0] or CLUSTER
+def network_purpose(lab: str, bridge: str) -> str:
+    """Return a network's purpose from its name, "cluster-LAB-PURPOSE-XXXX". The main network has no PURPOSE."""
+    return bridge.removeprefix(f"cluster-{lab}-").rpartition("-")[0] or MAIN_NETWORK
 
 
 def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]) -> dict[str, Bridge]:
@@ -44,25 +44,27 @@ def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]
     Each network gets a new name, because podman 4 keeps address reservations by name until the next boot.
     """
     with FileLock(cache_dir() / f"network-{engine.name}.lock"):  # only one lab at a time may create networks
-        taken = routes(command.run(["ip", "-json", "-4", "route", "show"], timeout=10))
-        for name, used in engine.networks().items():
-            taken |= {f"network {name} of {engine.name}": IPv4Network(each) for each in used if ":" not in each}
+        used_subnets = parse_routes(command.run(["ip", "-json", "-4", "route", "show"], timeout=10))
+        for name, cidrs in engine.networks().items():
+            used_subnets |= {
+                f"network {name} of {engine.name}": IPv4Network(cidr) for cidr in cidrs if ":" not in cidr
+            }
         for subnet in subnets.values():
-            refuse_overlap(subnet, taken)
+            refuse_overlap(subnet, used_subnets)
         return {purpose: _create(engine, lab, purpose, subnet) for purpose, subnet in subnets.items()}
 
 
 def _create(engine: Engine, lab: str, purpose: str, subnet: IPv4Network) -> Bridge:
-    """Create a network. Only the main one has access to the internet, for package mirrors."""
-    parts = ["cluster", lab, *([] if purpose == CLUSTER else [purpose]), secrets.token_hex(2)]
+    """Create a network. Only the main network has internet access, which the nodes need for package mirrors."""
+    parts = ["cluster", lab, *([] if purpose == MAIN_NETWORK else [purpose]), secrets.token_hex(2)]
     bridge = Bridge("-".join(parts), (str(subnet),))
-    inside = [] if purpose == CLUSTER else ["--internal"]
-    flags = ["--subnet", str(subnet), "--label", f"{LAB_LABEL}={lab}", *inside]
+    internal_flags = [] if purpose == MAIN_NETWORK else ["--internal"]
+    flags = ["--subnet", str(subnet), "--label", f"{LAB_LABEL}={lab}", *internal_flags]
     engine.run("network", "create", *flags, bridge.name)
     return bridge
 
 
-def fix_hardware_address(subnet: IPv4Network) -> None:
+def pin_mac_address(subnet: IPv4Network) -> None:
     """Pin the MAC address of the lab's bridge to its current value.
 
     By default, a bridge takes the lowest MAC address of its ports. So when a node stops, the bridge's address
@@ -71,10 +73,10 @@ def fix_hardware_address(subnet: IPv4Network) -> None:
     rows = json.loads(command.run(["ip", "-json", "-4", "route", "show", str(subnet)], timeout=10) or "[]")
     for bridge in {row["dev"] for row in rows if "dev" in row}:
         settings = Path("/sys/class/net") / bridge
-        if (settings / "addr_assign_type").read_text().strip() != SET_BY_HAND:
+        if (settings / "addr_assign_type").read_text().strip() != ADDRESS_SET_MANUALLY:
             address = (settings / "address").read_text().strip()
-            words = ["ip", "link", "set", "dev", bridge, "address", address]
-            command.run([*(sudo_prefix() or ()), *words], timeout=10)
+            argv = ["ip", "link", "set", "dev", bridge, "address", address]
+            command.run([*(sudo_prefix() or ()), *argv], timeout=10)
 
 
 def remove_networks(engine: Engine, lab: str) -> list[str]:
@@ -85,23 +87,23 @@ def remove_networks(engine: Engine, lab: str) -> list[str]:
     return names
 
 
-def refuse_overlap(subnet: IPv4Network, taken: Mapping[str, IPv4Network]) -> None:
-    """Raise ClusterError if the subnet overlaps with one that is in use.
+def refuse_overlap(subnet: IPv4Network, used_subnets: Mapping[str, IPv4Network]) -> None:
+    """Raise ClusterError if the subnet overlaps with a subnet that is in use.
 
     Args:
-        taken: The subnets in use, each under a description of the route or network that uses it.
+        used_subnets: The subnets in use. Each key describes the route or network that uses the subnet.
     """
-    for user, other in taken.items():
+    for used_by, other in used_subnets.items():
         if subnet.overlaps(other):
             raise ClusterError(
                 f"the lab's subnet {subnet} is in use on this machine",
-                where=user,
+                where=used_by,
                 why=f"it uses {other}, so the nodes would be unreachable",
                 hint="set network.subnet (or the subnet in networks) in the topology to a free range",
             )
 
 
-def routes(text: str) -> dict[str, IPv4Network]:
+def parse_routes(text: str) -> dict[str, IPv4Network]:
     """Return the destinations in the output of `ip -json route`, except the default route."""
     destinations = {}
     for row in json.loads(text or "[]"):

@@ -1,6 +1,6 @@
-"""Prepare a node after its start: wait for systemd, give the administrator access, read the host keys.
+"""Prepare a node that has started: wait for systemd, give the administrator access, read the host keys.
 
-One script does all of this in one `exec`, which is fast. It can be repeated.
+For speed, a single script does all of this in one `exec` of the container engine. The script is idempotent.
 """
 
 import json
@@ -13,18 +13,18 @@ from ipaddress import IPv4Address
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.lab.command import error_text
 from cluster_cli.lab.engine import Engine
-from cluster_cli.nodes.lock.errors import lock_taken
-from cluster_cli.nodes.lock.program import taken
+from cluster_cli.nodes.lock.errors import lock_taken_error
+from cluster_cli.nodes.lock.program import taken_reply
 
 BOOT_SECONDS = 90
 SSH_SECONDS = 20
 
 # Waits for the boot. $1: the node's name, $2: its address, $3: the time limit in seconds.
-# A database server that waits for its group blocks the boot. The script does not wait for such a server, because
-# `up` needs the node in order to recover the group.
+# A database server that is waiting for the rest of its cluster keeps the boot from finishing. The script does not
+# wait for such a server, because `up` needs the node in order to recover that cluster.
 # At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
 # them, because roles write files by renaming, and a mounted file cannot be replaced that way.
-BOOT = r"""set -eu
+BOOT_SCRIPT = r"""set -eu
 end=$(($(date +%s) + $3))
 only_a_database_starts() {
   systemctl list-jobs --no-legend | awk '$4 != "running" { next }
@@ -46,10 +46,11 @@ done
 [ -s /etc/hosts ] || printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s %s\n' "$2" "$1" > /etc/hosts
 """
 
-# Gives a user access. $4: the user, $5: the public key. An authorized_keys file that contains the key is not
-# changed, because a role may manage it. If the key is missing and a run from another account holds the node's
-# lock, the script exits with 75, because replacing the file would lock that run out.
-ACCESS = r"""id "$4" >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --password '*' "$4"
+# Gives a user SSH access and sudo. $4: the user, $5: the public key.
+# If authorized_keys already contains the key, the file is not changed, because a role may manage it.
+# If the key is missing and a run from another account holds the node's lock, the script exits with 75, because
+# replacing the file would lock that run out.
+ACCESS_SCRIPT = r"""id "$4" >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --password '*' "$4"
 rule="$4 ALL=(ALL) NOPASSWD: ALL"
 if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then
   (umask 337; rm -f /run/cluster-sudoers; echo "$rule" > /run/cluster-sudoers)
@@ -71,7 +72,8 @@ if ! grep -qF "$blob" "$home/.ssh/authorized_keys" 2>/dev/null; then
 fi
 """
 
-REPORT = r"""if [ "$state" != running ]; then
+# Prints the failed units, the state of each network link, and the public host keys.
+REPORT_SCRIPT = r"""if [ "$state" != running ]; then
   systemctl list-units --failed --plain --no-legend | sed 's/ .*//; s/^/failed /'
 fi
 for link in /sys/class/net/eth*; do echo "carrier $(cat "$link/carrier")"; done
@@ -83,7 +85,7 @@ done
 
 @dataclass(frozen=True)
 class NodeReport:
-    """The answer of a node: host keys ("ssh-ed25519 AAAA..."), failed units, whether all network links are up."""
+    """A node's host keys ("ssh-ed25519 AAAA..."), its failed units, and whether all its network links are up."""
 
     host_keys: tuple[str, ...]
     failed_units: tuple[str, ...]
@@ -95,14 +97,18 @@ def prepare_node(
 ) -> NodeReport:
     """Wait until the node has booted, give a user access, and return the node's report.
 
-    Raises ClusterError if systemd does not start within 90 s, if the node has no host key, or if a run of another
-    account is active on it (exit 75).
+    Raises ClusterError if systemd does not start within 90 s, if the node has no host key, or if a run from
+    another account is active on the node (exit 75).
 
     Args:
         access: The name of the user, and the public key to authorize.
-        pid: The container's first process, if known.
+        pid: The PID of the container's init process, if known.
     """
-    report = parse(_script(engine, container, BOOT + ACCESS + REPORT, node, str(address), *access, pid=pid))
+    report = parse_report(
+        _run_script(
+            engine, container, BOOT_SCRIPT + ACCESS_SCRIPT + REPORT_SCRIPT, node, str(address), *access, pid=pid
+        )
+    )
     if not report.host_keys:
         raise ClusterError(
             "the node has no SSH host key",
@@ -113,14 +119,14 @@ def prepare_node(
     return report
 
 
-def wait_booted(engine: Engine, container: str, node: str, address: IPv4Address) -> NodeReport:
-    """Wait until a node has booted, without changing access."""
-    return parse(_script(engine, container, BOOT + REPORT, node, str(address)))
+def wait_for_boot(engine: Engine, container: str, node: str, address: IPv4Address) -> NodeReport:
+    """Wait until a node has booted, and return its report. No user is given access."""
+    return parse_report(_run_script(engine, container, BOOT_SCRIPT + REPORT_SCRIPT, node, str(address)))
 
 
-def parse(report: str) -> NodeReport:
-    """Return the node's answer from the output of the script."""
-    rows = [line.split(" ", 1) for line in report.splitlines() if " " in line]
+def parse_report(output: str) -> NodeReport:
+    """Parse the output of the script into the node's report."""
+    rows = [line.split(" ", 1) for line in output.splitlines() if " " in line]
     carriers = [value for kind, value in rows if kind == "carrier"]
     return NodeReport(
         host_keys=tuple(value for kind, value in rows if kind == "key"),
@@ -129,41 +135,41 @@ def parse(report: str) -> NodeReport:
     )
 
 
-def _script(
+def _run_script(
     engine: Engine, container: str, script: str, node: str, address: str, *access: str, pid: int = 0
 ) -> str:
     arguments = [node, address, str(BOOT_SECONDS), *access]
     shell = ["sh", "-s", "--", *arguments]
-    done = engine.exec(container, shell, stdin=script, timeout=BOOT_SECONDS + 30, pid=pid)
-    if done.returncode == Exit.LOCKED:
-        uptime, _, text = done.stdout.partition("\n")
-        raise lock_taken({node: taken(json.loads(text), float(uptime))})
-    if done.returncode:
+    result = engine.exec(container, shell, stdin=script, timeout=BOOT_SECONDS + 30, pid=pid)
+    if result.returncode == Exit.LOCKED:
+        uptime, _, text = result.stdout.partition("\n")
+        raise lock_taken_error({node: taken_reply(json.loads(text), float(uptime))})
+    if result.returncode:
         raise ClusterError(
             "the node did not start properly",
             where=node,
-            why=error_text(done),
+            why=error_text(result),
             hint=f"see its journal: {engine.name} exec -it {shlex.quote(container)} journalctl -b",
         )
-    return done.stdout
+    return result.stdout
 
 
-def await_sshd(engine: Engine, container: str, node: str, address: IPv4Address) -> None:
-    """Wait until sshd answers at the node's address. Raises ClusterError after 20 s."""
-    end, why = time.monotonic() + SSH_SECONDS, ""
-    while time.monotonic() < end:
+def wait_for_sshd(engine: Engine, container: str, node: str, address: IPv4Address) -> None:
+    """Wait until sshd responds at the node's address. Raises ClusterError after 20 s."""
+    deadline, reason = time.monotonic() + SSH_SECONDS, ""
+    while time.monotonic() < deadline:
         try:
-            with socket.create_connection((str(address), 22), timeout=2) as link:
-                link.settimeout(5)
-                if link.recv(4) == b"SSH-":
+            with socket.create_connection((str(address), 22), timeout=2) as connection:
+                connection.settimeout(5)
+                if connection.recv(4) == b"SSH-":
                     return
-                why = "another program answers"
-        except OSError as refusal:
-            why = str(refusal)
+                reason = "another program is listening on port 22"
+        except OSError as error:
+            reason = str(error)
         time.sleep(0.1)
     raise ClusterError(
         f"sshd does not answer at {address}",
         where=node,
-        why=why,
+        why=reason,
         hint=f"{engine.name} exec {shlex.quote(container)} systemctl status ssh",
     )

@@ -1,16 +1,17 @@
-"""The content of a node image: a minimal Debian server with systemd, SSH and the packages that most roles need."""
+"""Define the node image: a minimal Debian server with systemd, SSH and the packages that most roles need."""
 
 import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-SUITE = "bookworm"
-UNIFIED = ("sid",)  # suites whose systemd supports only cgroup v2
+DEFAULT_SUITE = "bookworm"
+CGROUP_V2_SUITES = ("sid",)  # suites whose systemd supports only cgroup v2
 # The directories that need a volume, by suite. MySQL's clone plugin renames its data directories, and overlayfs
 # does not allow renaming a directory that comes from the image.
 VOLUMES = {"sid": ("/var/lib/mysql",)}
 MARIADB_SUITES = ("trixie",)  # suites for which the image with MariaDB is tested
-WITHOUT_DATES = {"Acquire::Check-Valid-Until": "false"}  # a mirror's index of a rolling suite may have expired
+# For a rolling suite, a mirror's package index may have expired, so apt must not check its expiry date.
+IGNORE_EXPIRY = {"Acquire::Check-Valid-Until": "false"}
 
 PACKAGES = (
     "ca-certificates",
@@ -27,8 +28,8 @@ PACKAGES = (
     "systemd-sysv",
     "unattended-upgrades",  # also in Debian's cloud images
 )
-# Packages that the roles install on nearly every node. In the image, they are installed only once.
-COMMON = (
+# Packages that the roles install on nearly every node. Having them in the image saves installing them each time.
+COMMON_PACKAGES = (
     "chrony",
     "libpam-passwdqc",
     "logrotate",
@@ -38,14 +39,14 @@ COMMON = (
     "rsyslog",
     "rsyslog-relp",
 )
-# Web servers and load balancers, disabled until a role configures them. Installing them on each node would take a
-# quarter of the first run, because all nodes share the processors of one machine.
-SERVERS = ("haproxy", "keepalived", "nginx-light", "socat")
+# Web servers and load balancers. They stay disabled until a role configures them. Installing them on each node
+# would take a quarter of the first run's time, because all nodes share the processors of one machine.
+SERVER_PACKAGES = ("haproxy", "keepalived", "nginx-light", "socat")
 # These packages double the size of the image, so they are only included for labs with Galera databases.
-MARIADB = ("galera-4", "mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql")
+MARIADB_PACKAGES = ("galera-4", "mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql")
 
 DPKG_OPTIONS = (
-    "force-unsafe-io",  # fsync for every file takes most of the installation time
+    "force-unsafe-io",  # otherwise, calling fsync for every file takes most of the installation time
     "path-exclude=/usr/share/doc/*",
     "path-include=/usr/share/doc/*/copyright",
     "path-exclude=/usr/share/man/*",
@@ -60,18 +61,18 @@ DPKG_OPTIONS = (
 #   missing file triggers systemd's "first boot", which enables all presets.
 # - The engine mounts /proc/sys read-only, because vm.* and kernel.* belong to the host. net.* belongs to the node,
 #   so a unit makes it writable.
-# - /etc/hosts and /etc/hostname are emptied, because they have the values of the builder.
-# - Updates and services are disabled until roles enable them. The service of unattended-upgrades would only delay
-#   a shutdown.
-# - Most systemd generators are masked: a container has no disk or TPM to detect, and they run at every reload of
-#   systemd, which package installations trigger.
+# - /etc/hosts and /etc/hostname are emptied, because they contain the values of the build environment.
+# - Updates and services are disabled until roles enable them. The unattended-upgrades service would do nothing
+#   but delay a shutdown.
+# - Most systemd generators are masked, because a container has no disk or TPM to detect. They would run at every
+#   reload of systemd, and installing packages triggers such reloads.
 # - The scripts for the message of the day are removed, because they run at every SSH login.
-# - apt's cache is generated here once, not on every node. It is only valid while the index files keep their times,
-#   and mmdebstrap resets all times that are later than its start.
+# - apt's cache is generated here once, not on every node. The cache is valid only while the index files keep their
+#   modification times. mmdebstrap resets all times that are later than its start, so the files are backdated.
 # - wait-online is masked because it can delay the boot by two minutes, and path units are masked because each
 #   uses one of the host's 128 inotify instances.
-# - Debian's packages of Java cannot be installed without the directory of manual pages.
-FINISH = r"""set -eu
+# - /usr/share/man/man1 is created, because Debian's Java packages cannot be installed without it.
+FINISH_SCRIPT = r"""set -eu
 mkdir -p /usr/share/man/man1
 rm -f /etc/ssh/ssh_host_*_key /etc/ssh/ssh_host_*_key.pub /usr/sbin/policy-rc.d
 cat > /etc/systemd/system/node-host-key.service <<'UNIT'
@@ -132,8 +133,8 @@ apt-cache --quiet=2 gencaches
 rm -rf /var/cache/apt/archives/*.deb /var/log/apt/* /var/log/dpkg.log /tmp/* /var/tmp/*
 """
 
-# Roles rename the data directory. overlayfs does not allow that for directories of the image, so each node creates
-# its own data directory at boot.
+# Roles rename MariaDB's data directory. overlayfs cannot rename a directory that comes from the image, so each
+# node creates its own data directory at boot.
 FINISH_MARIADB = """systemctl disable mariadb.service
 rm -rf /var/lib/mysql
 echo 'd /var/lib/mysql 0755 mysql mysql' > /etc/tmpfiles.d/node-mariadb.conf
@@ -153,13 +154,13 @@ CMD ["/sbin/init"]
 
 @dataclass(frozen=True)
 class Recipe:
-    """Everything that determines an image. `base` is an existing image to build on, or "" to use mmdebstrap."""
+    """The inputs that determine an image. `base` is an existing image to build on, or "" to use mmdebstrap."""
 
     base: str = ""
-    suite: str = SUITE
+    suite: str = DEFAULT_SUITE
     sources: Sequence[str] = ()
     apt_options: Mapping[str, str] = field(default_factory=dict)
-    packages: Sequence[str] = PACKAGES + COMMON + SERVERS
+    packages: Sequence[str] = PACKAGES + COMMON_PACKAGES + SERVER_PACKAGES
 
     @property
     def source(self) -> str:
@@ -169,25 +170,25 @@ class Recipe:
     @property
     def has_mariadb(self) -> bool:
         """Whether the image has MariaDB."""
-        return set(MARIADB) <= set(self.packages)
+        return set(MARIADB_PACKAGES) <= set(self.packages)
 
     @property
     def kind(self) -> str:
-        """The label of the image. A new image replaces older ones of its kind."""
+        """The value of the image's label. A new image replaces older images of the same kind."""
         return f"{self.source}+mariadb" if self.has_mariadb else self.source
 
     @property
-    def finish(self) -> str:
+    def finish_script(self) -> str:
         """The script that runs in the image after the packages are installed."""
-        return FINISH + (FINISH_MARIADB if self.has_mariadb else "")
+        return FINISH_SCRIPT + (FINISH_MARIADB if self.has_mariadb else "")
 
     @property
     def reference(self) -> str:
         """The image's name. Its tag is a hash of the recipe."""
-        parts = (self, self.finish, CONTAINERFILE if self.base else "", DPKG_OPTIONS)
+        parts = (self, self.finish_script, CONTAINERFILE if self.base else "", DPKG_OPTIONS)
         return f"localhost/cluster-node:{hashlib.sha256(repr(parts).encode()).hexdigest()[:12]}"
 
     @property
     def containerfile(self) -> str:
-        """The build file for an existing base image."""
+        """The Containerfile that builds on an existing base image."""
         return CONTAINERFILE.format(source=self.base, packages=" ".join(self.packages))

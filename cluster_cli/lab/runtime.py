@@ -1,4 +1,4 @@
-"""Find an OCI runtime that works on this machine, by running a container once per boot."""
+"""Find an OCI runtime that works on this machine, by running a test container once per boot."""
 
 import json
 import tempfile
@@ -12,10 +12,11 @@ from cluster_cli.lab.command import error_text, run_unchecked
 from cluster_cli.lab.engine_differences import Dialect, node_flags
 
 
-def working_runtime(dialect: Dialect, prefix: Sequence[str]) -> str:
-    """Return the first OCI runtime that runs a container with a node's options; "" if a daemon chooses it.
+def find_working_runtime(dialect: Dialect, prefix: Sequence[str]) -> str:
+    """Return the first OCI runtime that can run a container with the options of a lab node.
 
-    The result is cached until the next boot. If no runtime works, raises ClusterError with the error of each.
+    Return "" if the engine's daemon chooses the runtime. The result is cached until the next boot.
+    If no runtime works, raise ClusterError with each runtime's error.
 
     Args:
         prefix: The command that calls the engine, with sudo if it is needed.
@@ -35,15 +36,15 @@ def working_runtime(dialect: Dialect, prefix: Sequence[str]) -> str:
             cache.write_text(json.dumps({**conditions, "answer": name}))
             return name
     raise ClusterError(
-        f"no OCI runtime runs a container with {dialect.name} here",
+        f"{dialect.name} cannot run a container with any OCI runtime",
         where=f"this machine (cgroup {host.cgroup_layout()})",
-        why="; ".join(f"{name}: {words}" for name, words in errors.items()) or "none is installed",
+        why="; ".join(f"{name}: {message}" for name, message in errors.items()) or "none is installed",
         hint=f"apt-get install {' '.join(names)}",
     )
 
 
 def _cached_runtime(cache: Path, conditions: Mapping[str, object]) -> str:
-    """Return the cached result, if it was found under the same conditions."""
+    """Return the cached runtime if it was found under the same conditions, or "" otherwise."""
     try:
         record = json.loads(cache.read_text())
     except (OSError, ValueError):
@@ -53,10 +54,10 @@ def _cached_runtime(cache: Path, conditions: Mapping[str, object]) -> str:
 
 
 def _runtime_error(dialect: Dialect, prefix: Sequence[str], runtime: str) -> str:
-    """Return why the runtime cannot run `true` from the host's /usr with a node's options; "" if it can."""
-    with tempfile.TemporaryDirectory(dir=cache_dir()) as scratch:
+    """Run the host's /usr/bin/true in a container with a node's options. Return the error, or "" on success."""
+    with tempfile.TemporaryDirectory(dir=cache_dir()) as temp_dir:
         for name in ("bin", "lib", "lib64", "sbin"):
-            (Path(scratch) / name).symlink_to(f"usr/{name}")
+            (Path(temp_dir) / name).symlink_to(f"usr/{name}")
         flags = node_flags(dialect, host.cgroup_layout(), host.ulimits(), fuse=False)
         arguments = [
             "--rm",
@@ -64,11 +65,11 @@ def _runtime_error(dialect: Dialect, prefix: Sequence[str], runtime: str) -> str
             *flags,
             "--volume=/usr:/usr:ro",
             "--rootfs",
-            scratch,
+            temp_dir,
             "/usr/bin/true",
         ]
         try:
-            done = run_unchecked([*prefix, "--runtime", runtime, "run", *arguments], timeout=60)
-        except ClusterError as late:
-            return late.what
-    return error_text(done) if done.returncode else ""
+            result = run_unchecked([*prefix, "--runtime", runtime, "run", *arguments], timeout=60)
+        except ClusterError as error:
+            return error.what
+    return error_text(result) if result.returncode else ""

@@ -1,4 +1,4 @@
-"""The lab of a workspace."""
+"""Derive the lab and its nodes from a workspace's topology, and start the nodes."""
 
 import shutil
 from collections.abc import Callable, Sequence
@@ -8,11 +8,11 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.lab import image
 from cluster_cli.lab.engine import Engine
 from cluster_cli.lab.lab import Lab
-from cluster_cli.lab.network import CLUSTER
+from cluster_cli.lab.network import MAIN_NETWORK
 from cluster_cli.lab.plan import LabNode
 from cluster_cli.lab.recipe import MARIADB_SUITES
 from cluster_cli.nodes import ssh
-from cluster_cli.nodes.contact import pin_given_keys
+from cluster_cli.nodes.contact import pin_host_keys
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.access.operator_key import ensure_operator_key
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet, separate_addresses
@@ -23,22 +23,22 @@ from cluster_cli.topology.walks import networks
 Notify = Callable[[str, str], None]
 
 
-def lab_of(workspace: Workspace) -> Lab:
-    """Return the lab of a cluster. Raises ClusterError if it is not a lab, or if the engine does not work."""
+def open_lab(workspace: Workspace) -> Lab:
+    """Return the cluster's lab. Raises ClusterError if the cluster is not a lab or the engine does not work."""
     topology, subnet = workspace.topology, cluster_subnet(workspace.topology)
     if not topology.is_lab or subnet is None:
         raise ClusterError(
             f"{topology.name} is not a lab",
             where=str(workspace.paths.topology),
-            why="its provider is `existing`, so cluster does not create or remove its machines",
+            why="its provider is `existing`, so `cluster` does not create or remove its machines",
             hint="for a lab, set `provider: podman`",
             code=Exit.USAGE,
         )
-    others: dict[str, IPv4Network] = {purpose: network.subnet for purpose, network in networks(topology)}
+    other_subnets: dict[str, IPv4Network] = {purpose: network.subnet for purpose, network in networks(topology)}
     return Lab(
         topology.name,
         Engine.detect(available_engine(topology.provider)),
-        {CLUSTER: subnet, **others},
+        {MAIN_NETWORK: subnet, **other_subnets},
         str(workspace.paths.topology),
         topology.lab.image,
     )
@@ -47,85 +47,89 @@ def lab_of(workspace: Workspace) -> Lab:
 def lab_nodes(topology: Topology) -> list[LabNode]:
     """Return the nodes of a lab with their addresses on each network."""
     separate = {purpose: separate_addresses(topology, purpose) for purpose, _ in networks(topology)}
-    mariadb = suites_with_mariadb(topology)
-    holders = {node for each in topology.load_balancers.values() if each.virtual_ips for node in each.nodes}
+    mariadb_suites = suites_with_mariadb(topology)
+    virtual_ip_nodes = {
+        node for balancer in topology.load_balancers.values() if balancer.virtual_ips for node in balancer.nodes
+    }
     return [
         LabNode(
             name,
             address,
             {purpose: by_node[name] for purpose, by_node in separate.items() if name in by_node},
-            suite_of(topology, name),
-            suite_of(topology, name) in mariadb,
-            name in holders,
+            node_suite(topology, name),
+            node_suite(topology, name) in mariadb_suites,
+            name in virtual_ip_nodes,
         )
         for name, address in cluster_addresses(topology).items()
     ]
 
 
-def suite_of(topology: Topology, node: str) -> str:
+def node_suite(topology: Topology, node: str) -> str:
     """Return the Debian suite of a node."""
     return topology.nodes[node].release or topology.lab.release
 
 
 def suites_with_mariadb(topology: Topology) -> set[str]:
-    """Return the suites whose image includes MariaDB: those whose nodes run only Galera databases.
+    """Return the suites whose image includes MariaDB. In these suites, all databases use Galera.
 
     All nodes of a suite share one image, and MySQL cannot be installed on an image that has MariaDB.
     """
-    uses: dict[str, set[str]] = {}
+    modes: dict[str, set[str]] = {}
     for database in topology.databases.values():
         for node in (*database.nodes, *database.standby):
-            use = "standby" if node in database.standby else database.mode
-            uses.setdefault(suite_of(topology, node), set()).add(use)
-    return {suite for suite in MARIADB_SUITES if uses.get(suite) == {"galera"}}
+            mode = "standby" if node in database.standby else database.mode
+            modes.setdefault(node_suite(topology, node), set()).add(mode)
+    return {suite for suite in MARIADB_SUITES if modes.get(suite) == {"galera"}}
 
 
 def available_engine(provider: str) -> str:
-    """Return the topology's engine, or the other one if only that is installed."""
+    """Return the engine that the topology names (podman or docker), unless only the other engine is installed."""
     other = {"podman": "docker", "docker": "podman"}[provider]
     return other if shutil.which(other) and not shutil.which(provider) else provider
 
 
 def is_down(workspace: Workspace) -> bool:
-    """Return whether none of the lab's nodes is running; False if there is no lab or no engine.
+    """Return whether none of the lab's nodes is running.
 
-    Raises ClusterError for a lab with this name from another topology file.
+    Returns False if the cluster is not a lab or no engine is available.
+    Raises ClusterError if a lab with the same name was created from another topology file.
     """
     try:
-        lab = lab_of(workspace)
+        lab = open_lab(workspace)
     except ClusterError:
         return False
     return "running" not in lab.states().values()
 
 
 def build_images(workspace: Workspace, nodes: Sequence[str], release: str | None) -> None:
-    """Build the images for nodes that will get a new container, one node after the other.
+    """Build the images for nodes whose containers will be replaced one at a time.
 
-    Building them in advance keeps a node's services from being down during a build.
+    The images are built in advance, so that no node's services are down during a build.
 
     Args:
         release: The new Debian release of these nodes; None if it does not change.
     """
-    lab, topology = lab_of(workspace), workspace.topology
-    wanted = {}
-    for name in nodes:  # simulate each upgrade: whether an image has MariaDB depends on the nodes of its suite
+    lab, topology = open_lab(workspace), workspace.topology
+    recipes = {}
+    # Simulate the upgrades in order, because the nodes that use a suite determine whether its image has MariaDB.
+    for name in nodes:
         if release:
             changed = {name: topology.nodes[name].model_copy(update={"release": release})}
             topology = topology.model_copy(update={"nodes": {**topology.nodes, **changed}})
-        suite = suite_of(topology, name)
-        plain = image.recipe(lab.stock_image, suite)
-        recipe = image.with_mariadb(plain) if suite in suites_with_mariadb(topology) else plain
-        wanted[recipe.reference] = recipe
-    for recipe in wanted.values():
+        suite = node_suite(topology, name)
+        base_recipe = image.make_recipe(lab.base_image, suite)
+        recipe = image.with_mariadb(base_recipe) if suite in suites_with_mariadb(topology) else base_recipe
+        recipes[recipe.reference] = recipe
+    for recipe in recipes.values():
         image.ensure_image(lab.engine, recipe, lambda _text: None)
 
 
 def start_nodes(workspace: Workspace, notify: Notify, *, may_delete: bool = False) -> None:
     """Create missing nodes, start stopped ones, and store their host keys. For `may_delete`, see `Lab.up`."""
-    lab = lab_of(workspace)
-    public = ensure_operator_key(workspace)
+    lab = open_lab(workspace)
+    public_key = ensure_operator_key(workspace)
     nodes = lab_nodes(workspace.topology)
     user = workspace.topology.ssh.user or DEFAULT_USER
-    states = lab.up(nodes, user, public, notify, may_delete=may_delete)
-    if pin_given_keys(workspace, {name: state.host_keys for name, state in states.items()}):
+    states = lab.up(nodes, user, public_key, notify, may_delete=may_delete)
+    if pin_host_keys(workspace, {name: state.host_keys for name, state in states.items()}):
         ssh.close_all(workspace.inventory.hosts)

@@ -1,1 +1,1 @@
-"""Access to nodes over SSH: first contact, queries, and the lock of a run."""
+"""Access nodes through SSH: make the first connection, run queries, and lock the nodes for a run."""

@@ -10,13 +10,13 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import collector, sessions, ssh
 
 COMMAND_SECONDS = 60
-LOST = 255  # the exit code of all commands on an unreachable node, as from SSH
+UNREACHABLE_CODE = 255  # every command on an unreachable node gets this exit code, which SSH also uses
 SOURCE = Path(collector.__file__).read_text()
 
 
 @dataclass(frozen=True)
 class Program:
-    """A Python program for a node, with its arguments. It uses the standard library."""
+    """A Python program for a node, with its arguments. It relies on the standard library."""
 
     source: str
     arguments: tuple[str, ...] = ()
@@ -28,9 +28,9 @@ Command = str | Program  # a string is a shell command
 def collect(
     host: Host, commands: Mapping[str, Command], *, timeout: float = 90, connect_seconds: int = 10
 ) -> dict[str, Outcome]:
-    """Run commands as root on a node, in parallel. Return the outcomes by name. Equal commands are run once.
+    """Run commands as root on a node, in parallel. Return the outcomes by name. Identical commands run once.
 
-    If the node is unreachable, every command has exit code 255 and the error message of SSH.
+    If the node is unreachable, every command has exit code 255 and SSH's error message.
 
     Args:
         timeout: The time limit for the whole round trip, in seconds.
@@ -38,23 +38,25 @@ def collect(
     """
     if not commands:
         return {}
-    first: dict[Command, str] = {}
+    first_names: dict[Command, str] = {}
     for name, command in commands.items():
-        first.setdefault(command, name)
-    answer = sessions.run(
+        first_names.setdefault(command, name)
+    result = sessions.run(
         host,
-        script({name: command for command, name in first.items()}, min(COMMAND_SECONDS, int(timeout * 2 / 3))),
+        build_script(
+            {name: command for command, name in first_names.items()}, min(COMMAND_SECONDS, int(timeout * 2 / 3))
+        ),
         timeout=timeout,
         options=[f"ConnectTimeout={connect_seconds}"],
     )
-    if answer.rc != 0:
-        lost = Outcome(LOST, "", answer.err.strip() or "the node did not answer")
-        return dict.fromkeys(commands, lost)
-    found = {name: Outcome(*row) for name, row in json.loads(answer.out).items()}
-    return {name: found[first[command]] for name, command in commands.items()}
+    if result.rc != 0:
+        unreachable = Outcome(UNREACHABLE_CODE, "", result.err.strip() or "the node did not answer")
+        return dict.fromkeys(commands, unreachable)
+    outcomes = {name: Outcome(*row) for name, row in json.loads(result.out).items()}
+    return {name: outcomes[first_names[command]] for name, command in commands.items()}
 
 
-def script(commands: Mapping[str, Command], seconds: int) -> str:
+def build_script(commands: Mapping[str, Command], seconds: int) -> str:
     """Return a Python program that runs these commands on a node.
 
     Args:
@@ -62,9 +64,11 @@ def script(commands: Mapping[str, Command], seconds: int) -> str:
             commands that the caller gave up on would pile up on a busy node.
     """
     request = {
-        "commands": {name: each for name, each in commands.items() if isinstance(each, str)},
+        "commands": {name: command for name, command in commands.items() if isinstance(command, str)},
         "programs": {
-            name: [each.source, *each.arguments] for name, each in commands.items() if isinstance(each, Program)
+            name: [command.source, *command.arguments]
+            for name, command in commands.items()
+            if isinstance(command, Program)
         },
         "seconds": seconds,
     }
@@ -74,7 +78,7 @@ def script(commands: Mapping[str, Command], seconds: int) -> str:
 def collect_all(
     work: Iterable[tuple[Host, Mapping[str, Command]]], *, timeout: float = 90, connect_seconds: int = 10
 ) -> dict[str, dict[str, Outcome]]:
-    """Run `collect` on many nodes in parallel. Return the outcomes by node, then by command."""
+    """Run `collect` on many nodes in parallel. Return the outcomes as {node: {command name: outcome}}."""
     pairs = {host.name: (host, commands) for host, commands in work}
     return ssh.on_all(
         (host for host, _ in pairs.values()),

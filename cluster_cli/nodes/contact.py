@@ -1,4 +1,4 @@
-"""First contact with the nodes: check reachability, host keys and sudo before anything is changed."""
+"""Make first contact with the nodes, to check reachability, host keys and sudo before anything is changed."""
 
 import base64
 import binascii
@@ -16,12 +16,13 @@ from cluster_cli.nodes import sessions, ssh
 from cluster_cli.render.workspace import Workspace
 
 Verdict = Literal["ok", "unreachable", "key-changed", "key-unknown", "denied", "no-sudo", "no-python"]
-QUESTION = "echo cluster-contact; command -v python3 >/dev/null || echo no-python; {sudo} || echo no-sudo"
+PROBE_COMMAND = "echo cluster-contact; command -v python3 >/dev/null || echo no-python; {sudo} || echo no-sudo"
 LOGIN_SECONDS = 15
-BUSY_SECONDS = 90  # for a node that accepted the login: its programs have a low priority, and it may be overloaded
+# The timeout after the login is longer, because programs run with a low priority and the node may be overloaded.
+BUSY_SECONDS = 90
 
-NOTES = "cluster-history"  # the tag of records in a node's journal
-LEAVE_NOTE = f"logger -t {NOTES} -p authpriv.notice -- {{note}} || true"
+SYSLOG_TAG = "cluster-history"  # the syslog tag of the notes that runs write to a node's journal
+LOG_NOTE_COMMAND = f"logger -t {SYSLOG_TAG} -p authpriv.notice -- {{note}} || true"
 
 
 @dataclass(frozen=True)
@@ -29,23 +30,23 @@ class Contact:
     """The result of contacting a node.
 
     Attributes:
-        why: The error message of SSH.
-        pinned: The fingerprint of the host key that is stored after this contact.
+        error: SSH's error message.
+        pinned: The fingerprint of the node's host key in known_hosts after this contact.
         offered: The fingerprint of the key that the node presented, if it differs from the stored key.
-        first: Whether this contact stored the node's key for the first time.
-        out: The standard output of the node.
+        newly_pinned: Whether this contact stored the node's key for the first time.
+        stdout: The standard output of the command on the node.
     """
 
     node: str
     verdict: Verdict
-    why: str = ""
+    error: str = ""
     pinned: str = ""
     offered: str = ""
-    first: bool = False
-    out: str = ""
+    newly_pinned: bool = False
+    stdout: str = ""
 
 
-def pin_given_keys(workspace: Workspace, keys: Mapping[str, tuple[str, ...]]) -> bool:
+def pin_host_keys(workspace: Workspace, keys: Mapping[str, tuple[str, ...]]) -> bool:
     """Add host keys from a trusted source to known_hosts. Return whether that changed the file.
 
     Keys of other nodes and of certificate authorities are kept.
@@ -55,40 +56,40 @@ def pin_given_keys(workspace: Workspace, keys: Mapping[str, tuple[str, ...]]) ->
     """
     path = workspace.paths.known_hosts
     old = path.read_text().splitlines() if path.exists() else []
-    labels = {name: label(workspace.host(name)) for name in keys}
+    labels = {name: known_hosts_name(workspace.host(name)) for name in keys}
     kept = [line for line in old if line.split(" ")[0] not in set(labels.values())]
     new = kept + [f"{labels[name]} {key}" for name, lines in keys.items() for key in lines]
     if new == old:
         return False
-    write(path, new)
+    write_atomically(path, new)
     return True
 
 
 def trust_authority(workspace: Workspace, public_keys: Sequence[str]) -> None:
-    """Accept host certificates of the cluster's SSH authority, in addition to the stored keys."""
+    """Accept host certificates signed by the cluster's SSH CA, in addition to the stored keys."""
     path = workspace.paths.known_hosts
     old = path.read_text().splitlines() if path.exists() else []
-    patterns = ",".join(label(host) for host in workspace.inventory.hosts)
+    patterns = ",".join(known_hosts_name(host) for host in workspace.inventory.hosts)
     lines = [f"@cert-authority {patterns} {key.strip()}" for key in public_keys]
     if lines != [row for row in old if row.startswith("@cert-authority ")]:
-        write(path, [*lines, *(row for row in old if not row.startswith("@cert-authority "))])
+        write_atomically(path, [*lines, *(row for row in old if not row.startswith("@cert-authority "))])
 
 
-def forget_authority(workspace: Workspace) -> None:
-    """Remove the SSH authority from known_hosts, for nodes that have no certificates. Stored keys are kept."""
+def remove_authority(workspace: Workspace) -> None:
+    """Remove the SSH CA from known_hosts, for nodes that have no certificates. Stored host keys are kept."""
     path = workspace.paths.known_hosts
     old = path.read_text().splitlines() if path.exists() else []
-    write(path, [row for row in old if not row.startswith("@cert-authority ")])
+    write_atomically(path, [row for row in old if not row.startswith("@cert-authority ")])
 
 
-def write(path: Path, lines: list[str]) -> None:
+def write_atomically(path: Path, lines: list[str]) -> None:
     """Replace a file atomically."""
     temporary = path.with_suffix(".new")
     temporary.write_text("\n".join(lines) + "\n")
     temporary.replace(path)
 
 
-def label(host: Host) -> str:
+def known_hosts_name(host: Host) -> str:
     """Return the name of a node in known_hosts (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT)."""
     address, port = host.vars["ansible_host"], host.vars["ansible_port"]
     return address if port == 22 else f"[{address}]:{port}"
@@ -101,12 +102,12 @@ def contact_all(workspace: Workspace, note: str, program: str) -> dict[str, Cont
         note: A record to write to the systemd journal of each node.
         program: Python code to run on the nodes in the same round trip.
     """
-    given = {
+    configured_keys = {
         host.name: (key,)
         for host in workspace.inventory.hosts
         if (key := workspace.topology.nodes[host.name].ssh.host_key)
     }
-    pin_given_keys(workspace, given)
+    pin_host_keys(workspace, configured_keys)
     ssh.close_all(workspace.inventory.hosts)
     return ssh.on_all(workspace.inventory.hosts, lambda host: contact_one(workspace, host, note, program))
 
@@ -114,57 +115,66 @@ def contact_all(workspace: Workspace, note: str, program: str) -> dict[str, Cont
 def contact_one(workspace: Workspace, host: Host, note: str, program: str) -> Contact:
     """Contact one node."""
     known_hosts = workspace.paths.known_hosts
-    first = not fingerprints(known_hosts, host)
-    options = ("StrictHostKeyChecking=accept-new",) if first and not workspace.topology.is_lab else ()
-    work = f"{LEAVE_NOTE.format(note=ssh.quoted(note))}; {sessions.INTERPRETER}"
-    word = f"sh -c {ssh.quoted(work)}"
-    sudo = f"sudo -n {word} 2>/dev/null" if host.vars["ansible_become"] else word
-    answer = sessions.begin(
-        host, QUESTION.format(sudo=sudo), program, options=options, timeout=LOGIN_SECONDS, after_login=BUSY_SECONDS
+    is_new = not fingerprints(known_hosts, host)
+    options = ("StrictHostKeyChecking=accept-new",) if is_new and not workspace.topology.is_lab else ()
+    script = f"{LOG_NOTE_COMMAND.format(note=ssh.shell_quote(note))}; {sessions.INTERPRETER_COMMAND}"
+    command = f"sh -c {ssh.shell_quote(script)}"
+    root_command = f"sudo -n {command} 2>/dev/null" if host.vars["ansible_become"] else command
+    result = sessions.open_session(
+        host,
+        PROBE_COMMAND.format(sudo=root_command),
+        program,
+        options=options,
+        timeout=LOGIN_SECONDS,
+        after_login=BUSY_SECONDS,
     )
     pinned = fingerprints(known_hosts, host)
-    offered = re.search(r"SHA256:[A-Za-z0-9+/]+", answer.err)
+    offered = re.search(r"SHA256:[A-Za-z0-9+/]+", result.err)
     return Contact(
         host.name,
-        verdict_of(answer),
-        error_line(answer),
+        classify_result(result),
+        error_line(result),
         pinned=pinned[0] if pinned else "",
         offered=offered[0] if offered else "",
-        first=first and bool(pinned),
-        out=answer.out,
+        newly_pinned=is_new and bool(pinned),
+        stdout=result.out,
     )
 
 
-def verdict_of(answer: ssh.Answer) -> Verdict:
-    """Return the verdict for an answer of SSH."""
-    if answer.rc == 0 and "cluster-contact" in answer.out:
-        lacks: tuple[Verdict, ...] = ("no-python", "no-sudo")
-        return next((lack for lack in lacks if lack in answer.out), "ok")
-    return next((verdict for words, verdict in SIGNS if words in answer.err), "unreachable")
+def classify_result(result: ssh.CommandResult) -> Verdict:
+    """Classify the result of the SSH command that probes a node."""
+    if result.rc == 0 and "cluster-contact" in result.out:
+        problems: tuple[Verdict, ...] = ("no-python", "no-sudo")
+        return next((problem for problem in problems if problem in result.out), "ok")
+    return next((verdict for pattern, verdict in ERROR_PATTERNS if pattern in result.err), "unreachable")
 
 
-def error_line(answer: ssh.Answer) -> str:
-    """Return the last line of SSH's error, without banners."""
-    lines = [line.strip() for line in answer.err.splitlines() if line.strip() and "@@@" not in line]
+def error_line(result: ssh.CommandResult) -> str:
+    """Return the last line of SSH's error output, ignoring banners."""
+    lines = [line.strip() for line in result.err.splitlines() if line.strip() and "@@@" not in line]
     return lines[-1] if lines else ""
 
 
 def offered_key(host: Host) -> str:
-    """Return the host key that a node presents now, without trusting it; empty if there is none."""
+    """Return the host key that a node presents now, without trusting it. Return "" if the node presents none."""
     with tempfile.TemporaryDirectory() as folder:
-        unsure = Path(folder) / "known_hosts"
-        options = (f"UserKnownHostsFile={unsure}", "StrictHostKeyChecking=accept-new", "ControlPath=none")
+        temp_known_hosts = Path(folder) / "known_hosts"
+        options = (
+            f"UserKnownHostsFile={temp_known_hosts}",
+            "StrictHostKeyChecking=accept-new",
+            "ControlPath=none",
+        )
         ssh.run(host, "true", sudo=False, options=options, timeout=LOGIN_SECONDS)
-        rows = unsure.read_text().split("\n") if unsure.exists() else []
+        rows = temp_known_hosts.read_text().split("\n") if temp_known_hosts.exists() else []
     return " ".join(rows[0].split()[1:3]) if rows else ""
 
 
 def fingerprints(known_hosts: Path, host: Host) -> list[str]:
-    """Return the stored fingerprints of a node in OpenSSH's SHA256 format. Authorities are ignored."""
+    """Return the stored fingerprints of a node in OpenSSH's SHA256 format. CA entries are ignored."""
     if not known_hosts.exists():
         return []
     rows = (line.split() for line in known_hosts.read_text().splitlines())
-    return [fingerprint(row[2]) for row in rows if len(row) >= 3 and row[0] == label(host)]
+    return [fingerprint(row[2]) for row in rows if len(row) >= 3 and row[0] == known_hosts_name(host)]
 
 
 def fingerprint(key: str) -> str:
@@ -176,8 +186,8 @@ def fingerprint(key: str) -> str:
     return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
 
 
-def refuse_changed(contacts: Mapping[str, Contact]) -> None:
-    """Raise ClusterError if a node presents another key than the stored one: it may be another machine."""
+def refuse_changed_keys(contacts: Mapping[str, Contact]) -> None:
+    """Raise ClusterError if a node presents a host key other than the stored one, as it may be another machine."""
     changed = [contact for contact in contacts.values() if contact.verdict in ("key-changed", "key-unknown")]
     if not changed:
         return
@@ -192,30 +202,32 @@ def refuse_changed(contacts: Mapping[str, Contact]) -> None:
     )
 
 
-def unusable_nodes(contacts: Mapping[str, Contact]) -> list[ClusterError]:
-    """Return an error for each node that cannot be used, for other reasons than its host key."""
-    bad = [row for row in contacts.values() if row.verdict not in ("ok", "key-changed", "key-unknown")]
+def unusable_node_errors(contacts: Mapping[str, Contact]) -> list[ClusterError]:
+    """Return an error for each node that is unusable for a reason other than its host key."""
+    unusable = [row for row in contacts.values() if row.verdict not in ("ok", "key-changed", "key-unknown")]
     return [
         ClusterError(
-            f"{row.node}: {WHAT[row.verdict][0]}",
-            why=row.why,
-            hint=WHAT[row.verdict][1].format(node=row.node),
+            f"{row.node}: {VERDICT_MESSAGES[row.verdict][0]}",
+            why=row.error,
+            hint=VERDICT_MESSAGES[row.verdict][1].format(node=row.node),
             code=Exit.UNREACHABLE,
         )
-        for row in bad
+        for row in unusable
     ]
 
 
-SIGNS: tuple[tuple[str, Verdict], ...] = (
+# Texts in SSH's error output, and the verdict that each text indicates.
+ERROR_PATTERNS: tuple[tuple[str, Verdict], ...] = (
     ("REMOTE HOST IDENTIFICATION HAS CHANGED", "key-changed"),
     ("Host key verification failed", "key-unknown"),
     ("Permission denied", "denied"),
     ("Too many authentication failures", "denied"),
 )
-WHAT: dict[Verdict, tuple[str, str]] = {
+# The error message and the hint for each verdict.
+VERDICT_MESSAGES: dict[Verdict, tuple[str, str]] = {
     "unreachable": (
         "does not answer",
-        "check that it is running and that its address is correct, then repeat the command",
+        "check that the node is running and its address is correct, then repeat the command",
     ),
     "denied": (
         "rejects the SSH key",
@@ -223,7 +235,7 @@ WHAT: dict[Verdict, tuple[str, str]] = {
     ),
     "no-sudo": (
         "the SSH user needs a password for sudo",
-        "give it passwordless sudo, or set `ssh: {{user: root, sudo: false}}`",
+        "give the user passwordless sudo, or set `ssh: {{user: root, sudo: false}}`",
     ),
     "no-python": ("has no python3, which Ansible needs", "on the node: apt-get install python3"),
 }

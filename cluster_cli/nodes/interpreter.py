@@ -1,4 +1,7 @@
-"""Run Python programs read from stdin (one JSON string per line), and print their outcomes. Runs on the nodes."""
+"""Run Python programs that arrive on stdin, one JSON string per line, and print their outcomes.
+
+This file runs on the nodes.
+"""
 
 import io
 import json
@@ -6,21 +9,21 @@ import os
 import sys
 from contextlib import redirect_stderr, redirect_stdout
 
-MARK = "cluster-answer "  # begins the line with an outcome: exit code, output and errors
+REPLY_PREFIX = "cluster-answer "  # marks a line that holds a program's exit code, stdout and stderr
 
 
 def main() -> None:
-    """Run programs with low priority until stdin ends. For the programs, descriptors 0 and 1 are /dev/null."""
+    """Run programs with low priority until stdin is closed. The programs see /dev/null on descriptors 0 and 1."""
     os.nice(10)
-    requests, answers = os.fdopen(os.dup(0)), os.fdopen(os.dup(1), "w")
-    nowhere = os.open(os.devnull, os.O_RDWR)
-    os.dup2(nowhere, 0)
-    os.dup2(nowhere, 1)
+    requests, replies = os.fdopen(os.dup(0)), os.fdopen(os.dup(1), "w")
+    devnull = os.open(os.devnull, os.O_RDWR)
+    os.dup2(devnull, 0)
+    os.dup2(devnull, 1)
     for line in requests:
-        print(MARK + json.dumps(outcome(json.loads(line))), file=answers, flush=True)
+        print(REPLY_PREFIX + json.dumps(run_program(json.loads(line))), file=replies, flush=True)
 
 
-def outcome(program: str) -> "tuple[int, str, str]":
+def run_program(program: str) -> "tuple[int, str, str]":
     """Run a program in this process. Return its outcome."""
     out, errors, code = io.StringIO(), io.StringIO(), 0
     with redirect_stdout(out), redirect_stderr(errors):

@@ -1,9 +1,10 @@
 """Run Python programs as root on nodes.
 
-First contact opens a session on each node: a Python process that runs all later programs, because starting a
-process takes longer than most of the programs. Without a session, a program runs in a new process.
+The first contact with a node opens a session, which is a Python process that runs all later programs. This saves
+time, because starting a process takes longer than most of the programs. Without a session, each program runs in a
+new process.
 
-While Ansible changes a node, its session is closed. The next program for the node opens it again.
+While Ansible changes a node, the node's session is closed. The next program for the node reopens the session.
 """
 
 import json
@@ -18,20 +19,20 @@ from types import ModuleType
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import interpreter, ssh
 
-NEW_PROCESS, URGENT_PROCESS = "exec nice python3 -I -", "exec python3 -I -"
-INTERPRETER = f"exec python3 -I -c {ssh.quoted(Path(interpreter.__file__).read_text())}"
-END_SECONDS = 2
+LOW_PRIORITY_COMMAND, NORMAL_PRIORITY_COMMAND = "exec nice python3 -I -", "exec python3 -I -"
+INTERPRETER_COMMAND = f"exec python3 -I -c {ssh.shell_quote(Path(interpreter.__file__).read_text())}"
+CLOSE_SECONDS = 2
 
 
 class Session:
     """An SSH connection to a Python process on a node.
 
     Attributes:
-        before: Output that is not the answer of a program, such as that of the command that started the process.
+        other_output: Output that is not a program's reply, such as output of the command that starts Python.
     """
 
     def __init__(self, host: Host, command: str, options: Iterable[str] = ()) -> None:
-        self.node, self.before, self.late, self.free = host.name, "", False, Lock()
+        self.node, self.other_output, self.timed_out, self.busy_lock = host.name, "", False, Lock()
         self.errors = TemporaryFile("w+", errors="replace")  # noqa: SIM115  # open as long as the session
         self.process = subprocess.Popen(
             [*ssh.argv(host, *options), command],
@@ -42,62 +43,63 @@ class Session:
             errors="replace",
         )
 
-    def run(self, program: str, timeout: float, after_login: float = 0) -> ssh.Answer | None:
-        """Run a program. Return None if the connection ended.
+    def run(self, program: str, timeout: float, after_login: float = 0) -> ssh.CommandResult | None:
+        """Run a program. Return None if the connection was closed.
 
         Args:
-            after_login: If given, the time limit that begins with the first line of output. It replaces `timeout`.
+            after_login: If given, this time limit replaces `timeout` as soon as the first line of output arrives.
         """
         assert self.process.stdin
         assert self.process.stdout
-        limit = Timer(timeout, self.stop)
-        limit.start()
+        timer = Timer(timeout, self.kill_on_timeout)
+        timer.start()
         try:
             self.process.stdin.write(json.dumps(program) + "\n")
             self.process.stdin.flush()
             for line in self.process.stdout:
-                if line.startswith(interpreter.MARK):
-                    return ssh.Answer(self.node, *json.loads(line.removeprefix(interpreter.MARK)))
-                if after_login and not self.before:
-                    limit.cancel()
-                    timeout, limit = after_login, Timer(after_login, self.stop)
-                    limit.start()
-                self.before += line
+                if line.startswith(interpreter.REPLY_PREFIX):
+                    return ssh.CommandResult(self.node, *json.loads(line.removeprefix(interpreter.REPLY_PREFIX)))
+                if after_login and not self.other_output:
+                    timer.cancel()
+                    timeout, timer = after_login, Timer(after_login, self.kill_on_timeout)
+                    timer.start()
+                self.other_output += line
         except BrokenPipeError:
-            pass  # the command ended; its output is read by `end`
+            pass  # the command has exited; `close` reads its output
         finally:
-            limit.cancel()
-        return ssh.Answer(self.node, 124, "", f"no answer within {timeout:g} s") if self.late else None
+            timer.cancel()
+        return ssh.CommandResult(self.node, 124, "", f"no answer within {timeout:g} s") if self.timed_out else None
 
-    def stop(self) -> None:
-        """End the connection because the program takes too long."""
-        self.late = True
+    def kill_on_timeout(self) -> None:
+        """Kill the connection. This is called when a program exceeds its time limit."""
+        self.timed_out = True
         self.process.kill()
 
-    def hang_up(self) -> None:
-        """Close the standard input of the process on the node, so that the process ends."""
+    def close_stdin(self) -> None:
+        """Close the standard input of the process on the node, so that the process exits."""
         with suppress(BrokenPipeError):
             self.process.stdin.close()  # type: ignore[union-attr]
 
-    def end(self) -> ssh.Answer:
-        """Close the connection. Return the exit code of SSH, and all output except the answers of programs."""
-        self.hang_up()
-        limit = Timer(END_SECONDS, self.process.kill)
-        limit.start()
-        with self.process, self.errors:  # waits for the end
-            self.before += self.process.stdout.read()  # type: ignore[union-attr]
+    def close(self) -> ssh.CommandResult:
+        """Close the connection. Return SSH's exit code, and all output except the programs' replies."""
+        self.close_stdin()
+        timer = Timer(CLOSE_SECONDS, self.process.kill)
+        timer.start()
+        with self.process, self.errors:  # leaving this block waits for the process to exit
+            self.other_output += self.process.stdout.read()  # type: ignore[union-attr]
             code = self.process.wait()
-            limit.cancel()
+            timer.cancel()
             self.errors.seek(0)
-            return ssh.Answer(self.node, code, self.before, self.errors.read())
+            return ssh.CommandResult(self.node, code, self.other_output, self.errors.read())
 
 
-_open: dict[tuple[str, str], Session] = {}  # by control directory and node, like the shared connections of SSH
+# Sessions are keyed by control directory and node, like SSH's shared connections.
+_open_sessions: dict[tuple[str, str], Session] = {}
 _to_reopen: dict[tuple[str, str], Host] = {}
 
 
-def importing(module: ModuleType, program: str) -> str:
-    """Return the program with the source of a module prepended, so that it can import the module on a node."""
+def bundle_module(module: ModuleType, program: str) -> str:
+    """Prepend a module's source to a program, so that the program can import the module on a node."""
     text = Path(str(module.__file__)).read_text()
     return f"""import sys, types
 if {module.__name__!r} not in sys.modules:
@@ -106,64 +108,75 @@ if {module.__name__!r} not in sys.modules:
 {program}"""
 
 
-def key_of(host: Host) -> tuple[str, str]:
+def session_key(host: Host) -> tuple[str, str]:
     """Return the key of a node's session."""
     return str(host.vars.get("ansible_control_path_dir")), host.name
 
 
-def begin(
+def open_session(
     host: Host, command: str, program: str, *, timeout: float, after_login: float = 0, options: Iterable[str] = ()
-) -> ssh.Answer:
+) -> ssh.CommandResult:
     """Open a session, and run its first program.
 
-    Return the output of the command and the program. If the command ended before the program answered, return
+    Return the output of the command and the program. If the command exited before the program responded, return
     the command's exit code and error output.
 
     Args:
-        command: A shell command whose last step is to start INTERPRETER.
+        command: A shell command whose last step is INTERPRETER_COMMAND.
         after_login: See `Session.run`.
     """
     close([host])
     session = Session(host, command, options)
-    answer = session.run(program, timeout, after_login)
-    if answer is None or session.late:
-        ended = session.end()
-        return answer or ended
-    _open[key_of(host)] = session
-    return ssh.Answer(host.name, answer.rc, session.before + answer.out, answer.err)
+    result = session.run(program, timeout, after_login)
+    if result is None or session.timed_out:
+        exit_result = session.close()
+        return result or exit_result
+    _open_sessions[session_key(host)] = session
+    return ssh.CommandResult(host.name, result.rc, session.other_output + result.out, result.err)
 
 
 def run(
     host: Host, program: str, *, timeout: float = 20, options: Iterable[str] = (), urgent: bool = False
-) -> ssh.Answer:
+) -> ssh.CommandResult:
     """Run a Python program on a node, in its session if there is one.
 
     Args:
         options: The SSH options to use if a new connection is needed.
-        urgent: Whether a new process gets the normal priority. Otherwise it yields to the node's services.
+        urgent: Whether a new process runs with normal priority. By default, its priority is lower than that of the
+            node's services.
     """
-    if _to_reopen.pop(key_of(host), None):
-        return begin(host, ssh.as_root(host, INTERPRETER), program, timeout=timeout, options=options)
-    session = _open.get(key_of(host))
+    if _to_reopen.pop(session_key(host), None):
+        return open_session(
+            host, ssh.as_root(host, INTERPRETER_COMMAND), program, timeout=timeout, options=options
+        )
+    session = _open_sessions.get(session_key(host))
     ready = session and session.process.poll() is None
-    # If the session is busy, use a new process: a renewal of the lock must not wait for another program.
-    if session and ready and session.free.acquire(blocking=False):
+    # If the session is busy, use a new process, because a lock renewal must not wait for another program.
+    if session and ready and session.busy_lock.acquire(blocking=False):
         try:
-            answer = session.run(program, timeout)
+            result = session.run(program, timeout)
         finally:
-            session.free.release()
-        if answer is None or session.late:
+            session.busy_lock.release()
+        if result is None or session.timed_out:
             close([host])
-        return answer or ssh.Answer(host.name, 255, "", "the connection was lost")
+        return result or ssh.CommandResult(host.name, 255, "", "the connection was lost")
     return ssh.run(
-        host, URGENT_PROCESS if urgent else NEW_PROCESS, stdin=program, timeout=timeout, options=options
+        host,
+        NORMAL_PRIORITY_COMMAND if urgent else LOW_PRIORITY_COMMAND,
+        stdin=program,
+        timeout=timeout,
+        options=options,
     )
 
 
 @contextmanager
 def suspended(hosts: Sequence[Host]) -> Iterator[None]:
-    """Close the sessions of these nodes for a block. If the block succeeds, they are opened again when needed."""
-    closed = {key_of(host): host for host in hosts if key_of(host) in _open or key_of(host) in _to_reopen}
+    """Close these nodes' sessions during a `with` block. If the block succeeds, they are reopened on demand."""
+    closed = {
+        session_key(host): host
+        for host in hosts
+        if session_key(host) in _open_sessions or session_key(host) in _to_reopen
+    }
     close(hosts)
     yield
     _to_reopen.update(closed)
@@ -171,11 +184,11 @@ def suspended(hosts: Sequence[Host]) -> Iterator[None]:
 
 def close(hosts: Iterable[Host]) -> None:
     """Close the sessions of these nodes."""
-    keys = [key_of(host) for host in hosts]
+    keys = [session_key(host) for host in hosts]
     for key in keys:
         _to_reopen.pop(key, None)
-    ended = [session for key in keys if (session := _open.pop(key, None))]
-    for session in ended:
-        session.hang_up()
-    for session in ended:
-        session.end()
+    closing = [session for key in keys if (session := _open_sessions.pop(key, None))]
+    for session in closing:
+        session.close_stdin()
+    for session in closing:
+        session.close()

@@ -1,4 +1,4 @@
-"""Run commands on nodes over the SSH connections that Ansible uses, in parallel."""
+"""Run commands on nodes in parallel, through the same SSH connections that Ansible uses."""
 
 import shlex
 import subprocess
@@ -12,13 +12,13 @@ from cluster_cli.base.errors import Exit
 from cluster_cli.contract.connection import path_option
 from cluster_cli.contract.host import Host
 
-PARALLEL = 16
+MAX_PARALLEL = 16
 T = TypeVar("T")
 
 
 @dataclass(frozen=True)
-class Answer:
-    """The result of a command on a node. rc 255 is a failure of SSH, 124 a time-out."""
+class CommandResult:
+    """The result of a command on a node. An `rc` of 255 means that SSH failed, and 124 means a timeout."""
 
     node: str
     rc: int
@@ -38,18 +38,18 @@ class Answer:
 
 def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
     """Return the ssh command line for a node. It ends with the destination, and has no remote command."""
-    known = host.vars
-    words = [
+    host_vars = host.vars
+    args = [
         "ssh",
-        *(word for option in options for word in ("-o", option)),
+        *(arg for option in options for arg in ("-o", option)),
     ]  # ssh uses the first value of an option, so these override the options below
-    words += ["-o", path_option("ControlPath", f"{known['ansible_control_path_dir']}/%C")]
-    words += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
-    words += shlex.split(str(known["ansible_ssh_common_args"]))
-    if "ansible_ssh_private_key_file" in known:
-        words += ["-i", str(Path(known["ansible_ssh_private_key_file"]).expanduser())]
-    words += ["-p", str(known["ansible_port"]), "-l", str(known["ansible_user"])]
-    return [*words, "-t" if tty else "-T", str(known["ansible_host"])]
+    args += ["-o", path_option("ControlPath", f"{host_vars['ansible_control_path_dir']}/%C")]
+    args += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
+    args += shlex.split(str(host_vars["ansible_ssh_common_args"]))
+    if "ansible_ssh_private_key_file" in host_vars:
+        args += ["-i", str(Path(host_vars["ansible_ssh_private_key_file"]).expanduser())]
+    args += ["-p", str(host_vars["ansible_port"]), "-l", str(host_vars["ansible_user"])]
+    return [*args, "-t" if tty else "-T", str(host_vars["ansible_host"])]
 
 
 def run(
@@ -61,13 +61,13 @@ def run(
     sudo: bool = True,
     options: Iterable[str] = (),
     partial_output: bool = False,
-) -> Answer:
+) -> CommandResult:
     """Run a shell command on a node, by default as root.
 
     The timeout is in seconds. The output of a command that times out is returned only with `partial_output`.
     """
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             [*argv(host, *options), as_root(host, command) if sudo else command],
             input=stdin,
             capture_output=True,
@@ -76,10 +76,10 @@ def run(
             timeout=timeout,
             check=False,
         )
-    except subprocess.TimeoutExpired as late:
-        out, err = (whole_lines(late.stdout), whole_lines(late.stderr)) if partial_output else ("", "")
-        return Answer(host.name, 124, out, f"{err}no answer within {timeout:g} s")
-    return Answer(host.name, done.returncode, done.stdout, done.stderr)
+    except subprocess.TimeoutExpired as expired:
+        out, err = (whole_lines(expired.stdout), whole_lines(expired.stderr)) if partial_output else ("", "")
+        return CommandResult(host.name, 124, out, f"{err}no answer within {timeout:g} s")
+    return CommandResult(host.name, result.returncode, result.stdout, result.stderr)
 
 
 def whole_lines(output: bytes | None) -> str:
@@ -88,19 +88,19 @@ def whole_lines(output: bytes | None) -> str:
 
 
 def as_root(host: Host, command: str) -> str:
-    """Return a shell command that runs `command` as root: with sudo, unless the node's SSH user needs none."""
-    return f"sudo -n sh -c {quoted(command)}" if host.vars["ansible_become"] else command
+    """Return a shell command that runs `command` as root, using sudo if the node's SSH user needs it."""
+    return f"sudo -n sh -c {shell_quote(command)}" if host.vars["ansible_become"] else command
 
 
-def quoted(text: str) -> str:
-    """Return the text as one word of a POSIX shell."""
+def shell_quote(text: str) -> str:
+    """Quote the text as a single argument for a POSIX shell."""
     return "'" + text.replace("'", "'\\''") + "'"
 
 
 def on_all(hosts: Iterable[Host], work: Callable[[Host], T]) -> dict[str, T]:
     """Run `work` for all hosts in parallel. Return the results by node, in the given order."""
     hosts = list(hosts)
-    with ThreadPoolExecutor(max_workers=PARALLEL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
         return dict(zip((host.name for host in hosts), pool.map(work, hosts), strict=True))
 
 
@@ -111,12 +111,12 @@ def close_all(hosts: Iterable[Host]) -> None:
     """
     folders = {Path(str(host.vars["ansible_control_path_dir"])) for host in hosts}
     sockets = [socket for folder in folders if folder.is_dir() for socket in folder.iterdir()]
-    with ThreadPoolExecutor(max_workers=PARALLEL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
         list(pool.map(close, sockets))
 
 
 def close(socket: Path) -> None:
     """Stop a shared SSH connection from accepting new commands."""
-    words = ["ssh", "-O", "stop", "-o", path_option("ControlPath", socket), "none"]
-    subprocess.run(words, capture_output=True, check=False, timeout=10)
+    args = ["ssh", "-O", "stop", "-o", path_option("ControlPath", socket), "none"]
+    subprocess.run(args, capture_output=True, check=False, timeout=10)
     socket.unlink(missing_ok=True)

@@ -4,17 +4,18 @@ import json
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 
 
-def step_result(answer: Answer, failure: str, where: str, hint: str) -> dict[str, Any]:
+def parse_step_result(command_result: CommandResult, failure: str, where: str, hint: str) -> dict[str, Any]:
     """Return the JSON object on the last line of a program's output.
 
     If the program failed, raise ClusterError with the message `failure` and the program's error output. The
-    error's exit code is 1 if the program reported a failure, and 4 if the connection failed (result unknown).
+    error's exit code is 1 if the program reported a failure. It is 4 if the connection failed, which leaves the
+    result unknown.
     """
-    if answer.rc == 0:
-        result: dict[str, Any] = json.loads(answer.out.splitlines()[-1])
+    if command_result.rc == 0:
+        result: dict[str, Any] = json.loads(command_result.out.splitlines()[-1])
         return result
-    why = answer.err.strip() or f"exit code {answer.rc}"
-    raise ClusterError(failure, where=where, why=why, hint=hint, code=answer.exit_code)
+    reason = command_result.err.strip() or f"exit code {command_result.rc}"
+    raise ClusterError(failure, where=where, why=reason, hint=hint, code=command_result.exit_code)

@@ -1,1 +1,1 @@
-"""Operations on a whole cluster: set up, remove, back up, show the status."""
+"""Operations on a whole cluster, such as setting it up, removing it, backing it up and showing its status."""

@@ -1,4 +1,4 @@
-"""Order the certificates of frontends from an ACME service when they are due."""
+"""Order frontend certificates from an ACME service when they are due."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -10,8 +10,8 @@ from cluster_cli.contract.certificate_files import frontend_certificate
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.security.certificates.acme_account import account_key
-from cluster_cli.security.certificates.acme_order import Service, order
-from cluster_cli.security.certificates.external import ExternalCertificate, acme_certificate, acme_secret
+from cluster_cli.security.certificates.acme_order import AcmeService, order_certificate
+from cluster_cli.security.certificates.external import ExternalCertificate, acme_certificate, acme_secret_name
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.certificates.reading import covers, describe, now, read_chain
 from cluster_cli.topology.files import resolve_path
@@ -19,11 +19,11 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.walks import server_certificates
 
 STAGE = "acme"
-TIGHT = timedelta(days=14)  # if a certificate expires sooner than this, a renewal error stops the run
+EXPIRY_MARGIN = timedelta(days=14)  # if a certificate expires sooner than this, a renewal error stops the run
 
 
 @dataclass(frozen=True)
-class Wanted:
+class RequestedCertificate:
     """A certificate to order.
 
     Attributes:
@@ -35,10 +35,10 @@ class Wanted:
     names: tuple[str, ...]
 
 
-def requested_certificates(topology: Topology) -> tuple[Wanted, ...]:
+def requested_certificates(topology: Topology) -> tuple[RequestedCertificate, ...]:
     """Return the certificates that the topology requests."""
     return tuple(
-        Wanted(
+        RequestedCertificate(
             frontend_certificate(str(path[1]), str(path[3]), number),
             tuple(name.lower() for name in certificate.names),
         )
@@ -48,22 +48,22 @@ def requested_certificates(topology: Topology) -> tuple[Wanted, ...]:
 
 
 def is_due(current: ExternalCertificate | None, names: Sequence[str], moment: datetime) -> bool:
-    """Return whether a certificate is missing, lacks a name, or is in the last third of its life."""
+    """Return whether a certificate is missing, lacks a name, or is in the last third of its lifetime."""
     if current is None:
         return True
     certificate = describe(read_chain(current.chain)[0])
-    return moment >= certificate.renewed_from() or not all(covers(certificate, name) for name in names)
+    return moment >= certificate.renewal_time() or not all(covers(certificate, name) for name in names)
 
 
 def order_due(run: Run, names: Sequence[str] = (), *, force: bool = False) -> bool:
-    """Order certificates that are due. Return whether there are new ones.
+    """Order certificates that are due. Return whether any certificate was issued.
 
     If an automatic renewal fails while the old certificate is valid for at least 14 more days, a warning is shown
     and the next run tries again. Other failures raise ClusterError.
 
     Args:
         names: If given, only the certificates with these names are considered.
-        force: Whether to order certificates that are not due, too.
+        force: Whether to also order certificates that are not due.
     """
     requested = [
         certificate
@@ -77,31 +77,31 @@ def order_due(run: Run, names: Sequence[str] = (), *, force: bool = False) -> bo
         ordered = [
             certificate for certificate in requested if order_if_due(run, secrets, certificate, force=force)
         ]
-        run.learn_secrets()
+        run.load_secrets()
     return bool(ordered)
 
 
-def order_if_due(run: Run, secrets: Secrets, wanted: Wanted, *, force: bool) -> bool:
+def order_if_due(run: Run, secrets: Secrets, requested: RequestedCertificate, *, force: bool) -> bool:
     """Order one certificate if it is due, and store it with its key. Return whether it was ordered."""
-    current = acme_certificate(secrets, wanted.certificate)
-    if not force and not is_due(current, wanted.names, now()):
+    current = acme_certificate(secrets, requested.certificate)
+    if not force and not is_due(current, requested.names, now()):
         return False
     try:
-        ordered = order(acme_service(run.workspace, secrets), wanted.names)
+        issued = order_certificate(acme_service(run.workspace, secrets), requested.names)
     except ClusterError as error:
-        if force or current is None or describe(read_chain(current.chain)[0]).ends - now() < TIGHT:
+        if force or current is None or describe(read_chain(current.chain)[0]).ends - now() < EXPIRY_MARGIN:
             raise
         run.emit(Step(STAGE, f"{error.what}: {error.why}; the old certificate is still valid", keep=True))
         return False
-    secrets.update(lambda _: {acme_secret(wanted.certificate): ordered.key + ordered.chain})
-    run.emit(Step(STAGE, f"got a certificate for {', '.join(wanted.names)}", keep=True))
+    secrets.update(lambda _: {acme_secret_name(requested.certificate): issued.key + issued.chain})
+    run.emit(Step(STAGE, f"got a certificate for {', '.join(requested.names)}", keep=True))
     return True
 
 
-def acme_service(workspace: Workspace, secrets: Secrets) -> Service:
-    """Return the ACME service of the topology. Raises ClusterError if there is none."""
+def acme_service(workspace: Workspace, secrets: Secrets) -> AcmeService:
+    """Return the ACME service that the topology configures. Raises ClusterError if there is none."""
     acme = workspace.topology.certificates.acme
     if acme is None:
         raise ClusterError("no ACME service is configured", hint="add `certificates: {acme: {directory: ...}}`")
     authority = resolve_path(workspace.paths.topology, acme.authority) if acme.authority else None
-    return Service(acme.directory, account_key(secrets), acme.email, authority)
+    return AcmeService(acme.directory, account_key(secrets), acme.email, authority)

@@ -1,23 +1,23 @@
-"""The alerts that are firing, according to the Alertmanagers."""
+"""Query the Alertmanagers for the alerts that are firing."""
 
 from typing import Any
 
 from cluster_cli.nodes import monitoring
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.services.monitoring.firing_alerts import PATH, PROGRAM, firing_alerts
+from cluster_cli.services.monitoring.firing_alerts import API_PATH, PROGRAM, firing_alerts
 
 SCHEMA_VERSION = 1
 
 
 def alerts_document(workspace: Workspace) -> dict[str, Any]:
-    """Return the document of `cluster alerts` (docs/reference/status.md).
+    """Return the JSON document that `cluster alerts` prints (docs/reference/status.md).
 
-    Raises ClusterError if monitoring is not configured (exit 2), or if no monitoring node answers (exit 4).
+    Raises ClusterError if monitoring is not configured (exit 2), or if no monitoring node responds (exit 4).
     """
-    answers = monitoring.query(workspace, PROGRAM, [PATH], wanted="alerts")
+    replies = monitoring.query(workspace, PROGRAM, [API_PATH], description="alerts")
     return {
         "schema_version": SCHEMA_VERSION,
         "cluster": workspace.topology.name,
-        "watchers": monitoring.reasons_by_node(answers),
-        "alerts": firing_alerts(answers),
+        "watchers": monitoring.reasons_by_node(replies),
+        "alerts": firing_alerts(replies),
     }

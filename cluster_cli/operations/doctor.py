@@ -1,4 +1,4 @@
-"""Check the control machine. Each failed check has a hint."""
+"""Check the control machine. Each failed check comes with a hint on how to fix it."""
 
 import shutil
 import sys
@@ -6,21 +6,28 @@ from collections.abc import Iterator
 from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 
-from cluster_cli.base.paths import PACKAGE, shipped
-from cluster_cli.lab.probe import Check, checks
+from cluster_cli.base.paths import PACKAGE, bundled_path
+from cluster_cli.lab.probe import Check, run_checks
 
-NEEDED = ("ansible-core", "ansible-runner", "pytest-testinfra", "pydantic", "ruamel.yaml", "cryptography")
-OLDEST = (3, 11)
+REQUIRED_PACKAGES = (
+    "ansible-core",
+    "ansible-runner",
+    "pytest-testinfra",
+    "pydantic",
+    "ruamel.yaml",
+    "cryptography",
+)
+MIN_PYTHON = (3, 11)
 
 
 def examine(cluster: Path | None, engine: str | None) -> list[Check]:
     """Run all checks, and return their results.
 
     Args:
-        cluster: A topology whose container engine is checked.
-        engine: The container engine to check. Without either argument, the installed engine is checked.
+        cluster: The path of a topology whose container engine is checked.
+        engine: The container engine to check. If both arguments are None, the installed engine is checked.
     """
-    results = [*python_checks(), *program_checks(), *shipped_checks()]
+    results = [*python_checks(), *program_checks(), *bundled_file_checks()]
     if engine is None and cluster is not None:
         from cluster_cli.render.workspace import Workspace
 
@@ -28,17 +35,17 @@ def examine(cluster: Path | None, engine: str | None) -> list[Check]:
         engine = None if provider == "existing" else provider
         if engine is None:
             return results
-    return results + checks(
+    return results + run_checks(
         engine or ("docker" if shutil.which("docker") and not shutil.which("podman") else "podman")
     )
 
 
 def python_checks() -> Iterator[Check]:
     """Check Python and the required packages."""
-    running = ".".join(map(str, sys.version_info[:3]))
-    fits = sys.version_info[:2] >= OLDEST
-    yield Check("python", "ok" if fits else "fail", running, "install Python 3.11 or newer")
-    for name in NEEDED:
+    python_version = ".".join(map(str, sys.version_info[:3]))
+    is_supported = sys.version_info[:2] >= MIN_PYTHON
+    yield Check("python", "ok" if is_supported else "fail", python_version, "install Python 3.11 or newer")
+    for name in REQUIRED_PACKAGES:
         try:
             yield Check(name, "ok", version(name), "")
         except PackageNotFoundError:
@@ -46,22 +53,22 @@ def python_checks() -> Iterator[Check]:
 
 
 def program_checks() -> Iterator[Check]:
-    """Check the required programs."""
+    """Check that the required programs are installed."""
     for name, package in (("ssh", "openssh-client"), ("ssh-keygen", "openssh-client")):
         path = shutil.which(name)
         yield Check(name, "ok" if path else "fail", path or "not found", f"apt-get install {package}")
-    beside = Path(sys.executable).parent / "ansible-playbook"
-    path = str(beside) if beside.exists() else shutil.which("ansible-playbook")
+    next_to_python = Path(sys.executable).parent / "ansible-playbook"
+    path = str(next_to_python) if next_to_python.exists() else shutil.which("ansible-playbook")
     yield Check("ansible-playbook", "ok" if path else "fail", path or "not found", "make setup")
 
 
-def shipped_checks() -> Iterator[Check]:
+def bundled_file_checks() -> Iterator[Check]:
     """Check the files that ship with this program: playbooks, roles, tests and the collection."""
     paths = {
-        "playbooks": shipped("playbooks") / "site.yml",
-        "roles": shipped("roles") / "base",
-        "programs for nodes": shipped("cluster_node") / "base",
-        "verification": shipped("tests") / "testinfra" / "conftest.py",
+        "playbooks": bundled_path("playbooks") / "site.yml",
+        "roles": bundled_path("roles") / "base",
+        "programs for nodes": bundled_path("cluster_node") / "base",
+        "verification": bundled_path("tests") / "testinfra" / "conftest.py",
         "collection cluster.core": PACKAGE / "collections/ansible_collections/cluster/core/README.md",
     }
     for name, path in paths.items():

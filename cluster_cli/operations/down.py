@@ -6,21 +6,21 @@ from dataclasses import dataclass
 
 from cluster_cli.base.events import Event, TaskEnded, fan_out
 from cluster_cli.contract.host import Host
-from cluster_cli.lab.workspace_lab import lab_of
+from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
 from cluster_cli.operations.up import contact_all
-from cluster_cli.render.stages import REMOVE, RETIRE
+from cluster_cli.render.stages import REMOVE_STAGE, RETIRE_STAGE
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.run import Run, noted
+from cluster_cli.runs.run import Run, record_command
 from cluster_cli.runs.runner import converge
 
 
 def remove_lab(workspace: Workspace, notify: Callable[[str, str], None]) -> list[str]:
     """Remove the lab's nodes, volumes and networks. Return their names."""
-    lab = lab_of(workspace)
-    with noted(workspace, "down", {}):
+    lab = open_lab(workspace)
+    with record_command(workspace, "down", {}):
         refuse_busy(workspace)
         ssh.close_all(workspace.inventory.hosts)
         removed = lab.down(notify)
@@ -29,13 +29,13 @@ def remove_lab(workspace: Workspace, notify: Callable[[str, str], None]) -> list
 
 
 @dataclass(frozen=True)
-class Undone:
-    """What was removed from a node.
+class UninstallReport:
+    """What the uninstallation restored, removed and kept on a node.
 
     Attributes:
         back: The systemd units that run again with their previous configuration.
-        removed: The numbers of removed packages and files.
-        left: What was kept, with the reason.
+        removed: How many packages and files were removed.
+        left: The items that were kept, each with the reason.
     """
 
     node: str
@@ -44,31 +44,32 @@ class Undone:
     left: Sequence[str]
 
 
-def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[Undone]]:
-    """Undo all recorded changes on these nodes, by default on all nodes. The outcome lists the unreachable nodes.
+def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[UninstallReport]]:
+    """Undo all recorded changes on `nodes`, by default on all nodes. The outcome lists the unreachable nodes.
 
-    Services that ran before the cluster was set up are started again only if all nodes are removed.
+    A node may have run services before the cluster was set up. These services are started again only if the whole
+    cluster is removed.
     """
-    outcome, undone = Outcome(), []
+    outcome, reports = Outcome(), []
 
-    def note(event: Event) -> None:
-        if isinstance(event, TaskEnded) and event.stage == REMOVE.name and event.diff:
-            undone.append(Undone(event.node, **json.loads(event.diff)))
+    def collect_report(event: Event) -> None:
+        if isinstance(event, TaskEnded) and event.stage == REMOVE_STAGE.name and event.diff:
+            reports.append(UninstallReport(event.node, **json.loads(event.diff)))
 
     reachable = contact_all(run, outcome, nodes)
     inventory = run.workspace.render()
     outcome.converged = converge(
         inventory,
-        [RETIRE if nodes else REMOVE],
+        [RETIRE_STAGE if nodes else REMOVE_STAGE],
         run.folder.path,
-        fan_out(run.emit, note),
+        fan_out(run.emit, collect_report),
         limit=reachable,
         redact=run.redact,
     )
     ssh.on_all(map(run.workspace.host, reachable), remove_temporary_folders)
     if not nodes:
-        contact.forget_authority(run.workspace)
-    return outcome, undone
+        contact.remove_authority(run.workspace)
+    return outcome, reports
 
 
 def remove_temporary_folders(host: Host) -> None:

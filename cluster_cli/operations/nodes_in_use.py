@@ -1,4 +1,4 @@
-"""Find out whether nodes can be drained or removed: what they do for clients, and whether they answer."""
+"""Check whether nodes can be drained or removed, based on what they do for clients and whether they respond."""
 
 from collections.abc import Sequence
 
@@ -14,36 +14,36 @@ from cluster_cli.runs.history import rundir
 from cluster_cli.topology.model import Topology
 
 
-def refuse_idle(topology: Topology, nodes: Sequence[str]) -> None:
-    """Raise ClusterError if a node has nothing to drain: no load balancer sends it requests."""
+def refuse_undrainable(topology: Topology, nodes: Sequence[str]) -> None:
+    """Raise ClusterError if a node has nothing to drain, because no load balancer sends it requests."""
     serving = {node for group in cluster_of(topology).members() if group.is_drainable for node in group.nodes}
     if idle := [node for node in nodes if node not in serving]:
-        why = "no load balancer sends it requests, and it holds no virtual IP"
-        raise ClusterError(f"{idle[0]} cannot be drained", why=why, hint="see: cluster graph")
+        reason = "no load balancer sends it requests, and it holds no virtual IP"
+        raise ClusterError(f"{idle[0]} cannot be drained", why=reason, hint="see: cluster graph")
 
 
-def refuse_writers(workspace: Workspace, nodes: Sequence[str], *, removing: bool) -> None:
+def refuse_primaries(workspace: Workspace, nodes: Sequence[str], *, removing: bool) -> None:
     """Raise ClusterError if one of the nodes is the primary of a database or cache.
 
     With `removing`, the error is also raised if no node accepts writes, because one of these nodes may then have
     the last copy of the data.
     """
     members = cluster_of(workspace.topology).members()
-    concerned = [group for group in members if group.state and set(nodes) & set(group.nodes)]
-    document = gather(workspace.topology, workspace.inventory) if concerned else {}
-    for group in concerned:
+    affected = [group for group in members if group.state and set(nodes) & set(group.nodes)]
+    document = gather(workspace.topology, workspace.inventory) if affected else {}
+    for group in affected:
         primary = group.primary(document)
         if primary in nodes:
             raise ClusterError(
-                f"{primary} takes the writes of {group.name}",
-                why="the writes would be interrupted; nothing was changed",
-                hint=f"move them first: cluster switchover {group.name}",
+                f"{primary} is the primary of {group.name}",
+                why="writes would be interrupted; nothing was changed",
+                hint=f"switch to another primary first: cluster switchover {group.name}",
             )
-        row = group.row(document)
+        row = group.status_entry(document)
         if removing and not row.get("writable", primary) and not row.get("read_only_site"):
             raise ClusterError(
                 f"{' and '.join(nodes)} may have the last copy of {group.name}",
-                why="no node takes its writes now; nothing was changed",
+                why="none of its nodes accepts writes at the moment; nothing was changed",
                 hint="see: cluster status",
             )
 
@@ -55,21 +55,21 @@ def refuse_backup_nodes(workspace: Workspace, nodes: Sequence[str]) -> None:
         refuse_removed_backups(gather(workspace.topology, workspace.inventory), nodes)
 
 
-def silent_machines(workspace: Workspace, nodes: Sequence[str]) -> dict[str, str]:
-    """Return the SSH error of each machine that does not answer.
+def unreachable_machines(workspace: Workspace, nodes: Sequence[str]) -> dict[str, str]:
+    """Return the SSH error of each unreachable machine.
 
     Raises ClusterError if other nodes can still reach the database server of such a machine, because that server
     could still accept writes.
     """
     hosts = [workspace.host(node) for node in nodes]
-    answers = ssh.on_all(hosts, lambda host: ssh.run(host, "true", timeout=10, options=("ConnectTimeout=3",)))
-    silent = {node: contact.error_line(answer) for node, answer in answers.items() if not answer.reached}
-    refuse_running_servers(workspace, silent)
-    return silent
+    results = ssh.on_all(hosts, lambda host: ssh.run(host, "true", timeout=10, options=("ConnectTimeout=3",)))
+    unreachable = {node: contact.error_line(result) for node, result in results.items() if not result.reached}
+    refuse_running_servers(workspace, unreachable)
+    return unreachable
 
 
-def removed_before(workspace: Workspace, nodes: Sequence[str]) -> bool:
-    """Return whether earlier commands removed these nodes from the topology, even if they did not finish."""
+def were_removed_earlier(workspace: Workspace, nodes: Sequence[str]) -> bool:
+    """Return whether earlier commands removed these nodes from the topology. Unfinished commands count too."""
     runs = rundir.newest_first(workspace.paths.state)
     removed = {name for run in runs for name in run.facts().get("args", {}).get("removed", ())}
     return bool(nodes) and set(nodes) <= removed | set(removed_nodes(workspace))

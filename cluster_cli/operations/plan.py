@@ -4,19 +4,19 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from cluster_cli.base.events import Event, TaskEnded
-from cluster_cli.lab.workspace_lab import lab_nodes, lab_of
+from cluster_cli.lab.workspace_lab import lab_nodes, open_lab
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
-from cluster_cli.operations.existing.inspection import inspect
-from cluster_cli.operations.existing.services import Replaced
+from cluster_cli.operations.existing.inspection import inspect_nodes
+from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import CONTACT, apply, contact_all
 from cluster_cli.render.stages import LAB, stages_for
-from cluster_cli.runs.node_state.work import work_of
+from cluster_cli.runs.node_state.work import plan_work
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.run import Run
 from cluster_cli.security.certificates.cluster_certificates import refuse_bad_certificates
 from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
-from cluster_cli.security.secrets.playbook_secrets import refuse_variables_of_roles
+from cluster_cli.security.secrets.playbook_secrets import refuse_role_variables
 
 CREATE, REMOVE = "create node", "remove node"
 
@@ -50,10 +50,10 @@ class Plan:
 
     changes: tuple[Change, ...]
     outcome: Outcome
-    replaced: tuple[Replaced, ...] = ()
+    replaced: tuple[ReplacedService, ...] = ()
 
 
-def plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (), full: bool = False) -> Plan:
+def compute_plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (), full: bool = False) -> Plan:
     """Compare every node with the topology. Raises ClusterError if no node can be checked.
 
     Args:
@@ -63,35 +63,37 @@ def plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (), full:
     """
     refuse_bad_certificates(run.workspace)
     refuse_missing_secrets(run.workspace)
-    refuse_variables_of_roles(run.workspace.topology, run.workspace.paths)
-    changes = missing_nodes(run)
+    refuse_role_variables(run.workspace.topology, run.workspace.paths)
+    changes = lab_node_changes(run)
     outcome = Outcome()
     absent = {change.node for change in changes}
-    wanted = [name for name in run.workspace.topology.nodes if name not in absent and (not nodes or name in nodes)]
-    if not wanted:
+    selected = [
+        name for name in run.workspace.topology.nodes if name not in absent and (not nodes or name in nodes)
+    ]
+    if not selected:
         return Plan(tuple(changes), outcome)
-    reachable = contact_all(run, outcome, wanted)
+    reachable = contact_all(run, outcome, selected)
     inventory = run.workspace.render()
     stages = stages_for(set(inventory.groups()), tuple(only), run.workspace.stages)
-    existing = inspect(run, reachable, [stage.name for stage in stages])
-    changes += [Change(each.node, EXISTING, each.text, action=each.action) for each in existing.begins]
+    existing = inspect_nodes(run, reachable, [stage.name for stage in stages])
+    changes += [Change(item.node, EXISTING, item.text, action=item.action) for item in existing.initial_data]
     changes += [Change(name, LAB, "remove the node", action=REMOVE) for name in removed_nodes(run.workspace)]
 
-    def note(event: Event) -> None:
+    def record_change(event: Event) -> None:
         if isinstance(event, TaskEnded) and event.status == "changed":
             changes.append(Change(event.node, event.stage, event.task, event.diff, event.message))
 
-    work = work_of(run, inventory, existing.states, full=full)
-    outcome.converged = apply(run, work, stages, reachable, check=True, note=note)
+    work = plan_work(run, inventory, existing.states, full=full)
+    outcome.converged = apply(run, work, stages, reachable, check=True, listener=record_change)
     return Plan(tuple(changes), outcome, existing.replaced)
 
 
-def missing_nodes(run: Run) -> list[Change]:
-    """Return the changes for lab nodes that are not running."""
+def lab_node_changes(run: Run) -> list[Change]:
+    """Return a change that creates or starts each lab node that is not running."""
     if not run.workspace.topology.is_lab:
         return []
     with run.stage(LAB, "Check the lab's nodes"):
-        states = lab_of(run.workspace).states(lab_nodes(run.workspace.topology))
+        states = open_lab(run.workspace).states(lab_nodes(run.workspace.topology))
     return [
         Change(name, LAB, "start the node", action="start node")
         if name in states
@@ -101,6 +103,6 @@ def missing_nodes(run: Run) -> list[Change]:
     ]
 
 
-def stages_of(run_stages: Sequence[str], *, lab: bool) -> list[str]:
-    """Return the names of all stages of a plan, for the display."""
+def plan_stage_names(run_stages: Sequence[str], *, lab: bool) -> list[str]:
+    """Return the names of all stages of a plan, for the progress display."""
     return [*([LAB] if lab else []), CONTACT, EXISTING, *run_stages]

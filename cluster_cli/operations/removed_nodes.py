@@ -8,42 +8,42 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.lab.lab import Lab
-from cluster_cli.lab.workspace_lab import lab_nodes, lab_of
+from cluster_cli.lab.workspace_lab import lab_nodes, open_lab
 from cluster_cli.operations.status.gather import gather
-from cluster_cli.operations.upgrade.losses import COPIES, refuse_removed_backups
+from cluster_cli.operations.upgrade.losses import BACKUP_KINDS, refuse_removed_backups
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
-from cluster_cli.services.backup.status import QUESTION, last_runs
+from cluster_cli.services.backup.status import QUERY, last_runs
 
 STAGE, TITLE = "removal", "Remove nodes that are not in the topology"
 NO_BACKUPS = '{"databases": {}}'
 
 
 def removed_nodes(workspace: Workspace) -> list[str]:
-    """Return the lab's nodes that are not in the topology. Without a lab or a container engine, there are none.
+    """Return the lab's nodes that are not in the topology. Return [] without a lab or container engine.
 
-    Raises ClusterError if the removal has changed the automatic addresses of other nodes, or if a lab with this
-    name was created from another topology file.
+    Raises ClusterError if removing nodes from the topology has changed the automatic addresses of other nodes, or
+    if a lab with this name was created from another topology file.
     """
     try:
-        lab = lab_of(workspace)
+        lab = open_lab(workspace)
     except ClusterError:
         return []
     states = lab.states(lab_nodes(workspace.topology))
     return [name for name in states if name not in workspace.topology.nodes]
 
 
-def ask_removed(workspace: Workspace, program: str) -> dict[str, str]:
-    """Run a Python program on the removed nodes. Return its output by node; empty if it failed."""
+def run_on_removed_nodes(workspace: Workspace, program: str) -> dict[str, str]:
+    """Run a Python program on the removed nodes. Return each node's output, or "" where the program failed."""
     if not workspace.topology.is_lab or not (names := removed_nodes(workspace)):
         return {}
-    lab = lab_of(workspace)
-    answers = {name: lab.exec(name, ["python3", "-I", "-c", program]) for name in names}
-    return {name: done.stdout if done.returncode == 0 else "" for name, done in answers.items()}
+    lab = open_lab(workspace)
+    results = {name: lab.exec(name, ["python3", "-I", "-c", program]) for name in names}
+    return {name: result.stdout if result.returncode == 0 else "" for name, result in results.items()}
 
 
 def remove(run: Run, names: Sequence[str]) -> None:
-    """Shut these nodes down and remove them with their data, after the others have taken over.
+    """Shut these nodes down and remove them with their data, after the other nodes have taken over.
 
     Raises ClusterError if these nodes have the only data of a database, or the only tested backups.
     """
@@ -51,8 +51,8 @@ def remove(run: Run, names: Sequence[str]) -> None:
         return
     with run.stage(STAGE, TITLE):
         workspace = run.workspace
-        lab, document = lab_of(workspace), gather(workspace.topology, workspace.render())
-        refuse_loss(names, document["databases"])
+        lab, document = open_lab(workspace), gather(workspace.topology, workspace.render())
+        refuse_data_loss(names, document["databases"])
         if document["backups"]:
             refuse_removed_backups(
                 with_backups(document, {name: backup_report(lab, name) for name in names}), names
@@ -61,40 +61,43 @@ def remove(run: Run, names: Sequence[str]) -> None:
 
 
 def postpone_removal(run: Run, names: Sequence[str]) -> None:
-    """Tell the user that these nodes stay, because the others may not have taken over."""
+    """Tell the user that these nodes stay, because the other nodes may not have taken over."""
     for name in names:
         run.emit(
-            Step(STAGE, "not removed, because another node was lost; the next `up` removes it", name, keep=True)
+            Step(
+                STAGE, "not removed, because another node was lost; the next `up` will remove it", name, keep=True
+            )
         )
 
 
 def backup_report(lab: Lab, node: str) -> Mapping[str, Any] | None:
-    """Return a node's report of its last backups, which can be empty. Return None if the node does not answer."""
-    done = lab.exec(node, ["sh", "-c", f"{QUESTION} 2>/dev/null || echo '{NO_BACKUPS}'"])
-    return Outcome(done.returncode, done.stdout, done.stderr).json({}) or None
+    """Return a node's report of its last backups, which can be empty. Return None if the node is unreachable."""
+    result = lab.exec(node, ["sh", "-c", f"{QUERY} 2>/dev/null || echo '{NO_BACKUPS}'"])
+    return Outcome(result.returncode, result.stdout, result.stderr).json({}) or None
 
 
 def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str, Any] | None]) -> dict[str, Any]:
     """Return the status document, extended by the backups of nodes that are not in the topology.
 
-    `reports` has the answers of these nodes. A node that does not answer is assumed to have backups of everything.
+    `reports` has the backup reports of these nodes. An unreachable node is assumed to have backups of
+    everything.
     """
     backups = {name: dict(runs) for name, runs in document["backups"].items()}
     for node, report in reports.items():
         for name, runs in backups.items():
             if report is None or name in report.get("databases", {}):
-                runs[node] = last_runs(report or {}, name, time.time(), COPIES)
+                runs[node] = last_runs(report or {}, name, time.time(), BACKUP_KINDS)
     reachable = {node: {"reachable": report is not None} for node, report in reports.items()}
     return {**document, "backups": backups, "nodes": {**document["nodes"], **reachable}}
 
 
-def refuse_loss(names: Sequence[str], databases: Mapping[str, Mapping[str, Any]]) -> None:
-    """Raise ClusterError if a database accepts no writes on the nodes that remain in the topology."""
+def refuse_data_loss(names: Sequence[str], databases: Mapping[str, Mapping[str, Any]]) -> None:
+    """Raise ClusterError if none of a database's remaining nodes accepts writes."""
     for database, row in databases.items():
         if not row["writable"] and not row.get("read_only_site"):
             raise ClusterError(
                 f"{' and '.join(names)}: not removed",
-                why=f"database {database} takes no writes on its other nodes, "
-                "so its data may exist only on the nodes to remove",
-                hint="add the node to the topology again, and see: cluster status",
+                why=f"no other node of database `{database}` accepts writes, "
+                "so the nodes to be removed may have the only copy of its data",
+                hint="add the node back to the topology, then run `cluster status`",
             )

@@ -1,4 +1,4 @@
-"""Revoke SSH certificates and keys in the topology, then on every node."""
+"""Revoke SSH certificates and keys: add them to the topology's revocation list, then apply it on every node."""
 
 from collections.abc import Sequence
 
@@ -7,7 +7,7 @@ from cluster_cli.render import edit
 from cluster_cli.render.stages import STAGES
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.run import Run, recorded
+from cluster_cli.runs.run import Run, record_run
 from cluster_cli.runs.runner import converge
 
 # this stage installs the list of revoked keys
@@ -21,7 +21,7 @@ def revoke(workspace: Workspace, entries: Sequence[str], *, plain: bool = False)
     entries stay in the topology, and the next `up` applies them.
     """
     arguments = {"revoked": list(entries)}
-    with recorded(workspace, "access-revoke", [CONTACT, STAGE.name], arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "access-revoke", [CONTACT, STAGE.name], arguments=arguments, plain=plain) as run:
         if entries:
             edit.revoke(workspace.paths.topology, entries)
         outcome = Outcome()

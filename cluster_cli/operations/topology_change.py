@@ -7,7 +7,7 @@ from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.render import edit
-from cluster_cli.render.load import TopologyError, content, parse
+from cluster_cli.render.load import TopologyError, parse, read_text
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import lock
@@ -21,19 +21,19 @@ class Refusal:
     """The texts of the error that is raised if the changed topology is not valid.
 
     Attributes:
-        what: The sentence that says what cannot be done.
+        message: The sentence that says what cannot be done.
         hint: The next step for the user.
     """
 
-    what: str
+    message: str
     hint: str
 
 
 @dataclass(frozen=True)
-class Changed:
-    """A changed topology file that is not written yet.
+class TopologyChange:
+    """A change to the topology file that has not been written yet.
 
-    `old` and `new` are its texts before and after the change.
+    `old` and `new` are the file's text before and after the change.
     """
 
     path: Path
@@ -42,53 +42,57 @@ class Changed:
     topology: Topology
 
     @property
-    def difference(self) -> str:
+    def diff(self) -> str:
         """The changed lines as a diff; empty if there are none."""
-        return edit.difference(self.old, self.new, self.path.name)
+        return edit.format_diff(self.old, self.new, self.path.name)
 
     def write(self, lock_path: Path) -> None:
-        """Replace the file. Raises ClusterError if a run is active, or if the file was changed meanwhile."""
+        """Replace the file. Raises ClusterError if a run is active, or if the file changed after it was read."""
         with lock.held(lock_path, "node"):
-            if content(self.path) != self.old:
+            if read_text(self.path) != self.old:
                 hint = "run the command again"
-                raise ClusterError(f"{self.path} was changed meanwhile", hint=hint, code=Exit.USAGE)
-            edit.replace(self.path, self.new)
+                raise ClusterError(f"{self.path} was changed while this command ran", hint=hint, code=Exit.USAGE)
+            edit.replace_file(self.path, self.new)
 
 
-def change(workspace: Workspace, nodes: Sequence[str], edited: Callable[[str], str], refusal: Refusal) -> Changed:
+def prepare_change(
+    workspace: Workspace, nodes: Sequence[str], edit_text: Callable[[str], str], refusal: Refusal
+) -> TopologyChange:
     """Return the changed topology file, without writing it.
 
     Raises ClusterError with all reasons if the result would not be valid, or if it would change other nodes.
 
     Args:
         nodes: The nodes that are meant to change.
-        edited: A function that takes the old text of the file and returns the new text.
+        edit_text: A function that takes the old text of the file and returns the new text.
         refusal: The texts for the error.
     """
     path = Path(os.path.realpath(workspace.paths.topology))
-    old = content(path)
-    new = edited(old.replace("\r\n", "\n"))
-    topology = parsed(new, refusal)
-    for node, address in moved(workspace.topology, topology, nodes).items():
+    old = read_text(path)
+    new = edit_text(old.replace("\r\n", "\n"))
+    topology = parse_or_refuse(new, refusal)
+    for node, address in addresses_to_pin(workspace.topology, topology, nodes).items():
         new = set_value(new, node, "address", address)
-    topology = parsed(new, refusal)
-    if others := others_changed(workspace.topology, topology, nodes):
-        why = f"{', '.join(others)} would also change, for example through a YAML anchor or an automatic address"
-        raise ClusterError(refusal.what, why=why, hint=f"edit {path}, then: cluster up", code=Exit.USAGE)
-    return Changed(path, old, new.replace("\n", "\r\n") if "\r\n" in old else new, topology)
+    topology = parse_or_refuse(new, refusal)
+    if others := other_changed_nodes(workspace.topology, topology, nodes):
+        reason = (
+            f"{', '.join(others)} would also change, for example through a YAML anchor or an automatic address"
+        )
+        raise ClusterError(refusal.message, why=reason, hint=f"edit {path}, then: cluster up", code=Exit.USAGE)
+    return TopologyChange(path, old, new.replace("\n", "\r\n") if "\r\n" in old else new, topology)
 
 
-def parsed(text: str, refusal: Refusal) -> Topology:
-    """Return the topology in a text. Raises ClusterError with the reasons if it is not valid."""
+def parse_or_refuse(text: str, refusal: Refusal) -> Topology:
+    """Parse the changed topology. Raises ClusterError with the reasons if it is not valid."""
     try:
         return parse(text)
     except TopologyError as error:
         reasons = "\n         ".join(str(problem) for _, problem in error.problems)
-        raise ClusterError(refusal.what, why=reasons, hint=refusal.hint, code=Exit.USAGE) from None
+        raise ClusterError(refusal.message, why=reasons, hint=refusal.hint, code=Exit.USAGE) from None
 
 
-def moved(before: Topology, after: Topology, nodes: Sequence[str]) -> dict[str, str]:
-    """Return the current address of each other node whose automatic lab address would change."""
+def addresses_to_pin(before: Topology, after: Topology, nodes: Sequence[str]) -> dict[str, str]:
+    """Return the current address of each node whose automatic lab address would change, except for `nodes`."""
     new = cluster_addresses(after)
     return {
         name: str(address)
@@ -97,12 +101,12 @@ def moved(before: Topology, after: Topology, nodes: Sequence[str]) -> dict[str, 
     }
 
 
-def others_changed(before: Topology, after: Topology, nodes: Sequence[str]) -> list[str]:
-    """Return the other nodes whose settings or addresses change."""
+def other_changed_nodes(before: Topology, after: Topology, nodes: Sequence[str]) -> list[str]:
+    """Return the nodes whose settings or addresses change, except for those in `nodes`."""
 
     def settings(topology: Topology, name: str) -> object:
-        at = [traffic_addresses(topology, network).get(name) for network in NETWORK_NAMES]
-        return topology.nodes[name].model_copy(update={"address": None}), at
+        addresses = [traffic_addresses(topology, network).get(name) for network in NETWORK_NAMES]
+        return topology.nodes[name].model_copy(update={"address": None}), addresses
 
     others = [name for name in before.nodes if name in after.nodes and name not in nodes]
     return [name for name in others if settings(before, name) != settings(after, name)]

@@ -1,4 +1,7 @@
-"""The steps of `cluster up`: lab, contact, stages, verification. Returns the outcome and prints nothing."""
+"""Carry out `cluster up`: create the lab, contact the nodes, apply the stages and verify the nodes.
+
+This module prints nothing. It returns the outcome to the caller.
+"""
 
 from collections.abc import Callable, Sequence
 
@@ -9,50 +12,52 @@ from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
 from cluster_cli.operations.existing import data_machines
-from cluster_cli.operations.existing.consent import Consent, remember, require
+from cluster_cli.operations.existing.consent import Consent, record_consent, require_consent
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
-from cluster_cli.operations.existing.inspection import inspect
-from cluster_cli.operations.existing.services import Replaced
+from cluster_cli.operations.existing.inspection import inspect_nodes
+from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
 from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies
 from cluster_cli.operations.sites.shares import wait_for_shares
-from cluster_cli.render.stages import LAB, WITH_CERTIFICATES, Stage, stages_for
-from cluster_cli.runs.in_order import converge_in_order, joined
-from cluster_cli.runs.node_state.work import Work, forget, record, skip, work_of
+from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
+from cluster_cli.runs.in_order import converge_in_order, merge_results
+from cluster_cli.runs.node_state.work import Work, delete_records, plan_work, record_applied_roles, report_skipped
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.run import Run
-from cluster_cli.runs.runner import Converged, converge
-from cluster_cli.runs.verify import Verified, load, verify
+from cluster_cli.runs.runner import ConvergeResult, converge
+from cluster_cli.runs.verify import VerifyResult, preload_test_modules, verify
 from cluster_cli.security.access.operator_key import ssh_authority_of
 from cluster_cli.security.certificates.cluster_certificates import prepare_certificates, tls_authority_of
 from cluster_cli.security.secrets.declared import needed_secrets
 from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
-from cluster_cli.security.secrets.playbook_secrets import refuse_variables_of_roles
+from cluster_cli.security.secrets.playbook_secrets import refuse_role_variables
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.backup.own_files import all_copy_nodes, extra_copy_nodes
-from cluster_cli.services.ntp import free_running
+from cluster_cli.services.ntp import no_upstream_warning
 
 CONTACT, VERIFY = "contact", "verify"
 TITLES = {LAB: "Create the lab's nodes", CONTACT: "Connect to every node", VERIFY: "Verify every node"}
 NO_CONSENT = Consent()
 
 
-def lab_alone(only: Sequence[str]) -> bool:
-    """Return whether only the nodes should be created, without roles."""
+def is_lab_only(only: Sequence[str]) -> bool:
+    """Return whether the run only creates the lab's nodes and applies no roles."""
     return set(only) == {LAB}
 
 
-def planned(run_stages: Sequence[Stage], *, lab: bool, verifying: bool, copies: bool = False) -> list[str]:
+def planned_stage_names(
+    run_stages: Sequence[Stage], *, lab: bool, verifying: bool, has_copies: bool = False
+) -> list[str]:
     """Return the names of all stages of a run, for the display.
 
-    `copies` says whether any node keeps a backup of the cluster's own files (topology, secrets and keys).
+    `has_copies` says whether any node keeps a backup of the cluster's own files (topology, secrets and keys).
     """
     return [
         *([LAB] if lab else []),
         CONTACT,
         *([EXISTING] if run_stages else []),
         *(stage.name for stage in run_stages),
-        *([own_files.STAGE] if copies or "backup" in {stage.name for stage in run_stages} else []),
+        *([own_files.STAGE] if has_copies or "backup" in {stage.name for stage in run_stages} else []),
         *([VERIFY] if verifying else []),
     ]
 
@@ -76,78 +81,85 @@ def up(
     nothing could be done. Other failures, such as a failed task or an unreachable node, are in the outcome.
 
     Args:
-        only: The stages to run. If it is empty, all are run.
-        nodes: The nodes to change. If it is empty, all are changed.
+        only: The stages to run. If it is empty, all stages are run.
+        nodes: The nodes to change. If it is empty, all nodes are changed.
         verifying: Whether to verify the nodes at the end.
-        prepare_rebuild: Only for a rebuild from backups. It is called with the reachable nodes before any role.
+        prepare_rebuild: Set only for a rebuild from backups. It is called with the reachable nodes before any role
+            is applied.
         consent: The user's permission to replace services that are in use.
-        to_remove: Nodes that are no longer in the topology. They are removed after the others have taken over.
+        to_remove: Nodes that are no longer in the topology. They are removed after the remaining nodes have taken
+            over their work.
         full: Whether to apply every role, even those whose inputs have not changed since the last run.
-        may_delete: Whether a stopped lab node that cannot be started again may be re-created, which deletes its
+        may_delete: Whether to re-create a stopped lab node if it cannot be started again. This deletes the node's
             data.
     """
     workspace = run.workspace
     make_secrets(run)
-    if workspace.topology.is_lab or LAB in only:  # start_nodes refuses a cluster that is not a lab
+    if workspace.topology.is_lab or LAB in only:  # start_nodes raises an error if the cluster is not a lab
         with run.stage(LAB, TITLES[LAB]):
             start_nodes(workspace, lambda node, text: run.emit(Step(LAB, text, node)), may_delete=may_delete)
     outcome = Outcome()
     if verifying:
-        load()
+        preload_test_modules()
     reachable = contact_all(run, outcome, nodes)
-    if lab_alone(only):
+    if is_lab_only(only):
         return outcome
     stages = stages_for(set(workspace.render().groups()), tuple(only), workspace.stages)
-    with_sites = "sites" in {stage.name for stage in stages}
-    if with_sites:
+    has_sites = "sites" in {stage.name for stage in stages}
+    if has_sites:
         finish_copies(run, reachable)
-    found = inspect(run, reachable, [stage.name for stage in stages])
-    replace_services(run, found.replaced, consent)
-    if "ntp" in {stage.name for stage in stages} and (warning := free_running(workspace.topology)):
+    inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
+    replace_services(run, inspection.replaced, consent)
+    if "ntp" in {stage.name for stage in stages} and (warning := no_upstream_warning(workspace.topology)):
         run.emit(Step("ntp", warning, keep=True))
     is_rebuild = prepare_rebuild is not None
     if prepare_rebuild:
         prepare_rebuild(run, reachable)
     inventory = workspace.render()
-    work = work_of(run, inventory, found.states, full=full or is_rebuild)
+    work = plan_work(run, inventory, inspection.states, full=full or is_rebuild)
     outcome.converged = apply(run, work, stages, reachable, debug=debug)
     if outcome.converged.stopped:
-        forget(run, with_user_playbooks(work, stages, reachable))
+        delete_records(run, nodes_with_user_playbooks(work, stages, reachable))
         return outcome
     if "database" in {stage.name for stage in stages} - {task.stage for task in outcome.converged.failures}:
-        data_machines.remember(workspace, reachable)
+        data_machines.record_data_nodes(workspace, reachable)
     if "load_balancer" in {stage.name for stage in stages} and order_due(run):
         outcome.converged = install_certificates(run, outcome.converged, reachable)
         if outcome.converged.stopped:
             return outcome
-    if with_sites and not outcome.converged.failed and not is_rebuild:  # a rebuild restores the data first
+    if has_sites and not outcome.converged.failed and not is_rebuild:  # a rebuild restores the data first
         fill_empty_sites(run, reachable)
     if "shares" in {stage.name for stage in stages} and not outcome.converged.failed:
         wait_for_shares(workspace, reachable)
     if "ssh_trust" in {stage.name for stage in stages}:
-        contact.trust_authority(workspace, ssh_authority_of(workspace).publics("host"))
+        contact.trust_authority(workspace, ssh_authority_of(workspace).public_keys("host"))
     if not only or "backup" in {stage.name for stage in stages}:
-        keep_own_files(run, reachable)
-    # Ansible ends a playbook if it loses all nodes of one play, so other nodes may lack roles too.
+        back_up_own_files(run, reachable)
+    # Ansible aborts a playbook if all nodes of one play become unreachable. After the loss of a node, other nodes
+    # may therefore lack roles too, and it is not safe to remove any node.
     lost_nodes = outcome.converged.unreachable
     if not lost_nodes:
         remove(run, to_remove)
     else:
         postpone_removal(run, to_remove)
     if verifying:
-        some = reachable if len(reachable) < len(inventory.hosts) else ()
-        roles = to_verify(stages, outcome.converged, set(inventory.groups()), everything=not only)
+        nodes_to_verify = reachable if len(reachable) < len(inventory.hosts) else ()
+        roles = roles_to_verify(stages, outcome.converged, set(inventory.groups()), all_stages=not only)
         if roles is not None:
-            outcome.verified = verify_run(run, some, roles)
+            outcome.verified = verify_run(run, nodes_to_verify, roles)
     if outcome.converged.failed or lost_nodes or (outcome.verified and not outcome.verified.ok):
-        forget(run, [name for name in reachable if name not in lost_nodes])
+        delete_records(run, [name for name in reachable if name not in lost_nodes])
     else:
-        record(run, work, stages, reachable, changed=outcome.converged.changed > 0)
+        record_applied_roles(run, work, stages, reachable, changed=outcome.converged.changed > 0)
     return outcome
 
 
-def with_user_playbooks(work: Work, stages: Sequence[Stage], nodes: Sequence[str]) -> list[str]:
-    """Return the nodes on which a playbook of the user was due. A node's state does not show what it changed."""
+def nodes_with_user_playbooks(work: Work, stages: Sequence[Stage], nodes: Sequence[str]) -> list[str]:
+    """Return the nodes on which one of the user's playbooks was due to run.
+
+    A node's recorded state does not show what such a playbook has changed. After a run that stopped early, the
+    record of these nodes must therefore be deleted.
+    """
     playbooks = {stage.name for stage in stages if stage.file is not None}
     return [host.name for host in work.inventory.hosts if host.name in nodes and playbooks & set(host.groups)]
 
@@ -158,37 +170,40 @@ def apply(
     stages: Sequence[Stage],
     nodes: Sequence[str],
     *,
-    note: Listener | None = None,
+    listener: Listener | None = None,
     check: bool = False,
     debug: bool = False,
-) -> Converged:
+) -> ConvergeResult:
     """Apply the required roles on these nodes.
 
     Args:
-        note: An additional listener for the events of the run.
+        listener: An additional listener for the run's events.
         check: Whether to report what would change, without changing it.
     """
-    for name, known in work.known.items():
-        if known.why:
-            run.emit(Step(EXISTING, f"applying all roles: {known.why}", name))
-    due = work.stages(stages, nodes)
-    skip(run, [stage for stage in stages if stage not in due])
-    if not due:
-        return Converged()
-    emit = fan_out(run.emit, note) if note else run.emit
-    return converge_in_order(run, work.inventory, due, nodes, emit, check=check, debug=debug)
+    for name, node_state in work.known.items():
+        if node_state.why:
+            run.emit(Step(EXISTING, f"applying all roles: {node_state.why}", name))
+    due_stages = work.stages(stages, nodes)
+    report_skipped(run, [stage for stage in stages if stage not in due_stages])
+    if not due_stages:
+        return ConvergeResult()
+    emit = fan_out(run.emit, listener) if listener else run.emit
+    return converge_in_order(run, work.inventory, due_stages, nodes, emit, check=check, debug=debug)
 
 
-def replace_services(run: Run, replaced: Sequence[Replaced], consent: Consent) -> None:
-    """Report services in use that will be replaced. Raises ServicesInUseError if the user did not consent."""
-    require(consent, replaced)
-    for each in replaced:
-        run.emit(Step(EXISTING, each.consequence, each.node, keep=True))
-    remember(run.workspace, replaced)
+def replace_services(run: Run, replaced: Sequence[ReplacedService], consent: Consent) -> None:
+    """Report the existing services that the run will replace.
+
+    Raises ServicesInUseError if the user did not consent to replacing them.
+    """
+    require_consent(consent, replaced)
+    for service in replaced:
+        run.emit(Step(EXISTING, service.consequence, service.node, keep=True))
+    record_consent(run.workspace, replaced)
 
 
-def to_verify(
-    stages: Sequence[Stage], converged: Converged, groups: set[str], *, everything: bool
+def roles_to_verify(
+    stages: Sequence[Stage], converged: ConvergeResult, groups: set[str], *, all_stages: bool
 ) -> Sequence[str] | None:
     """Return the roles to verify. Roles of failed stages are left out.
 
@@ -196,80 +211,84 @@ def to_verify(
 
     Args:
         groups: The roles that the cluster uses.
-        everything: Whether all stages were run.
+        all_stages: Whether all stages were run.
     """
     failed = {task.stage for task in converged.failures}
-    if everything and not failed:
+    if all_stages and not failed:
         return ()
-    roles = [role for each in stages if each.name not in failed for role in each.roles if role in groups]
+    roles = [role for stage in stages if stage.name not in failed for role in stage.roles if role in groups]
     return roles if roles or not failed else None
 
 
-def keep_own_files(run: Run, reachable: Sequence[str]) -> None:
+def back_up_own_files(run: Run, reachable: Sequence[str]) -> None:
     """Back up the topology, secrets and keys to the reachable nodes that should keep them.
 
     If a new version was stored, the copies on all other nodes are deleted.
     """
     workspace = run.workspace
-    wanted = all_copy_nodes(workspace.topology)
+    copy_nodes = all_copy_nodes(workspace.topology)
     hosts = [host for host in workspace.inventory.hosts if host.name in reachable]
-    stored = [host for host in hosts if host.name in wanted]
-    changed = own_files.back_up_in_stage(run, stored) if stored else not wanted and not workspace.topology.is_lab
+    copy_hosts = [host for host in hosts if host.name in copy_nodes]
+    changed = (
+        own_files.back_up_in_stage(run, copy_hosts)
+        if copy_hosts
+        else not copy_nodes and not workspace.topology.is_lab
+    )
     if changed:
         copies.remove(host for host in hosts if host.name not in extra_copy_nodes(workspace.topology))
 
 
-def install_certificates(run: Run, before: Converged, reachable: Sequence[str]) -> Converged:
-    """Install new certificates for the services that use them. Return the result combined with `before`."""
+def install_certificates(run: Run, before: ConvergeResult, reachable: Sequence[str]) -> ConvergeResult:
+    """Install new certificates for the services that use them. Return the result, merged with `before`."""
     inventory = run.workspace.render()
-    stages = stages_for(set(inventory.groups()), WITH_CERTIFICATES)
-    done = converge(inventory, stages, run.folder.path, run.emit, limit=reachable, redact=run.redact)
-    return joined(before, done)
+    stages = stages_for(set(inventory.groups()), CERTIFICATE_STAGES)
+    result = converge(inventory, stages, run.folder.path, run.emit, limit=reachable, redact=run.redact)
+    return merge_results(before, result)
 
 
 def make_secrets(run: Run) -> None:
-    """Create missing secrets before anything is changed."""
+    """Create missing secrets and certificates. This must happen before any node is changed."""
     workspace = run.workspace
     secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
-    secrets.ensure_all({known.name: known.make for known in needed_secrets(workspace.topology)})
+    secrets.ensure_all({secret.name: secret.generate for secret in needed_secrets(workspace.topology)})
     refuse_missing_secrets(workspace)
-    refuse_variables_of_roles(workspace.topology, workspace.paths)
+    refuse_role_variables(workspace.topology, workspace.paths)
     prepare_certificates(workspace)
-    run.learn_secrets()
+    run.load_secrets()
 
 
 def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
-    """Contact the nodes, and return those that answer.
+    """Contact the nodes, and return those that respond.
 
-    Raises ClusterError if a host key changed or no node answers.
+    Raises ClusterError if a host key changed or no node responds.
     """
     with run.stage(CONTACT, TITLES[CONTACT]):
-        contacts = run.call_nodes()
+        contacts = run.contact_nodes()
         for row in contacts.values():
-            if row.first and row.pinned and not run.workspace.topology.is_lab:
+            if row.newly_pinned and row.pinned and not run.workspace.topology.is_lab:
                 run.emit(Step(CONTACT, f"first contact, host key stored: {row.pinned}", row.node, keep=True))
         if run.workspace.inventory.group("certificates") and (
             warning := tls_authority_of(run.workspace).root_warning()
         ):
             run.emit(Step(CONTACT, warning, keep=True))
-        contact.refuse_changed(contacts)
-        wanted = {name: row for name, row in contacts.items() if not nodes or name in nodes}
-        outcome.unreachable = contact.unusable_nodes(wanted)
-        reachable = [name for name, row in wanted.items() if row.verdict == "ok"]
+        contact.refuse_changed_keys(contacts)
+        selected = {name: row for name, row in contacts.items() if not nodes or name in nodes}
+        outcome.unreachable = contact.unusable_node_errors(selected)
+        reachable = [name for name, row in selected.items() if row.verdict == "ok"]
         if not reachable:
-            raise no_usable_node(outcome.unreachable)
+            raise no_usable_node_error(outcome.unreachable)
     return reachable
 
 
-def no_usable_node(errors: Sequence[ClusterError]) -> ClusterError:
-    """Return the error for a run without a usable node: the first node's error, with the number of nodes."""
+def no_usable_node_error(errors: Sequence[ClusterError]) -> ClusterError:
+    """Return the error for a run without a usable node. It is the first node's error plus the number of nodes."""
     first = errors[0]
-    others = f" ({len(errors)} nodes in total, none is usable)" if len(errors) > 1 else ""
+    others = f" (none of the {len(errors)} nodes is usable)" if len(errors) > 1 else ""
     return ClusterError(first.what + others, why=first.why, hint=first.hint, code=Exit.UNREACHABLE)
 
 
-def verify_run(run: Run, nodes: Sequence[str] = (), roles: Sequence[str] = ()) -> Verified:
-    """Run the verification as a stage. The results are also in junit.xml in the run's directory."""
+def verify_run(run: Run, nodes: Sequence[str] = (), roles: Sequence[str] = ()) -> VerifyResult:
+    """Run the verification as a stage. The results are also written to junit.xml in the run's directory."""
     with run.stage(VERIFY, TITLES[VERIFY]):
         junit = run.folder.path / "junit.xml"
         return verify(run.workspace, run.emit, nodes=nodes, roles=roles, junit=junit, redact=run.redact)

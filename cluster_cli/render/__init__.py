@@ -1,1 +1,1 @@
-"""What is computed from the declarations of all services: rules, stages, the inventory and the status page."""
+"""Compute the rules, the stages, the inventory and the status page from the declarations of all services."""

@@ -1,4 +1,4 @@
-"""Backends of applications, which users install and the cluster does not manage."""
+"""Find the backends that depend on applications. Users install applications; the cluster does not manage them."""
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.backends import Backend
@@ -10,23 +10,23 @@ from cluster_cli.topology.walks import backends
 def application_backends(topology: Topology) -> frozenset[str]:
     """Return the names of the backends whose health check is answered by an application."""
     managed = {
-        (each.node, each.port) for each in cluster_of(topology).managed_listeners() if each.protocol == "tcp"
+        (item.node, item.port) for item in cluster_of(topology).managed_listeners() if item.protocol == "tcp"
     }
     return frozenset(
         str(path[-1])
         for path, _, backend in backends(topology)
         if not managed.issuperset(backend.node_ports)
-        or any(not each.node for each in backend.servers.values())
+        or any(not item.node for item in backend.servers.values())
         or checks_upstream(topology, backend)
     )
 
 
 def is_managed(topology: Topology, url: str) -> bool:
-    """Return whether a service of the cluster answers at the URL of an `upstream`."""
+    """Return whether a service that the cluster manages listens at the URL of an `upstream`."""
     host, port = host_and_port(url)
     return any(
-        each.port == port and host in names_of(topology, each.node)
-        for each in cluster_of(topology).managed_listeners()
+        listener.port == port and host in names_of(topology, listener.node)
+        for listener in cluster_of(topology).managed_listeners()
     )
 
 

@@ -1,4 +1,4 @@
-"""Compute the Ansible hosts of a topology with all their variables."""
+"""Compute a topology's Ansible hosts and all their variables."""
 
 from dataclasses import replace
 
@@ -23,16 +23,18 @@ def render(topology: Topology, access: Access) -> Inventory:
     can therefore be applied to a single node.
     """
     address_of, cluster = traffic_addresses(topology, "management"), cluster_of(topology, access)
-    inventory = Inventory(topology.name, tuple(host(cluster, name, str(address_of[name])) for name in address_of))
-    return with_pages(topology, inventory) if topology.monitoring else inventory
+    inventory = Inventory(
+        topology.name, tuple(build_host(cluster, name, str(address_of[name])) for name in address_of)
+    )
+    return with_status_pages(topology, inventory) if topology.monitoring else inventory
 
 
-def with_pages(topology: Topology, inventory: Inventory) -> Inventory:
+def with_status_pages(topology: Topology, inventory: Inventory) -> Inventory:
     """Return the inventory with the status page for each monitoring node."""
-    from cluster_cli.render.page import pages  # it is slow to import, and needed only with monitoring
+    from cluster_cli.render.page import render_pages  # slow to import, and needed only with monitoring
 
     assert topology.monitoring
-    page_by_node = pages(topology, topology.monitoring, inventory)
+    page_by_node = render_pages(topology, topology.monitoring, inventory)
     hosts = (
         replace(host, vars={**host.vars, "prometheus_page": page_by_node[host.name]})
         if host.name in page_by_node
@@ -42,8 +44,8 @@ def with_pages(topology: Topology, inventory: Inventory) -> Inventory:
     return replace(inventory, hosts=tuple(hosts))
 
 
-def host(cluster: Cluster, name: str, address: str) -> Host:
-    """Return a node with the variables of all its roles."""
+def build_host(cluster: Cluster, name: str, address: str) -> Host:
+    """Return a node's Ansible host, with the variables of all its roles."""
     roles = [role for service in cluster.services for role in service.on_node(cluster, name)]
     for service in reversed(cluster.services):
         roles += service.on_node_last(cluster, name, tuple(roles))

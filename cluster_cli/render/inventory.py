@@ -1,4 +1,4 @@
-"""All nodes of a cluster with their variables, as Ansible hosts."""
+"""Define the inventory, which holds all nodes of a cluster as Ansible hosts with their variables."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -24,7 +24,7 @@ class Inventory:
         return tuple(host for host in self.hosts if name == "all" or name in host.groups)
 
     def groups(self) -> dict[str, list[str]]:
-        """Return the names of the hosts of each group, without empty groups."""
+        """Return the host names of each group. Empty groups are omitted."""
         hosts_by_role = {role: [host.name for host in self.group(role)] for role in ROLES}
         return {role: names for role, names in hosts_by_role.items() if names}
 
@@ -42,7 +42,7 @@ class Inventory:
         return Inventory(self.cluster, tuple(hosts))
 
     @cached_property
-    def shared(self) -> Vars:
+    def shared_vars(self) -> Vars:
         """Return the variables with the same value on all hosts. Lists and maps are compared by identity."""
         variables = dict(self.hosts[0].vars) if self.hosts else {}
         for host in self.hosts[1:]:
@@ -53,6 +53,8 @@ class Inventory:
         return variables
 
 
-def is_same(one: object, other: object) -> bool:
+def is_same(first: object, second: object) -> bool:
     """Return whether two values are the same object, or equal strings or numbers."""
-    return one is other or (isinstance(one, str | int | float) and type(one) is type(other) and one == other)
+    return first is second or (
+        isinstance(first, str | int | float) and type(first) is type(second) and first == second
+    )

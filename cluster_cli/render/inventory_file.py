@@ -1,4 +1,4 @@
-"""The inventory as a file for Ansible, in which common variables are written once."""
+"""Format the inventory as a file for Ansible. Variables that all nodes share are written only once."""
 
 import json
 from collections.abc import Callable
@@ -7,28 +7,31 @@ from typing import Any
 from cluster_cli.render.inventory import Inventory
 
 Vars = dict[str, Any]
-LISTS = "cluster_lists"
-LONG = 100  # a list with at least this many entries is written only once
+LISTS_VARIABLE = "cluster_lists"
+LONG_LIST_LENGTH = 100  # a list with at least this many entries is written only once
 
 
-def document(inventory: Inventory) -> Vars:
+def build_document(inventory: Inventory) -> Vars:
     """Return the inventory for Ansible's YAML inventory plugin.
 
-    Variables with the same value on all nodes are variables of the group `all`. Long lists, such as the addresses
-    that can use a port, are also written there once. The variables of nodes refer to them by templates.
+    Variables with the same value on all nodes become variables of the group `all`. Long lists, such as the
+    addresses that can use a port, are also stored once in that group. Host variables refer to these lists through
+    Jinja templates.
     """
-    shared, long_lists = inventory.shared, Lists()
+    shared, long_lists = inventory.shared_vars, LongLists()
     hosts = {
-        host.name: {name: long_lists.replaced(value) for name, value in host.vars.items() if name not in shared}
+        host.name: {
+            name: long_lists.replace_lists(value) for name, value in host.vars.items() if name not in shared
+        }
         for host in inventory.hosts
     }
     children = {name: {"hosts": dict.fromkeys(names)} for name, names in inventory.groups().items()}
     return {"all": {"vars": {**shared, **long_lists.variables()}, "hosts": hosts, "children": children}}
 
 
-def text(inventory: Inventory) -> str:
+def format_inventory(inventory: Inventory) -> str:
     """Return the inventory for Ansible as JSON, with one line for each node."""
-    inventory_document = document(inventory)["all"]
+    inventory_document = build_document(inventory)["all"]
     hosts = ",\n".join(
         f"{json.dumps(name)}: {json.dumps(variables)}"
         for name, variables in inventory_document.pop("hosts").items()
@@ -37,28 +40,28 @@ def text(inventory: Inventory) -> str:
     return f'{{"all": {{"hosts": {{\n{hosts}\n}}{rest}\n}}}}\n'
 
 
-class Lists:
-    """The long lists in the variables of nodes, each stored once.
+class LongLists:
+    """The long lists that occur in host variables. Each list is stored once.
 
     Args:
-        mark: Marks a text as a template that Ansible may evaluate.
+        mark: A function that marks a string as a template that Ansible is allowed to evaluate.
     """
 
     def __init__(self, mark: Callable[[str], str] = str) -> None:
         self._mark = mark
-        self._known: dict[int, tuple[int, list[Any]]] = {}  # position and list, by the id of the list
+        self._stored: dict[int, tuple[int, list[Any]]] = {}  # position and list, by the id of the list
 
-    def replaced(self, value: Any) -> Any:
-        """Return a value with a reference instead of each long list."""
+    def replace_lists(self, value: Any) -> Any:
+        """Return the value, with each long list replaced by a reference to the stored list."""
         if isinstance(value, dict):
-            return {key: self.replaced(each) for key, each in value.items()}
+            return {key: self.replace_lists(item) for key, item in value.items()}
         if not isinstance(value, list):
             return value
-        if len(value) < LONG:
-            return [self.replaced(each) for each in value]
-        position, _ = self._known.setdefault(id(value), (len(self._known), value))
-        return self._mark(f"{{{{ {LISTS}[{position}] }}}}")
+        if len(value) < LONG_LIST_LENGTH:
+            return [self.replace_lists(item) for item in value]
+        position, _ = self._stored.setdefault(id(value), (len(self._stored), value))
+        return self._mark(f"{{{{ {LISTS_VARIABLE}[{position}] }}}}")
 
     def variables(self) -> Vars:
         """Return the variable that holds the long lists, or an empty dict if there are none."""
-        return {LISTS: [entries for _, entries in self._known.values()]} if self._known else {}
+        return {LISTS_VARIABLE: [entries for _, entries in self._stored.values()]} if self._stored else {}

@@ -7,10 +7,10 @@ from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.topology_file import FILE_NAME
-from cluster_cli.render.playbooks import unusable_playbooks
-from cluster_cli.render.rules import broken_rules, completed
+from cluster_cli.render.playbooks import check_playbook_files
+from cluster_cli.render.rules import complete_topology, rule_violations
 from cluster_cli.topology.characters import invalid_characters
-from cluster_cli.topology.files import missing_files
+from cluster_cli.topology.files import file_problems
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.shorthand import read_expanded
@@ -42,15 +42,15 @@ class TopologyError(ClusterError):
         return "\n".join([*self.rows[:MAX_SHOWN], *rest, super().__str__()])
 
 
-def find(cluster: str | Path) -> Path:
-    """Return the path of the topology file for CLUSTER: a directory with a topology.yml, or the file itself."""
+def find_topology(cluster: str | Path) -> Path:
+    """Return the topology file's path. `cluster` is a directory with a topology.yml, or the file itself."""
     path = Path(cluster)
     file = path / FILE_NAME if path.is_dir() else path
     if file.is_file():
         return file
     hint = "specify a directory with a topology.yml, or create one: cluster init DIR"
     if Path(FILE_NAME).is_file() and path.name == Path.cwd().name:
-        hint = f"this is already the directory {path.name}: omit the name, or use ."
+        hint = f"you are already in the directory {path.name}: omit the name, or use `.`"
     raise ClusterError(f"there is no topology file at {file}", hint=hint, code=Exit.USAGE)
 
 
@@ -60,92 +60,92 @@ def load(path: Path) -> Topology:
     Raises TopologyError with all problems, or ClusterError if the file cannot be read.
     """
 
-    def unusable(topology: Topology) -> Iterator[Problem]:
-        yield from missing_files(topology, path)
-        yield from unusable_playbooks(topology, path)
+    def check_files(topology: Topology) -> Iterator[Problem]:
+        yield from file_problems(topology, path)
+        yield from check_playbook_files(topology, path)
 
-    return validated(content(path), path, unusable)
+    return parse_and_validate(read_text(path), path, check_files)
 
 
 def parse(text: str, path: Path = Path(FILE_NAME)) -> Topology:
-    """Return the valid topology in `text`, without reading the files it names. `path` is only for messages."""
-    return validated(text, path, lambda _: iter(()))
+    """Return the valid topology in `text`, without reading the files it names. `path` appears in messages."""
+    return parse_and_validate(text, path, lambda _: iter(()))
 
 
-def content(path: Path) -> str:
+def read_text(path: Path) -> str:
     """Return the text of the file."""
     try:
         if path.stat().st_size > MAX_BYTES:
-            raise unreadable(path, f"it is larger than {MAX_BYTES // 1024} KiB, the limit for a topology")
+            raise unreadable_error(path, f"it is larger than {MAX_BYTES // 1024} KiB, the limit for a topology")
         return path.read_bytes().decode("utf-8-sig")
     except UnicodeDecodeError as error:
-        raise unreadable(path, "it is not UTF-8 text", "save it as UTF-8") from error
+        raise unreadable_error(path, "it is not UTF-8 text", "save it as UTF-8") from error
     except (OSError, ValueError) as error:
-        raise unreadable(path, getattr(error, "strerror", None) or str(error)) from error
+        raise unreadable_error(path, getattr(error, "strerror", None) or str(error)) from error
 
 
-def unreadable(path: Path, why: str, hint: str = "specify a readable topology.yml") -> ClusterError:
+def unreadable_error(path: Path, reason: str, hint: str = "specify a readable topology.yml") -> ClusterError:
     """Return the error for a file that cannot be read."""
-    return ClusterError(f"{path} cannot be read", why=why, hint=hint, code=Exit.USAGE)
+    return ClusterError(f"{path} cannot be read", why=reason, hint=hint, code=Exit.USAGE)
 
 
-def validated(text: str, path: Path, rules: Check) -> Topology:
-    """Return the valid topology in `text`, checked by `rules` in addition to the usual rules."""
+def parse_and_validate(text: str, path: Path, extra_rules: Check) -> Topology:
+    """Return the valid topology in `text`, after checking the usual rules and `extra_rules`."""
     try:
-        tree, minor = read_expanded(text)
+        tree, syntax_problems = read_expanded(text)
     except UnreadableError as error:
         line = error.position.line
         invalid = invalid_characters(text, (line - 1, line))
         raise TopologyError(path, invalid or [(error.position, error.problem)]) from error
     if not isinstance(tree.plain, dict):
-        what = "the file is empty" if tree.plain is None else "the file must be a map of keys"
-        minor.append((Position(1, 1), Problem((), what, "start from a template: cluster init DIR")))
-        raise TopologyError(path, minor)
+        message = "the file is empty" if tree.plain is None else "the file must be a map of keys"
+        syntax_problems.append((Position(1, 1), Problem((), message, "start from a template: cluster init DIR")))
+        raise TopologyError(path, syntax_problems)
     parts = valid_parts(tree.plain)
-    violations = [*broken_rules(parts.topology), *rules(parts.topology)] if parts.topology else []
-    reported = {problem.path for _, problem in minor}
-    all_problems = [*parts.problems, *filter(parts.trusts, violations)]
+    violations = [*rule_violations(parts.topology), *extra_rules(parts.topology)] if parts.topology else []
+    reported = {problem.path for _, problem in syntax_problems}
+    all_problems = [*parts.problems, *filter(parts.is_real_problem, violations)]
     problems = [problem for problem in all_problems if problem.path not in reported]
-    if parts.topology is None or problems or minor:
-        located = in_file_order(tree, problems, minor)
+    if parts.topology is None or problems or syntax_problems:
+        located = in_file_order(tree, problems, syntax_problems)
         raise TopologyError(path, invalid_characters(text, {position.line for position, _ in located}) or located)
-    return completed(parts.topology)
+    return complete_topology(parts.topology)
 
 
 def topology_error(path: Path, problems: Iterable[Problem]) -> TopologyError:
     """Return the error for problems that were found after reading the topology."""
-    tree, _ = read_expanded(content(path))
+    tree, _ = read_expanded(read_text(path))
     return TopologyError(path, in_file_order(tree, problems, ()))
 
 
 def in_file_order(
-    tree: Tree, problems: Iterable[Problem], minor: Iterable[tuple[Position, Problem]]
+    tree: Tree, problems: Iterable[Problem], syntax_problems: Iterable[tuple[Position, Problem]]
 ) -> list[tuple[Position, Problem]]:
     """Return the distinct problems with their positions, in the order of the file."""
-    located = {*minor, *((tree.position(problem.path), problem) for problem in problems)}
+    located = {*syntax_problems, *((tree.position(problem.path), problem) for problem in problems)}
     distinct: dict[tuple[object, ...], tuple[Position, Problem]] = {}
     for position, problem in sorted(located, key=lambda row: (row[0], str(row[1]))):
         key = position, problem.message, problem.hint, common_path(problem.path)
         if key not in distinct:
             distinct[key] = (position, problem)
         elif distinct[key][1].path[0] == "nodes":
-            distinct[key] = (position, as_written(tree, problem))
+            distinct[key] = (position, with_range_in_path(tree, problem))
     return list(distinct.values())
 
 
 def common_path(path: FieldPath) -> FieldPath:
     """Return the path of a node's setting without the node's name.
 
-    Many nodes can get a setting from one line, through a range or node_defaults. With a common path, a problem in
-    that line is shown only once.
+    Many nodes can get a setting from one line, through a range or node_defaults. Without the name, their paths
+    are equal, so a problem in that line is shown only once.
     """
     if path[:1] == ("node_defaults",):
         return ("nodes", *path[1:])
     return ("nodes", *path[2:]) if path[:1] == ("nodes",) and len(path) > 1 else path
 
 
-def as_written(tree: Tree, problem: Problem) -> Problem:
+def with_range_in_path(tree: Tree, problem: Problem) -> Problem:
     """Return a problem that all nodes of a range share, with the range in its path instead of one node's name."""
     nodes = tree.parts["nodes"][1]
-    written = nodes.parts[problem.path[1]][1].written if problem.path[1] in nodes.parts else ""
-    return replace(problem, path=("nodes", written, *problem.path[2:])) if written else problem
+    range_text = nodes.parts[problem.path[1]][1].range_key if problem.path[1] in nodes.parts else ""
+    return replace(problem, path=("nodes", range_text, *problem.path[2:])) if range_text else problem

@@ -1,7 +1,7 @@
-"""The status page of a monitoring node: a console template, which Prometheus evaluates for each request.
+"""Generate a monitoring node's status page. It is a console template, which Prometheus evaluates for each request.
 
-Actions of the template are written as `[[ ... ]]`, because Ansible would evaluate Prometheus's own braces. The
-role `prometheus` turns them into braces. Prometheus escapes the results of actions (Go's html/template).
+Template actions are written as `[[ ... ]]`, because Ansible would evaluate Prometheus's own `{{ ... }}`. The role
+`prometheus` turns the brackets into braces. Prometheus escapes the results of actions (Go's html/template).
 """
 
 import re
@@ -15,12 +15,12 @@ from cluster_cli.base.run_results import RECENT_RUNS, TONES
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.drawing import svg
 from cluster_cli.render.inventory import Inventory
-from cluster_cli.render.picture import picture
+from cluster_cli.render.picture import build_picture
 from cluster_cli.services.backup import status as state
 from cluster_cli.services.database.frontends import WRITE
-from cluster_cli.services.database.replication_node import span
+from cluster_cli.services.database.replication_node import format_delay
 from cluster_cli.services.monitoring import alerts, health
-from cluster_cli.services.monitoring.disk import used_share
+from cluster_cli.services.monitoring.disk import used_fraction
 from cluster_cli.topology.database_copies import backup_nodes_of
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
@@ -28,66 +28,67 @@ from cluster_cli.topology.monitoring import CRITICAL, Monitoring
 
 PATH = "/consoles/index.html"
 ANY_NODE = "ANY-NODE"  # a placeholder; it cannot clash with node names, which are in lower case
-HOUR, SLOT = 3600, 120  # seconds: the time range of the charts, and of one bar
-SOONEST = 5  # minimum interval in seconds at which browsers reload the page
+HOUR, BAR_SECONDS = 3600, 120  # the time that a chart covers, and that one bar covers
+MIN_REFRESH_SECONDS = 5  # browsers reload the page no more often than this
+# The format and the query of each figure in a node's row. In the queries, % stands for the node's label selector.
 FIGURES = (
     ("%.2f", "node_load1{%}"),
     ("%.0f %%", "100 - 100 * node_memory_MemAvailable_bytes{%} / node_memory_MemTotal_bytes{%}"),
-    ("%.0f %%", f"""ceil(100 * {used_share('{%,mountpoint="/"}')})"""),
+    ("%.0f %%", f"""ceil(100 * {used_fraction('{%,mountpoint="/"}')})"""),
     ("%+.2f ms", "1000 * cluster_clock_offset_seconds{%}"),
 )
 RUN_STARTS = "max by (run, verb, about, who, result) (cluster_run_started_timestamp_seconds)"
-RUNS = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
+RUNS_QUERY = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
 # Maps each kind of backup job to its column in the backup table. "fetch" is for binary logs, and "proof" for the
 # restore test.
 COLUMNS = {"copies": "copy", "files": "copy", "own": "copy", "binlogs": "fetch", "proof": "proof"}
 Row = dict[str, Any]
 
 
-def page(topology: Topology, monitoring: Monitoring, inventory: Inventory, node: str) -> str:
+def render_page(topology: Topology, monitoring: Monitoring, inventory: Inventory, node: str) -> str:
     """Return the text of the page for one monitoring node."""
     interval = monitoring.interval_seconds
-    slot = max(SLOT, 2 * interval)
+    bar_seconds = max(BAR_SECONDS, 2 * interval)
     nodes, virtual_ips = list(node_rows(inventory)), list(virtual_ip_rows(topology))
     marks = [(row["name"], row["variable"], row["state"]) for row in (*nodes, *virtual_ips)]
-    drawing = svg(picture(topology, inventory), {name: f"[[ ${variable} ]]" for name, variable, _ in marks})
+    drawing = svg(build_picture(topology, inventory), {name: f"[[ ${variable} ]]" for name, variable, _ in marks})
     return (
         environment()
         .get_template("page.html.j2")
         .render(
             cluster=topology.name,
             node=node,
-            refresh=max(SOONEST, interval),
+            refresh=max(MIN_REFRESH_SECONDS, interval),
             hour=HOUR,
-            slot=slot,
-            moments=range(1, HOUR, slot),  # PromQL has no offset of 0
-            all=health.ALL,
-            state=health.NODE,
-            problem=health.PROBLEM,
+            slot=bar_seconds,
+            moments=range(1, HOUR, bar_seconds),  # starts at 1, because PromQL rejects an offset of 0
+            all=health.CLUSTER_STATE_METRIC,
+            state=health.NODE_STATE_METRIC,
+            problem=health.PROBLEM_METRIC,
             problems=[
-                (problem.name, with_actions(problem.summary))
-                for problem in health.problems(cluster_of(topology))
+                (problem.name, placeholders_to_actions(problem.summary))
+                for problem in health.all_problem_rules(cluster_of(topology))
                 if problem.name != "alert"
             ],
             marks=marks,
-            holders=holders(topology),
+            holders=possible_holders(topology),
             drawing=drawing,
             virtual_ips=virtual_ips,
             backends=list(backend_rows(topology)),
             databases=list(database_rows(topology)),
             alerts=sorted(alert_rows(topology, node), key=lambda row: bool(row["tone"] != "bad")),
-            asked=requests(topology, slot),
+            asked=request_rate_query(topology, bar_seconds),
             backups=list(backup_rows(topology)),
-            runs=RUNS,
+            runs=RUNS_QUERY,
             tones=TONES,
             nodes=nodes,
         )
     )
 
 
-def pages(topology: Topology, monitoring: Monitoring, inventory: Inventory) -> dict[str, str]:
+def render_pages(topology: Topology, monitoring: Monitoring, inventory: Inventory) -> dict[str, str]:
     """Return the page of each monitoring node. The pages differ only in the name of the node."""
-    text = page(topology, monitoring, inventory, ANY_NODE)
+    text = render_page(topology, monitoring, inventory, ANY_NODE)
     return {node: text.replace(ANY_NODE, node) for node in monitoring.nodes}
 
 
@@ -100,7 +101,7 @@ def page_urls(inventory: Inventory) -> list[str]:
 
 
 def environment() -> Environment:
-    """Return the environment of the page's template."""
+    """Return the Jinja environment for the page's template."""
     return Environment(
         loader=PackageLoader("cluster_cli", "templates"),
         autoescape=True,
@@ -118,8 +119,8 @@ def node_rows(inventory: Inventory) -> Iterator[Row]:
             "name": host.name,
             "address": host.address,
             "variable": f"node{number}",
-            "state": f"{health.NODE}{{{selector}}}",
-            "figures": [(form, expr.replace("%", selector)) for form, expr in FIGURES],
+            "state": f"{health.NODE_STATE_METRIC}{{{selector}}}",
+            "figures": [(format_string, expr.replace("%", selector)) for format_string, expr in FIGURES],
         }
 
 
@@ -146,36 +147,36 @@ def backend_rows(topology: Topology) -> Iterator[Row]:
             yield {
                 "balancer": name,
                 "name": key,
-                "servers": health.servers(balancer, key),
+                "servers": health.server_state_expr(balancer, key),
             }
 
 
 def database_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each database."""
+    """Yield each database with the query for its writable nodes."""
     for name, database in topology.databases.items():
         yield {
             "name": name,
             "engine": database.engine,
             "mode": database.mode,
             "nodes": database.nodes,
-            "delayed": {node: span(database.delay(node)) for node in database.delayed},
+            "delayed": {node: format_delay(database.delay(node)) for node in database.delayed},
             "one_writer": database.mode != "galera",
-            "writers": writers(name, database),
+            "writers": writers_query(name, database),
         }
 
 
-def writers(name: str, database: Database) -> str:
-    """Return the query for the nodes that take writes. For Galera, that is the node the load balancers chose."""
+def writers_query(name: str, database: Database) -> str:
+    """Return the query for the nodes that accept writes. For Galera, this is the load balancers' choice."""
     writable = f'cluster_database_writable{{database="{name}"}} == 1'
     if database.mode != "galera" or not database.through:
         return writable
-    chosen = f'max by (server) (cluster_backend_chosen_server{{proxy="{name}-{WRITE}"}})'
-    return f'label_replace({chosen}, "instance", "$1", "server", "(.*)") and on (instance) {writable}'
+    chosen_server = f'max by (server) (cluster_backend_chosen_server{{proxy="{name}-{WRITE}"}})'
+    return f'label_replace({chosen_server}, "instance", "$1", "server", "(.*)") and on (instance) {writable}'
 
 
 def backup_rows(topology: Topology) -> Iterator[Row]:
     """Yield each backup on each backup node, with the labels of its metrics by column."""
-    for name, kinds in state.kinds(topology).items():
+    for name, kinds in state.kinds_by_backup(topology).items():
         for node in backup_nodes_of(topology, name):
             selector = f'database="{name}",instance="{node}"'
             yield {
@@ -188,40 +189,43 @@ def backup_rows(topology: Topology) -> Iterator[Row]:
 def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
     """Yield each alert of a monitoring node, with a query that returns its value and start time while it fires."""
     for rule in alerts.alerting_rules(cluster_of(topology), node):
-        added = ", ".join(("alertname", "alertstate", *rule["labels"]))
+        added_labels = ", ".join(("alertname", "alertstate", *rule["labels"]))
         series = ",".join(
             f'{key}="{value}"' for key, value in {"alertname": rule["alert"], **rule["labels"]}.items()
         )
-        fires = f'ALERTS{{{series},alertstate="firing"}}'
+        firing = f'ALERTS{{{series},alertstate="firing"}}'
         since = f'0 * count_values without () ("since", ALERTS_FOR_STATE{{{series}}})'
-        both = f"({rule['expr']}) + ignoring ({added}, since) group_left (since) {since}"
+        with_start_time = f"({rule['expr']}) + ignoring ({added_labels}, since) group_left (since) {since}"
         yield {
             "name": rule["alert"],
             "tone": "bad" if rule["labels"]["severity"] == CRITICAL else "warn",
-            "expr": f"({both}) and ignoring ({added}, since) {fires}",
-            "says": with_actions(rule["annotations"]["summary"]),
+            "expr": f"({with_start_time}) and ignoring ({added_labels}, since) {firing}",
+            "says": placeholders_to_actions(rule["annotations"]["summary"]),
             "runbook": rule["annotations"]["runbook"],
         }
 
 
-def requests(topology: Topology, slot: int) -> str:
+def request_rate_query(topology: Topology, bar_seconds: int) -> str:
     """Return the query for haproxy's request rate, scaled so that its maximum is 10; empty without haproxy."""
-    if not any(each.engine == "haproxy" for each in topology.load_balancers.values()):
+    if not any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
         return ""
-    rate = f"sum(rate(haproxy_frontend_http_requests_total[{slot}s]%s))"
-    most = f"max_over_time({rate % ''}[{HOUR}s:{slot}s])"
-    return f"10 * {rate % ' offset %ds'} / ignoring () ({most} > 0)"
+    rate = f"sum(rate(haproxy_frontend_http_requests_total[{bar_seconds}s]%s))"
+    peak = f"max_over_time({rate % ''}[{HOUR}s:{bar_seconds}s])"
+    return f"10 * {rate % ' offset %ds'} / ignoring () ({peak} > 0)"
 
 
-def holders(topology: Topology) -> list[str]:
-    """Return the nodes that can hold a virtual IP or take writes. Each has a colour."""
-    node_lists = [each.nodes for each in topology.load_balancers.values() if each.virtual_ips]
-    node_lists += [each.nodes for each in topology.databases.values()]
+def possible_holders(topology: Topology) -> list[str]:
+    """Return the nodes that can hold a virtual IP or accept writes. The page gives each a colour."""
+    node_lists = [service.nodes for service in topology.load_balancers.values() if service.virtual_ips]
+    node_lists += [service.nodes for service in topology.databases.values()]
     return list(dict.fromkeys(name for names in node_lists for name in names))
 
 
-def with_actions(text: str) -> Markup:
-    """Return a summary in which `<label>`, `<value>` and `<duration>` are actions of the template."""
+def placeholders_to_actions(text: str) -> Markup:
+    """Return an alert's or problem's summary with its placeholders replaced by template actions.
+
+    The placeholders are `<value>`, `<duration>`, and any label name in angle brackets.
+    """
     formats: Mapping[str, str] = {"value": "humanize .Value", "duration": "humanizeDuration .Value"}
     actions = re.sub(
         r"&lt;([a-z_]+)&gt;",

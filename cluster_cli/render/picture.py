@@ -1,4 +1,4 @@
-"""The content of a cluster's drawing, and the addresses for clients."""
+"""Build the content of a cluster's diagram, and list the addresses to which clients connect."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -14,12 +14,12 @@ from cluster_cli.topology.model import Topology
 
 @dataclass(frozen=True)
 class Endpoint:
-    """An address for clients.
+    """An address to which clients connect.
 
     Attributes:
         served_by: The nodes behind the address, in order of preference.
-        tls_only: Whether the address is that of a database or a cache. These accept only TLS, although the URL
-            does not show it.
+        tls_only: Whether the address belongs to a database or a cache. Both accept only TLS connections, although
+            the URL does not show this.
     """
 
     name: str
@@ -28,12 +28,12 @@ class Endpoint:
     tls_only: bool = False
 
 
-USUAL_PORTS = (("http", 80), ("https", 443))
+DEFAULT_PORTS = (("http", 80), ("https", 443))
 ROLE_NAMES = {"haproxy": "haproxy", "nginx": "nginx", "keepalived": "keepalived", "web": "web", "ntp": "time"}
 
 
-def picture(topology: Topology, inventory: Inventory) -> Picture:
-    """Return the content of the drawing: tiers in the order in which requests pass them, and connections."""
+def build_picture(topology: Topology, inventory: Inventory) -> Picture:
+    """Return the diagram's tiers and connections. The tiers are in the order in which requests pass them."""
     return Picture(
         cluster=topology.name,
         virtual_ips=tuple(
@@ -64,32 +64,32 @@ def tiers(topology: Topology, inventory: Inventory) -> Iterator[Tier]:
         yield tier("Time", topology.time.servers)
     if topology.monitoring:
         yield tier("Monitoring", topology.monitoring.nodes)
-    rest = tuple(name for name in topology.nodes if name not in drawn)
-    if rest:
-        yield tier("Nodes", rest)
+    remaining = tuple(name for name in topology.nodes if name not in drawn)
+    if remaining:
+        yield tier("Nodes", remaining)
 
 
 def node_view(topology: Topology, inventory: Inventory, name: str) -> NodeView:
-    """Return a node for the drawing."""
+    """Return what the diagram shows about a node."""
     host = inventory.host(name)
     serves_time = topology.time is not None and name in topology.time.servers
     roles = tuple(
         ROLE_NAMES[role] for role in host.groups if role in ROLE_NAMES and (role != "ntp" or serves_time)
     )
-    others = tuple(
+    other_addresses = tuple(
         f"{network} {address}" for network, address in host.addresses.items() if address != host.address
     )
-    return NodeView(name, host.address, roles, topology.nodes[name].site or "", others)
+    return NodeView(name, host.address, roles, topology.nodes[name].site or "", other_addresses)
 
 
 def client_address(host: Host) -> str:
-    """Return the address of a node for clients, on the service network if there is one."""
+    """Return the address at which clients reach a node. The service network is preferred, if there is one."""
     return host.addresses.get("service") or host.addresses.get("cluster", host.address)
 
 
 def edges(balancer: LoadBalancer) -> Iterator[EdgeView]:
     """Yield the connections from clients to virtual IPs, load balancers and servers."""
-    ports = ", ".join(f"{scheme(front)} {front.bind}" for front in balancer.frontends.values())
+    ports = ", ".join(f"{scheme(frontend)} {frontend.bind}" for frontend in balancer.frontends.values())
     for vip in balancer.virtual_ips:
         yield EdgeView(CLIENTS, str(vip.address), ports)
         yield from (EdgeView(str(vip.address), node) for node in balancer.nodes)
@@ -106,13 +106,13 @@ def endpoints(topology: Topology, inventory: Inventory) -> tuple[Endpoint, ...]:
 
 
 def frontend_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint]:
-    """Yield the addresses of frontends: on the virtual IPs, or else on the load balancer's nodes."""
+    """Yield the frontends' addresses. A load balancer without virtual IPs uses the addresses of its nodes."""
     for name, balancer in topology.load_balancers.items():
         vips = [str(vip.address) for vip in balancer.virtual_ips]
         hosts = vips or [client_address(inventory.host(node)) for node in balancer.nodes]
         for key, frontend in balancer.frontends.items():
             protocol = scheme(frontend)
-            port = "" if (protocol, frontend.bind) in USUAL_PORTS else f":{frontend.bind}"
+            port = "" if (protocol, frontend.bind) in DEFAULT_PORTS else f":{frontend.bind}"
             for address in [str(frontend.address)] if frontend.address else hosts:
                 url = f"{protocol}://{address}{port}" + "/" * (frontend.mode == "http")
                 tls_only = port_field(name, key, frontend)[0] in ("databases", "caches")
@@ -126,7 +126,7 @@ def scheme(frontend: Frontend) -> str:
 
 
 def web_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint]:
-    """Yield the addresses of web services that no backend uses."""
+    """Yield the addresses of the web servers that are in no load balancer backend."""
     balanced = {
         server
         for balancer in topology.load_balancers.values()

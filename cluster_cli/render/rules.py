@@ -1,12 +1,12 @@
-"""All validation rules for topologies: each service's own rules, and the rules that span all services."""
+"""Complete a topology, and validate it with each service's rules and the rules that span all services."""
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.frontends import ServiceFrontend, impossible_frontends, with_service_frontends
+from cluster_cli.contract.frontends import ServiceFrontend, frontend_problems, with_service_frontends
 from cluster_cli.contract.service import Rule
 from cluster_cli.contract.snapshots import Snapshots, with_snapshots
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.render.playbooks import misplaced_playbooks
+from cluster_cli.render.playbooks import check_playbook_stages
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
@@ -14,13 +14,14 @@ from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.site_pairs import is_inherited, with_inherited_fields
 
 RULES: tuple[Rule, ...] = tuple(rule for service in SERVICES for rule in service.rules)
-RULES_ON_ALL = tuple(rule for service in SERVICES for rule in service.rules_on_all)
+RULES_ON_ALL = tuple(rule for service in SERVICES for rule in service.cluster_rules)
 
 
-def completed(topology: Topology) -> Topology:
-    """Return the topology with the fields that second sites inherit, and what services add to it.
+def complete_topology(topology: Topology) -> Topology:
+    """Return the topology with inherited fields and the services' additions filled in.
 
-    Services add frontends to load balancers, and snapshots to the backups.
+    A second site inherits fields from its first site. Services add frontends to the load balancers, and add
+    snapshots to the backups.
     """
     return with_all_snapshots(with_all_frontends(with_inherited_fields(topology)))
 
@@ -28,52 +29,56 @@ def completed(topology: Topology) -> Topology:
 @cached_per_topology
 def declared_frontends(topology: Topology) -> tuple[ServiceFrontend, ...]:
     """Return the frontends of all services."""
-    return tuple(each for service in SERVICES for each in service.frontends(topology))
+    return tuple(frontend for service in SERVICES for frontend in service.frontends(topology))
 
 
 def with_all_frontends(topology: Topology) -> Topology:
-    """Return the topology with the frontends of all services; the same object if no service declares one."""
-    return copied_with_frontends(topology) if declared_frontends(topology) else topology
+    """Return the topology with the frontends of all services. If there are none, return the same object."""
+    return copy_with_frontends(topology) if declared_frontends(topology) else topology
 
 
 @cached_per_topology
-def copied_with_frontends(topology: Topology) -> Topology:
+def copy_with_frontends(topology: Topology) -> Topology:
     """Return a copy of the topology with the frontends of all services."""
     return with_service_frontends(topology, declared_frontends(topology))
 
 
 def declared_snapshots(topology: Topology) -> tuple[Snapshots, ...]:
     """Return the snapshots of all services."""
-    return tuple(each for service in SERVICES for each in service.snapshots(topology)) if topology.backup else ()
+    return (
+        tuple(snapshots for service in SERVICES for snapshots in service.snapshots(topology))
+        if topology.backup
+        else ()
+    )
 
 
 def with_all_snapshots(topology: Topology) -> Topology:
-    """Return the topology with the snapshots of all services among its backups; the same object if none exist."""
-    return copied_with_snapshots(topology) if declared_snapshots(topology) else topology
+    """Return the topology with all services' snapshots in its backups. If there are none, it is not copied."""
+    return copy_with_snapshots(topology) if declared_snapshots(topology) else topology
 
 
 @cached_per_topology
-def copied_with_snapshots(topology: Topology) -> Topology:
+def copy_with_snapshots(topology: Topology) -> Topology:
     """Return a copy of the topology with the snapshots of all services."""
     return with_snapshots(topology, declared_snapshots(topology))
 
 
-def replaced_by_snapshots(topology: Topology) -> Iterator[Problem]:
+def check_file_set_names(topology: Topology) -> Iterator[Problem]:
     """Report file sets that have the same name as a backed-up service."""
-    for each in declared_snapshots(topology):
-        if topology.backup and each.name in topology.backup.files:
-            path: FieldPath = ("backup", "files", each.name)
-            yield Problem(path, "a service that is backed up has this name", "choose another name")
+    for snapshots in declared_snapshots(topology):
+        if topology.backup and snapshots.name in topology.backup.files:
+            path: FieldPath = ("backup", "files", snapshots.name)
+            yield Problem(path, "a backed-up service already has this name", "choose another name")
 
 
-def broken_rules(topology: Topology) -> Iterator[Problem]:
+def rule_violations(topology: Topology) -> Iterator[Problem]:
     """Yield every problem that the rules find."""
-    yield from dict.fromkeys(impossible_frontends(topology, declared_frontends(topology)))
-    yield from replaced_by_snapshots(topology)
-    yield from misplaced_playbooks(topology)
-    whole = completed(topology)
+    yield from dict.fromkeys(frontend_problems(topology, declared_frontends(topology)))
+    yield from check_file_set_names(topology)
+    yield from check_playbook_stages(topology)
+    full_topology = complete_topology(topology)
     for rule in RULES:
-        yield from (problem for problem in rule(whole) if not is_inherited(topology, problem.path))
-    cluster = cluster_of(whole)
+        yield from (problem for problem in rule(full_topology) if not is_inherited(topology, problem.path))
+    cluster = cluster_of(full_topology)
     for rule_on_all in RULES_ON_ALL:
         yield from rule_on_all(cluster)

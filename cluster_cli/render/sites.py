@@ -18,8 +18,8 @@ class SiteRisk:
 
     Attributes:
         service: The kind and name of the service, for example "database main".
-        remaining: The number of its nodes outside the site. Nodes without a site count as outside.
-        needed: The number of nodes that it needs.
+        remaining: The number of the service's nodes outside the site. Nodes without a site count as outside.
+        needed: The number of nodes that the service needs.
     """
 
     site: str
@@ -28,23 +28,24 @@ class SiteRisk:
     needed: int
 
     def __str__(self) -> str:
-        why = "all its nodes are there"
+        reason = "all its nodes are there"
         if self.remaining:
-            why = f"it needs {count(self.needed, 'node')}, and has {self.remaining} elsewhere"
-        return f"{self.service} stops if site {self.site} fails: {why}"
+            reason = f"it needs {count(self.needed, 'node')}, and has {self.remaining} elsewhere"
+        return f"{self.service} stops if site {self.site} fails: {reason}"
 
 
 def site_risks(topology: Topology) -> list[SiteRisk]:
-    """Return, for each site, the services that would stop if it failed. Empty with fewer than two sites."""
+    """Return the services that each site's failure would stop. With fewer than two sites, the list is empty."""
     sites = sorted({node.site for node in topology.nodes.values() if node.site})
     if len(sites) < 2:
         return []
-    # A service can have several groups of nodes. Keep the last group: it has the voters, so it explains the most.
-    found = {(risk.site, risk.service): risk for site in sites for risk in risks_of(topology, site)}
-    return list(found.values())
+    # A service can have several groups of nodes. Keep only the last group's risk: that group has the voters, so it
+    # explains best why the service stops.
+    risks = {(risk.site, risk.service): risk for site in sites for risk in risks_of_site(topology, site)}
+    return list(risks.values())
 
 
-def risks_of(topology: Topology, site: str) -> Iterator[SiteRisk]:
+def risks_of_site(topology: Topology, site: str) -> Iterator[SiteRisk]:
     """Yield a risk for each group that is too small without this site, unless a second site can take over."""
     lost = {name for name, node in topology.nodes.items() if node.site == site}
     risks = [
@@ -58,23 +59,23 @@ def risks_of(topology: Topology, site: str) -> Iterator[SiteRisk]:
 
 
 def counterparts(topology: Topology) -> Iterator[tuple[str, str]]:
-    """Yield each service that has a counterpart at another site, with that counterpart.
+    """Yield (service, counterpart) for each service whose counterpart at another site can take over.
 
-    The two sites of a database or a share are counterparts. So are the load balancers of these sites, if they
-    serve only databases and shares with two sites.
+    The two sites of a database or a share are counterparts. The load balancers of these sites are counterparts
+    too, if every database and share that they serve has two sites, and they serve nothing else.
     """
-    paired = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
+    two_site_frontends = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
     for pair in all_pairs(topology):
         yield from permutations((f"{pair.kind} {site}" for site in pair.sites), 2)
         balancers = nfs_balancers(topology, pair.sites) if pair.is_share else balancers_of(topology, pair.first)
-        for own, other in permutations(balancers, 2):
-            single = [name for name in topology.shares if not share_pair_of(topology, name)]
-            serves = set(topology.load_balancers[own].frontends) - {NFS}
-            if serves <= paired and own not in nfs_balancers(topology, single):
-                yield f"load balancer {own}", f"load balancer {other}"
+        for balancer, other in permutations(balancers, 2):
+            single_site_shares = [name for name in topology.shares if not share_pair_of(topology, name)]
+            frontends = set(topology.load_balancers[balancer].frontends) - {NFS}
+            if frontends <= two_site_frontends and balancer not in nfs_balancers(topology, single_site_shares):
+                yield f"load balancer {balancer}", f"load balancer {other}"
 
 
 def nfs_balancers(topology: Topology, shares: Iterable[str]) -> tuple[str, ...]:
     """Return the load balancers through which clients mount these shares."""
-    found = (topology.shares[name].nfs for name in shares)
-    return tuple(dict.fromkeys(nfs.through for nfs in found if nfs))
+    nfs_settings = (topology.shares[name].nfs for name in shares)
+    return tuple(dict.fromkeys(nfs.through for nfs in nfs_settings if nfs))

@@ -1,15 +1,15 @@
-"""The stages of `cluster up`, one for each service. playbooks/site.yml has the playbooks in the same order."""
+"""Define the stages of `cluster up`, one per service. playbooks/site.yml lists them in the same order."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.contract.service import nothing
+from cluster_cli.contract.service import no_items
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.problems import did_you_mean
 
-LAB = "lab"  # creates the nodes of a lab; `--only` accepts it in addition to the stages
+LAB = "lab"  # the step that creates a lab's nodes; it is not a Stage, but `--only` accepts its name
 
 
 @dataclass(frozen=True)
@@ -21,7 +21,7 @@ class Stage:
             events are assigned to stages by this prefix.
         may_fail: Whether the run continues after a failure in this stage. The run still ends as failed.
         together: Whether the stage's nodes decide jointly which of them starts first.
-        file: Only for a playbook of the user: its path.
+        file: The playbook's path if the stage runs one of the user's playbooks, and None otherwise.
     """
 
     name: str
@@ -37,25 +37,29 @@ class Stage:
         return f"{self.name}.yml"
 
 
-STAGES = tuple(Stage(each.name, each.title, each.roles, each.may_fail, each.together) for each in SERVICES)
-# Stages that deploy certificates.
-WITH_CERTIFICATES = tuple(
-    each.name for each in SERVICES if each.name == "certificates" or each.certificates is not nothing
+STAGES = tuple(
+    Stage(service.name, service.title, service.roles, service.may_fail, service.starts_jointly)
+    for service in SERVICES
 )
-REMOVE = Stage("remove", "Remove what was installed", ())  # only for `cluster down`
-RETIRE = Stage("retire", REMOVE.title, ())  # like REMOVE, but for single nodes; its events are shown under REMOVE
-MAY_FAIL = frozenset(stage.name for stage in STAGES if stage.may_fail)
-TOGETHER = frozenset(stage.name for stage in STAGES if stage.together)
+# The names of the stages that deploy certificates.
+CERTIFICATE_STAGES = tuple(
+    service.name for service in SERVICES if service.name == "certificates" or service.certificates is not no_items
+)
+REMOVE_STAGE = Stage("remove", "Remove what was installed", ())  # only for `cluster down`
+# Like REMOVE_STAGE, but for individual nodes. It has the same title, so its events are shown under REMOVE_STAGE.
+RETIRE_STAGE = Stage("retire", REMOVE_STAGE.title, ())
+STAGES_THAT_MAY_FAIL = frozenset(stage.name for stage in STAGES if stage.may_fail)
+COORDINATED_STAGES = frozenset(stage.name for stage in STAGES if stage.together)
 ROLES: tuple[str, ...] = tuple(role for stage in STAGES for role in stage.roles)
 
 
 def stages_for(
     groups: set[str], only: tuple[str, ...] = (), stages: Sequence[Stage] = STAGES
 ) -> tuple[Stage, ...]:
-    """Return the user's playbooks, and each stage that has a role named in `groups`.
+    """Return the stages of the user's playbooks, and each stage that has a role listed in `groups`.
 
     Args:
-        only: The names of the stages to return; empty for all.
+        only: If not empty, the result is limited to the stages with these names.
         stages: The stages to choose from.
     """
     needed = (stage for stage in stages if stage.file or groups & set(stage.roles))
@@ -73,12 +77,13 @@ def selected_stages(
     if unknown := next((name for name in only if name not in names), None):
         raise ClusterError(f'there is no stage "{unknown}"', hint=did_you_mean(unknown, names), code=Exit.USAGE)
     stages = stages_for(groups, tuple(only), all_stages)
-    wanted = [name for name in only if name != LAB]
-    if wanted and not stages:
+    requested = [name for name in only if name != LAB]
+    if requested and not stages:
+        needed_stages = stages_for(groups, (), all_stages)
         raise ClusterError(
-            f"no node needs the stage {' or '.join(wanted)}",
-            why="the topology has no section for it",
-            hint=f"stages of this cluster: {', '.join(each.name for each in stages_for(groups, (), all_stages))}",
+            f"no node needs the stage {' or '.join(requested)}",
+            why="the topology has no section for this stage",
+            hint=f"stages of this cluster: {', '.join(stage.name for stage in needed_stages)}",
             code=Exit.USAGE,
         )
     return stages

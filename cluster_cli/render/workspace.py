@@ -1,4 +1,4 @@
-"""A cluster on the control machine: its topology, paths and inventory."""
+"""Give commands access to a cluster's topology, paths and inventory on the control machine."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.paths import ClusterPaths
-from cluster_cli.render.load import find, load
+from cluster_cli.render.load import find_topology, load
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import did_you_mean
 
@@ -25,35 +25,39 @@ PUBLIC_KEY_SUFFIX = ".pub"
 
 @dataclass(frozen=True)
 class Workspace:
-    """The topology, paths and inventory of a cluster, which every command opens first."""
+    """A cluster's topology, paths and inventory. Every command starts by opening a workspace."""
 
     topology: Topology
     paths: ClusterPaths
 
     @classmethod
     def open(cls, cluster: str | Path) -> Workspace:
-        """Read the topology for CLUSTER. Raises ClusterError (exit 2) if it is not valid."""
-        path = find(cluster).absolute()
+        """Find and read the topology of `cluster`. Raises ClusterError (exit 2) if the topology is invalid."""
+        path = find_topology(cluster).absolute()
         topology = load(path)
         return cls(topology, ClusterPaths(path, topology.name))
 
     def render(self) -> Inventory:
-        """Return the inventory. In a lab, it authorizes the operator's public key, if any, for the admin user."""
+        """Return the inventory. In a lab, it lets the admin user log in with the operator's key, if one exists."""
         from cluster_cli.contract.connection import Access
         from cluster_cli.render.hosts import render
 
-        public = Path(f"{self.paths.operator_key}{PUBLIC_KEY_SUFFIX}")
-        keys = tuple(public.read_text().splitlines()) if self.topology.is_lab and public.exists() else ()
-        return render(self.topology, Access.of(self.paths, keys))
+        public_key_file = Path(f"{self.paths.operator_key}{PUBLIC_KEY_SUFFIX}")
+        keys = (
+            tuple(public_key_file.read_text().splitlines())
+            if self.topology.is_lab and public_key_file.exists()
+            else ()
+        )
+        return render(self.topology, Access.from_paths(self.paths, keys))
 
     @cached_property
     def inventory(self) -> Inventory:
-        """Return the inventory, rendered at the first use."""
+        """Return the inventory, which is rendered on first use."""
         return self.render()
 
     @cached_property
     def stages(self) -> tuple[Stage, ...]:
-        """Return all stages, with the user's playbooks among them."""
+        """Return all stages, including those that run the user's playbooks."""
         from cluster_cli.render.playbooks import all_stages
 
         return all_stages(self.topology, self.paths.topology)
@@ -72,7 +76,7 @@ class Workspace:
         return hosts
 
     def host(self, name: str) -> Host:
-        """Return the node with this name. If there is none, raise ClusterError (exit 2) that suggests a name."""
+        """Return the node with this name. If there is none, raise ClusterError (exit 2) with a suggestion."""
         try:
             return self.inventory.host(name)
         except KeyError:
@@ -85,15 +89,15 @@ class Workspace:
 
 
 def short_path(workspace: Workspace) -> str:
-    """Return the cluster's path relative to the current directory, quoted for commands in messages."""
+    """Return the cluster's path relative to the current directory, shell-quoted for use in a message."""
     folder = workspace.paths.topology.parent
     current = Path.cwd()
     path = folder.relative_to(current) if folder.is_relative_to(current) else folder
-    named = path if workspace.paths.topology.name == "topology.yml" else path / workspace.paths.topology.name
-    return shlex.quote(str(named))
+    shown_path = path if workspace.paths.topology.name == "topology.yml" else path / workspace.paths.topology.name
+    return shlex.quote(str(shown_path))
 
 
-def command_line(workspace: Workspace, words: str) -> str:
-    """Return the command line `cluster WORDS` for messages, with -C added if this cluster needs it."""
+def command_line(workspace: Workspace, args: str) -> str:
+    """Return the command line `cluster ARGS` for a message. Add -C if it is needed to select this cluster."""
     path = short_path(workspace)
-    return f"cluster {words}" + ("" if path == "." else f" -C {path}")
+    return f"cluster {args}" + ("" if path == "." else f" -C {path}")

@@ -1,1 +1,1 @@
-"""An Ansible run: its events, progress, history and report."""
+"""Run Ansible, and handle the events, progress, history and report of each run."""

@@ -1,4 +1,4 @@
-"""Translate events of ansible-runner."""
+"""Translate the events of ansible-runner into the events of this program."""
 
 import difflib
 import re
@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from cluster_cli.base.events import StageEnded, StageStarted, Step, TaskEnded, TaskStarted, TaskStatus
-from cluster_cli.render.stages import REMOVE, STAGES, Stage
-from cluster_cli.runs.service_effects import effect
+from cluster_cli.render.stages import REMOVE_STAGE, STAGES, Stage
+from cluster_cli.runs.service_effects import describe_effect
 
 STATUSES: dict[str, TaskStatus] = {
     "runner_on_ok": "ok",
@@ -15,11 +15,13 @@ STATUSES: dict[str, TaskStatus] = {
     "runner_on_unreachable": "unreachable",
     "runner_on_skipped": "skipped",
 }
-Raw = dict[str, Any]
-SPEC_TASK = "Validating arguments against arg spec"  # only in playbooks of the user
-MAX_DIFF = 20_000
-PROGRESS = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)")  # plugin_utils/progress.py
-RESCUED = "the failure is rescued"  # callback/report_rescues.py prints a line right after each failure
+RawData = dict[str, Any]
+SPEC_TASK = "Validating arguments against arg spec"  # this task appears only in user playbooks
+MAX_DIFF_LENGTH = 20_000
+PROGRESS_LINE = re.compile(
+    r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)"
+)  # see plugin_utils/progress.py
+RESCUED_MARKER = "the failure is rescued"  # callback/report_rescues.py prints this right after a rescued failure
 
 
 class Translator:
@@ -28,8 +30,8 @@ class Translator:
     Args:
         emit: Receives the translated events.
         clock: Returns the time of a monotonic clock, in seconds.
-        redact: Removes secrets from a text. It is called before the text is shortened.
-        playbook: Only for a user's playbook: the stage to which all of its plays belong.
+        redact: Removes secrets from a string. It is called before the string is truncated.
+        playbook: When a user playbook runs, the stage to which all of its plays belong. Otherwise None.
     """
 
     def __init__(
@@ -45,24 +47,26 @@ class Translator:
         self.started = 0.0
         self.counts = {"changed": 0, "failed": 0, "unreachable": 0}
         self.failures: list[TaskEnded] = []
-        self.stats: Raw = {}
-        self.undecided: Raw | None = None  # a failure, until the next event shows whether it is rescued
+        self.stats: RawData = {}
+        self.pending_failure: RawData | None = (
+            None  # holds a failure until the next event shows whether it is rescued
+        )
 
-    def __call__(self, raw: Raw) -> None:
+    def __call__(self, raw: RawData) -> None:
         """Translate one event of ansible-runner."""
         kind, data = raw.get("event", ""), raw.get("event_data", {})
-        self.decide(rescued=kind == "verbose" and RESCUED in raw.get("stdout", ""))
+        self.resolve_pending_failure(rescued=kind == "verbose" and RESCUED_MARKER in raw.get("stdout", ""))
         if kind == "runner_on_failed" and not data.get("ignore_errors"):
-            self.undecided = data
+            self.pending_failure = data
         elif kind == "playbook_on_play_start":
-            self.play(data)
+            self.start_play(data)
         elif kind == "playbook_on_task_start":
-            self.emit(TaskStarted(self.name, data.get("role", ""), plain_task(data.get("task", ""))))
+            self.emit(TaskStarted(self.name, data.get("role", ""), short_task_name(data.get("task", ""))))
         elif kind in STATUSES:
             self.result(STATUSES[kind], data)
         elif kind == "playbook_on_stats":
             self.stats = data
-        elif kind == "verbose" and (progress := PROGRESS.search(raw.get("stdout", ""))):
+        elif kind == "verbose" and (progress := PROGRESS_LINE.search(raw.get("stdout", ""))):
             self.emit(
                 Step(
                     self.name, self.redact(progress["text"]), progress["node"], keep=progress["kind"] == "note on"
@@ -74,99 +78,99 @@ class Translator:
         """The name of the current stage."""
         return self.stage.name if self.stage else ""
 
-    def play(self, data: Raw) -> None:
-        """Handle the start of a play. Its name identifies the stage."""
-        stage = self.playbook or stage_of(data.get("play", ""))
+    def start_play(self, data: RawData) -> None:
+        """Handle the start of a play. The play's name identifies the stage."""
+        stage = self.playbook or stage_for_play(data.get("play", ""))
         if stage != self.stage:
             self.end()
             self.stage, self.started = stage, self.clock()
             if stage:
                 self.emit(StageStarted(stage.name, stage.title))
 
-    def decide(self, *, rescued: bool) -> None:
-        """Handle the failure that waits for this decision, if there is one."""
-        data, self.undecided = self.undecided, None
+    def resolve_pending_failure(self, *, rescued: bool) -> None:
+        """Report the pending failure, if there is one, now that it is known whether it was rescued."""
+        data, self.pending_failure = self.pending_failure, None
         if data is not None:
             self.result("failed", data, rescued=rescued)
 
-    def result(self, status: TaskStatus, data: Raw, *, rescued: bool = False) -> None:
+    def result(self, status: TaskStatus, data: RawData, *, rescued: bool = False) -> None:
         """Handle the end of a task on a node."""
         res = data.get("res") or {}
         if status == "ok" and res.get("changed"):
             status = "changed"
-        ended = TaskEnded(
+        event = TaskEnded(
             stage=self.name,
             role=data.get("role", ""),
-            task=plain_task(data.get("task", "")),
+            task=short_task_name(data.get("task", "")),
             node=data.get("host", ""),
             status=status,
             seconds=round(float(data.get("duration") or 0), 3),
             message=self.redact(result_message(status, data.get("task_action", ""), res)),
-            diff=self.redact(diff_of(res))[:MAX_DIFF] if status == "changed" else "",
+            diff=self.redact(format_diff(res))[:MAX_DIFF_LENGTH] if status == "changed" else "",
             ignored=rescued or bool(data.get("ignore_errors")),
         )
-        if status in self.counts and not ended.ignored:
+        if status in self.counts and not event.ignored:
             self.counts[status] += 1
-        if status in ("failed", "unreachable") and not ended.ignored:
-            self.failures.append(ended)
-        self.emit(ended)
+        if status in ("failed", "unreachable") and not event.ignored:
+            self.failures.append(event)
+        self.emit(event)
 
     def end(self) -> None:
         """End the current stage, if there is one."""
-        self.decide(rescued=False)
+        self.resolve_pending_failure(rescued=False)
         if self.stage:
             self.emit(StageEnded(self.name, round(self.clock() - self.started, 3), **self.counts))
         self.stage, self.counts = None, dict.fromkeys(self.counts, 0)
 
 
-def stage_of(play: str) -> Stage | None:
+def stage_for_play(play: str) -> Stage | None:
     """Return the stage whose title is a prefix of the play's name."""
-    return next((stage for stage in (*STAGES, REMOVE) if play.startswith(stage.title)), None)
+    return next((stage for stage in (*STAGES, REMOVE_STAGE) if play.startswith(stage.title)), None)
 
 
-def plain_task(name: str) -> str:
+def short_task_name(name: str) -> str:
     """Return the name of a task without the role."""
     plain = name.split(" : ", 1)[-1]
     return "Check the variables" if plain.startswith(SPEC_TASK) else plain
 
 
-def result_message(status: TaskStatus, module: str, res: Raw) -> str:
-    """Return the message of a result: why it failed, or its effect on services."""
+def result_message(status: TaskStatus, module: str, res: RawData) -> str:
+    """Return the error message of a failed task, or the effect on services of a changed task."""
     if status in ("failed", "unreachable"):
-        return message_of(res)
-    return effect(module, res) if status == "changed" else ""
+        return error_message(res)
+    return describe_effect(module, res) if status == "changed" else ""
 
 
-def message_of(res: Raw) -> str:
-    """Return the error message of a module on a few lines, never as JSON."""
+def error_message(res: RawData) -> str:
+    """Return a module's error message as a few lines of text, never as JSON."""
     if "censored" in res:
         return "the output is hidden, because this task uses secrets"
     for item in res.get("results") or ():
         if isinstance(item, dict) and item.get("failed"):
-            return message_of(item)
-    words = [str(res.get("msg") or "").strip()]
-    if words[0] in ("", "non-zero return code", "MODULE FAILURE") or words[0].startswith("MODULE FAILURE"):
-        words += [
+            return error_message(item)
+    parts = [str(res.get("msg") or "").strip()]
+    if parts[0] in ("", "non-zero return code", "MODULE FAILURE") or parts[0].startswith("MODULE FAILURE"):
+        parts += [
             str(res.get(key) or "").strip() for key in ("stderr", "module_stderr", "stdout", "module_stdout")
         ]
-    words += [str(res.get("journal") or "").strip()]
-    return "\n".join(dict.fromkeys(word for word in words if word)) or "the task failed without a message"
+    parts += [str(res.get("journal") or "").strip()]
+    return "\n".join(dict.fromkeys(part for part in parts if part)) or "the task failed without a message"
 
 
-def diff_of(res: Raw) -> str:
+def format_diff(res: RawData) -> str:
     """Return the changes of a result as a unified diff."""
-    found = res.get("diff") or []
-    rows = [found] if isinstance(found, dict) else found
-    return "\n".join(filter(None, (one_diff(row) for row in rows if isinstance(row, dict))))
+    diff = res.get("diff") or []
+    entries = [diff] if isinstance(diff, dict) else diff
+    return "\n".join(filter(None, (format_diff_entry(entry) for entry in entries if isinstance(entry, dict))))
 
 
-def one_diff(row: Raw) -> str:
+def format_diff_entry(entry: RawData) -> str:
     """Return one entry of Ansible's diff as a unified diff."""
-    if "prepared" in row:
-        return str(row["prepared"])
-    before, after = (text_lines(row.get(key)) for key in ("before", "after"))
-    names = [str(row.get(f"{key}_header") or key) for key in ("before", "after")]
-    return "\n".join(difflib.unified_diff(before, after, names[0], names[1], lineterm=""))
+    if "prepared" in entry:
+        return str(entry["prepared"])
+    before, after = (text_lines(entry.get(key)) for key in ("before", "after"))
+    headers = [str(entry.get(f"{key}_header") or key) for key in ("before", "after")]
+    return "\n".join(difflib.unified_diff(before, after, headers[0], headers[1], lineterm=""))
 
 
 def text_lines(value: Any) -> list[str]:
@@ -174,6 +178,6 @@ def text_lines(value: Any) -> list[str]:
     return value.splitlines() if isinstance(value, str) else [] if value is None else [str(value)]
 
 
-def failed_hosts(stats: Raw, keys: Iterable[str] = ("failures", "dark")) -> set[str]:
-    """Return the hosts that failed according to Ansible's statistics, without rescued failures."""
+def failed_hosts(stats: RawData, keys: Iterable[str] = ("failures", "dark")) -> set[str]:
+    """Return the hosts that failed according to Ansible's statistics. Rescued failures do not count."""
     return {host for key in keys for host in stats.get(key) or {}}

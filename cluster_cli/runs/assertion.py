@@ -3,7 +3,7 @@
 import ast
 from collections.abc import Mapping
 
-WORDS: Mapping[type[ast.cmpop], str] = {
+OPERATOR_PHRASES: Mapping[type[ast.cmpop], str] = {
     ast.Eq: "",
     ast.NotEq: "something other than ",
     ast.Lt: "less than ",
@@ -13,26 +13,28 @@ WORDS: Mapping[type[ast.cmpop], str] = {
 }
 
 
-def in_words(message: str) -> str:
-    """Return `found A; expected B` for a message such as `assert A == B`; any other message as it is.
+def describe_assertion(message: str) -> str:
+    """Return `found A; expected B` for a message such as `assert A == B`. Return other messages unchanged.
 
-    >>> in_words("assert set() == {'www-data'}")
+    >>> describe_assertion("assert set() == {'www-data'}")
     'found nothing; expected www-data'
     """
-    test = asserted(message)
+    test = parse_assertion(message)
     try:
         if isinstance(test, ast.UnaryOp) and isinstance(test.op, ast.Not):
-            return f"found {plain_value(ast.literal_eval(test.operand))}; expected nothing"
-        if isinstance(test, ast.Compare) and len(test.ops) == 1 and type(test.ops[0]) in WORDS:
-            found, expected = (plain_value(ast.literal_eval(side)) for side in (test.left, test.comparators[0]))
-            return f"found {found}; expected {WORDS[type(test.ops[0])]}{expected}"
+            return f"found {format_plain_value(ast.literal_eval(test.operand))}; expected nothing"
+        if isinstance(test, ast.Compare) and len(test.ops) == 1 and type(test.ops[0]) in OPERATOR_PHRASES:
+            found, expected = (
+                format_plain_value(ast.literal_eval(side)) for side in (test.left, test.comparators[0])
+            )
+            return f"found {found}; expected {OPERATOR_PHRASES[type(test.ops[0])]}{expected}"
     except (ValueError, TypeError):
         pass  # the assertion has an operand that is not a literal
     return message
 
 
-def asserted(message: str) -> ast.expr | None:
-    """Return the expression of the assertion with which a message begins; None for anything else."""
+def parse_assertion(message: str) -> ast.expr | None:
+    """Return the asserted expression if the message begins with an assert statement, or else None."""
     for text in (message, message.split("\n", 1)[0]):
         try:
             statement = ast.parse(text).body[0]
@@ -42,12 +44,15 @@ def asserted(message: str) -> ast.expr | None:
     return None
 
 
-def plain_value(value: object) -> str:
+def format_plain_value(value: object) -> str:
     """Return a value as plain text, without Python syntax."""
     if isinstance(value, Mapping):
-        return ", ".join(f"{plain_value(key)}: {plain_value(each)}" for key, each in value.items()) or "nothing"
+        return (
+            ", ".join(f"{format_plain_value(key)}: {format_plain_value(item)}" for key, item in value.items())
+            or "nothing"
+        )
     if isinstance(value, set | frozenset):
-        return ", ".join(sorted(map(plain_value, value))) or "nothing"
+        return ", ".join(sorted(map(format_plain_value, value))) or "nothing"
     if isinstance(value, list | tuple):
-        return ", ".join(map(plain_value, value)) or "nothing"
+        return ", ".join(map(format_plain_value, value)) or "nothing"
     return "nothing" if value is None or value == "" else str(value)

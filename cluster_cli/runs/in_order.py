@@ -1,7 +1,7 @@
-"""Run the stages of the cluster and the playbooks of the user in their order.
+"""Run the built-in stages and the user's playbooks in order.
 
-Consecutive stages of the cluster share one Ansible process. Each playbook has its own process, so that its
-variables, plugins and settings do not affect the roles of the cluster.
+Consecutive built-in stages share one Ansible process. Each user playbook has its own process, so that its
+variables, plugins and settings do not affect the built-in roles.
 """
 
 from collections.abc import Iterator, Sequence
@@ -13,9 +13,9 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import Stage
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.run import Run
-from cluster_cli.runs.runner import Converged, converge
+from cluster_cli.runs.runner import ConvergeResult, converge
 
-LOCALHOST = "localhost"  # without it, `--limit` would exclude plays for the control machine
+LOCALHOST = "localhost"  # without this host, `--limit` would exclude plays for the control machine
 
 
 def converge_in_order(
@@ -27,7 +27,7 @@ def converge_in_order(
     *,
     check: bool = False,
     debug: bool = False,
-) -> Converged:
+) -> ConvergeResult:
     """Apply the stages.
 
     After a failure, no further Ansible process is started. In check mode, only an interruption stops the run.
@@ -35,47 +35,49 @@ def converge_in_order(
     Args:
         inventory: The inventory in which each node is only in the groups of the roles that it needs.
     """
-    done = Converged()
-    for part in parts(stages):
-        left = [name for name in nodes if name not in done.unreachable]
-        own = part[0].file is not None
-        if own:
-            left = [host.name for host in inventory.group(part[0].name) if host.name in left]
-        if not left:
+    total = ConvergeResult()
+    for group in group_stages(stages):
+        targets = [name for name in nodes if name not in total.unreachable]
+        is_user_playbook = group[0].file is not None
+        if is_user_playbook:
+            targets = [host.name for host in inventory.group(group[0].name) if host.name in targets]
+        if not targets:
             continue
-        new = converge(
-            run.workspace.render() if own else inventory,
-            part,
+        result = converge(
+            run.workspace.render() if is_user_playbook else inventory,
+            group,
             run.folder.path,
             emit,
-            limit=[*left, LOCALHOST] if own else left,
-            untouched=() if own else {host.name for host in inventory.hosts if not host.groups},
+            limit=[*targets, LOCALHOST] if is_user_playbook else targets,
+            untouched=() if is_user_playbook else {host.name for host in inventory.hosts if not host.groups},
             check=check,
             debug=debug,
             redact=run.redact,
-            own=PlaybookSettings(run.workspace.paths.topology, run.workspace.paths.name) if own else None,
+            user_playbook=PlaybookSettings(run.workspace.paths.topology, run.workspace.paths.name)
+            if is_user_playbook
+            else None,
         )
-        done = joined(done, new)
-        if done.interrupted or (done.stopped and not check):
+        total = merge_results(total, result)
+        if total.interrupted or (total.stopped and not check):
             break
-    return done
+    return total
 
 
-def parts(stages: Sequence[Stage]) -> Iterator[list[Stage]]:
+def group_stages(stages: Sequence[Stage]) -> Iterator[list[Stage]]:
     """Split the stages into groups that each run in one Ansible process."""
-    for own, group in groupby(stages, key=lambda stage: stage.file is not None):
-        if own:
+    for is_user_playbook, group in groupby(stages, key=lambda stage: stage.file is not None):
+        if is_user_playbook:
             yield from ([stage] for stage in group)
         else:
             yield list(group)
 
 
-def joined(one: Converged, other: Converged) -> Converged:
+def merge_results(first: ConvergeResult, second: ConvergeResult) -> ConvergeResult:
     """Return the combined result of two Ansible processes."""
     return replace(
-        other,
-        changed=one.changed + other.changed,
-        failures=(*one.failures, *other.failures),
-        unreachable=tuple(sorted({*one.unreachable, *other.unreachable})),
-        error="\n".join(filter(None, (one.error, other.error))),
+        second,
+        changed=first.changed + second.changed,
+        failures=(*first.failures, *second.failures),
+        unreachable=tuple(sorted({*first.unreachable, *second.unreachable})),
+        error="\n".join(filter(None, (first.error, second.error))),
     )

@@ -1,4 +1,4 @@
-"""Signals that end a run. Each raises KeyboardInterrupt, so that the run cleans up."""
+"""Handle the signals that stop a run. Each signal raises KeyboardInterrupt, so that the run cleans up."""
 
 import os
 import signal
@@ -7,38 +7,38 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from types import FrameType
 
-from cluster_cli.runs.supervise import parents
+from cluster_cli.runs.supervise import process_parents
 
-ENDINGS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 Handler = Callable[[int, FrameType | None], None]
 
 
 @contextmanager
-def ends_cleanly() -> Iterator[None]:
-    """Interrupt this block on any signal of ENDINGS, as Ctrl-C does."""
-    with replaced(interrupt):
+def interrupt_on_signals() -> Iterator[None]:
+    """Make SIGINT, SIGTERM and SIGHUP interrupt the block, as Ctrl-C does."""
+    with use_signal_handler(interrupt):
         yield
 
 
 @contextmanager
-def replaced(handler: Handler) -> Iterator[None]:
-    """Use `handler` for the signals in ENDINGS during the block. An ignored SIGHUP stays ignored, for nohup(1)."""
-    before = {number: signal.getsignal(number) for number in ENDINGS}
-    if before[signal.SIGHUP] is signal.SIG_IGN:
-        del before[signal.SIGHUP]
-    for number in before:
+def use_signal_handler(handler: Handler) -> Iterator[None]:
+    """Use `handler` for STOP_SIGNALS during the block. An ignored SIGHUP stays ignored, so that nohup(1) works."""
+    old_handlers = {number: signal.getsignal(number) for number in STOP_SIGNALS}
+    if old_handlers[signal.SIGHUP] is signal.SIG_IGN:
+        del old_handlers[signal.SIGHUP]
+    for number in old_handlers:
         signal.signal(number, handler)
     try:
         yield
     finally:
-        for number, old in before.items():
-            signal.signal(number, old)
+        for number, old_handler in old_handlers.items():
+            signal.signal(number, old_handler)
 
 
 def interrupt(number: int, _frame: FrameType | None) -> None:
     """Terminate child processes, as a terminal does on Ctrl-C, and raise KeyboardInterrupt."""
     if number == signal.SIGHUP:
-        leave_terminal()
+        redirect_terminal_output()
     for child in children_in_group():
         with suppress(ProcessLookupError):
             os.kill(child, signal.SIGTERM)
@@ -46,22 +46,22 @@ def interrupt(number: int, _frame: FrameType | None) -> None:
 
 
 def children_in_group() -> list[int]:
-    """Return the children in this process's group. Those in another group are left to finish."""
-    found = [pid for pid, parent in parents() if parent == os.getpid()]
-    return [pid for pid in found if group_of(pid) == os.getpgrp()]
+    """Return the children in this process's group. Children in other groups are allowed to finish."""
+    children = [pid for pid, parent in process_parents() if parent == os.getpid()]
+    return [pid for pid in children if process_group(pid) == os.getpgrp()]
 
 
-def group_of(pid: int) -> int:
-    """Return the process group of a process, 0 when it has ended."""
+def process_group(pid: int) -> int:
+    """Return the process group of a process, or 0 if the process has exited."""
     with suppress(ProcessLookupError):
         return os.getpgid(pid)
     return 0
 
 
-def leave_terminal() -> None:
-    """Redirect output from a closed terminal to /dev/null: every write would fail."""
-    nowhere = os.open(os.devnull, os.O_RDWR)
+def redirect_terminal_output() -> None:
+    """Redirect output from a closed terminal to /dev/null, because every write would otherwise fail."""
+    devnull = os.open(os.devnull, os.O_RDWR)
     for stream in (sys.stdout, sys.stderr):
         if stream.isatty():
-            os.dup2(nowhere, stream.fileno())
-    os.close(nowhere)
+            os.dup2(devnull, stream.fileno())
+    os.close(devnull)

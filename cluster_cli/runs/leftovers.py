@@ -10,11 +10,13 @@ from types import TracebackType
 
 from cluster_cli.runs import supervise
 
-MARK = "CLUSTER_RUN_FOLDER"  # this environment variable identifies a run's processes on the control machine
-END_SECONDS = supervise.KILL_SECONDS + 2
+RUN_FOLDER_VARIABLE = (
+    "CLUSTER_RUN_FOLDER"  # this environment variable identifies a run's processes on the control machine
+)
+EXIT_SECONDS = supervise.KILL_SECONDS + 2
 
 
-class Supervised:
+class SupervisedCommand:
     """Runs a command under supervise.py. As a context manager, it stops the command if the block raises."""
 
     def __init__(self, pid_file: Path) -> None:
@@ -27,21 +29,21 @@ class Supervised:
         return ["/bin/sh", "-c", record_pid, str(self.pid_file), *python, *program]
 
     def stop(self) -> int:
-        """Tell the supervisor to stop everything. Return its process id, or 0 if there is none."""
+        """Tell the supervisor to stop everything. Return its process ID, or 0 if no supervisor is running."""
         with suppress(OSError, ValueError):
             pid = int(self.pid_file.read_text())
             os.kill(pid, signal.SIGTERM)
             return pid
         return 0
 
-    def __enter__(self) -> "Supervised":
+    def __enter__(self) -> "SupervisedCommand":
         return self
 
     def __exit__(self, kind: type[BaseException] | None, _error: object, _trace: TracebackType | None) -> None:
         if kind is None:
             return
-        end = monotonic() + END_SECONDS
-        while (pid := self.stop()) and monotonic() < end:  # signal the supervisor until it has exited
+        deadline = monotonic() + EXIT_SECONDS
+        while (pid := self.stop()) and monotonic() < deadline:  # signal the supervisor until it has exited
             with suppress(ChildProcessError):
                 os.waitpid(pid, os.WNOHANG)
             sleep(0.02)
@@ -56,17 +58,17 @@ def kill_leftovers(state: Path) -> list[int]:
     Args:
         state: The cluster's state directory. The caller must hold its lock.
     """
-    mark = f"{MARK}={state}/runs/".encode()
-    found = [pid for pid, _ in supervise.parents() if mark in environment_of(pid)]
-    found = [pid for pid in found if not supervise.is_shared_connection(pid)]
-    for pid in found:
+    mark = f"{RUN_FOLDER_VARIABLE}={state}/runs/".encode()
+    pids = [pid for pid, _ in supervise.process_parents() if mark in environment_of(pid)]
+    pids = [pid for pid in pids if not supervise.is_shared_connection(pid)]
+    for pid in pids:
         with suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)
-    return found
+    return pids
 
 
 def environment_of(pid: int) -> bytes:
-    """Return the environment of a process at its start; empty if it is not readable."""
+    """Return the environment with which a process started, or b"" if it cannot be read."""
     try:
         return Path("/proc", str(pid), "environ").read_bytes()
     except OSError:

@@ -1,4 +1,4 @@
-"""The lock of a cluster on this machine: one run at a time. The kernel releases the lock of a dead process."""
+"""Lock a cluster on the control machine, so that only one run works on it at a time."""
 
 import getpass
 import json
@@ -12,35 +12,35 @@ from pathlib import Path
 from filelock import FileLock, Timeout
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.runs.interruption import ends_cleanly
+from cluster_cli.runs.interruption import interrupt_on_signals
 from cluster_cli.runs.leftovers import kill_leftovers
 
 
 @contextmanager
 def held(path: Path, verb: str) -> Iterator[None]:
-    """Hold the cluster's lock. If it is taken, raise ClusterError (exit 75) with its owner and age.
+    """Hold the cluster's lock. If it is already held, raise ClusterError (exit 75) with its owner and age.
 
-    The lock is flock(2): it ends with the process that holds it, so there are no stale locks. Processes that a
-    killed run left on this machine are stopped first.
+    The lock uses flock(2). The kernel releases it when its holder exits, so there are no stale locks. Processes
+    that a killed run left on this machine are stopped first.
     """
-    note = path.with_suffix(".owner.json")
+    owner_file = path.with_suffix(".owner.json")
     lock = FileLock(path)
     try:
         lock.acquire(timeout=0)
     except Timeout:
-        raise taken(note) from None
+        raise lock_held_error(owner_file) from None
     try:
-        note.write_text(json.dumps(owner(verb)))
+        owner_file.write_text(json.dumps(owner_info(verb)))
         kill_leftovers(path.parent)
-        with ends_cleanly():
+        with interrupt_on_signals():
             yield
     finally:
-        note.unlink(missing_ok=True)
+        owner_file.unlink(missing_ok=True)
         lock.release()
 
 
-def owner(verb: str) -> dict[str, object]:
-    """Return the facts about this process, for the lock and for a run."""
+def owner_info(verb: str) -> dict[str, object]:
+    """Return a description of this process, which is stored with the lock and with the run."""
     return {
         "who": getpass.getuser(),
         "host": platform.node(),
@@ -50,13 +50,16 @@ def owner(verb: str) -> dict[str, object]:
     }
 
 
-def taken(note: Path) -> ClusterError:
+def lock_held_error(owner_file: Path) -> ClusterError:
     """Return the error for a lock that another process holds."""
     try:
-        by = json.loads(note.read_text())
-        age = (datetime.now(UTC) - datetime.fromisoformat(by["since"])).total_seconds()
-        where = f"{by['who']}@{by['host']}, process {by['pid']}, `cluster {by['verb']}` for {age:.0f} s"
-        hint = f"wait for it, or end it with: kill -INT {by['pid']}"
+        holder = json.loads(owner_file.read_text())
+        age = (datetime.now(UTC) - datetime.fromisoformat(holder["since"])).total_seconds()
+        where = (
+            f"{holder['who']}@{holder['host']}, process {holder['pid']}, "
+            f"`cluster {holder['verb']}` for {age:.0f} s"
+        )
+        hint = f"wait for that run, or stop it with: kill -INT {holder['pid']}"
     except (OSError, ValueError, KeyError):
         where, hint = "another process", "try again in a moment"
     return ClusterError(

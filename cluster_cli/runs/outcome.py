@@ -1,4 +1,4 @@
-"""The result of a run: its summary as JSON, its report, and its errors."""
+"""Turn the result of a run into a JSON summary, a report and error messages."""
 
 import json
 from collections.abc import Sequence
@@ -9,16 +9,16 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import TaskEnded
 from cluster_cli.base.files import write_private
-from cluster_cli.render.picture import endpoints, picture
-from cluster_cli.render.stages import TOGETHER
+from cluster_cli.render.picture import build_picture, endpoints
+from cluster_cli.render.stages import COORDINATED_STAGES
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import report
 from cluster_cli.runs.history import chain
 from cluster_cli.runs.history.journal import Record, read
 from cluster_cli.runs.history.rundir import RunDir
-from cluster_cli.runs.report.causes import Finding, findings, following
-from cluster_cli.runs.runner import Converged
-from cluster_cli.runs.verify import Verified
+from cluster_cli.runs.report.causes import Finding, describe_consequences, group_by_cause
+from cluster_cli.runs.runner import ConvergeResult
+from cluster_cli.runs.verify import VerifyResult
 
 SCHEMA_VERSION = 1
 
@@ -27,8 +27,8 @@ SCHEMA_VERSION = 1
 class Outcome:
     """The result of a run: Ansible's result, the verification's result, and the unreachable nodes."""
 
-    converged: Converged = field(default_factory=Converged)
-    verified: Verified | None = None
+    converged: ConvergeResult = field(default_factory=ConvergeResult)
+    verified: VerifyResult | None = None
     unreachable: list[ClusterError] = field(default_factory=list)
 
     @property
@@ -50,8 +50,8 @@ class Outcome:
         return not (self.converged.stopped or self.unreachable or self.converged.unreachable)
 
 
-def summary(outcome: Outcome, records: Sequence[Record], report_path: Path) -> dict[str, Any]:
-    """Return the document of `up -o json` (docs/reference/up-json.md)."""
+def json_summary(outcome: Outcome, records: Sequence[Record], report_path: Path) -> dict[str, Any]:
+    """Return the JSON document that `up -o json` prints (docs/reference/up-json.md)."""
     ended = next((row for row in records if row["type"] == "RunEnded"), {})
     stages = [
         {"name": row["stage"], "seconds": row["seconds"], "changed": row["changed"]}
@@ -77,26 +77,26 @@ def write_report(workspace: Workspace, run: RunDir) -> Path:
     inventory = workspace.render()
     document = report.build(
         list(read(run.journal)),
-        picture(workspace.topology, inventory),
+        build_picture(workspace.topology, inventory),
         endpoints(workspace.topology, inventory),
         str(run.facts().get("topology_sha256", "")),
         run.facts(),
     )
     text = json.dumps(document, indent=1)
     write_private(run.path / "report.json", text)
-    known = {"run": run.name, "report_sha256": chain.digest(text.encode())}
-    chain.add(chain.history_path(workspace.paths.state), "reported", known)
+    details = {"run": run.name, "report_sha256": chain.digest(text.encode())}
+    chain.append_record(chain.history_path(workspace.paths.state), "reported", details)
     write_private(run.path / "report.html", report.to_html(document))
     return run.path / "report.html"
 
 
-def errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterError]:
-    """Return everything that failed, as errors for users."""
-    found = [failed_task(task, run, cluster) for task in outcome.converged.failures]
+def collect_errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterError]:
+    """Return a user-facing error for each failure."""
+    result = [task_error(task, run, cluster) for task in outcome.converged.failures]
     if outcome.converged.error:
-        found.append(ClusterError("Ansible could not run", where=str(run.journal), why=outcome.converged.error))
-    found += outcome.unreachable
-    found += [
+        result.append(ClusterError("Ansible could not run", where=str(run.journal), why=outcome.converged.error))
+    result += outcome.unreachable
+    result += [
         ClusterError(
             f"{node}: the connection was lost during the run",
             hint=f"cluster up {cluster}",
@@ -105,35 +105,35 @@ def errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterError]:
         for node in outcome.converged.unreachable
     ]
     if outcome.verified:
-        found += [failed_check(each, cluster) for each in findings(outcome.verified.results)]
+        result += [check_error(finding, cluster) for finding in group_by_cause(outcome.verified.results)]
         if not outcome.verified.results:
-            found.append(
+            result.append(
                 ClusterError("nothing was verified", hint=f"cluster verify {cluster}", code=Exit.VERIFY_FAILED)
             )
-    return found
+    return result
 
 
-def failed_task(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
+def task_error(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
     """Return the error for a failed task, with the module's message and the command to repeat only that stage.
 
     If the nodes of the stage decide jointly which of them starts first, the command covers all nodes.
     """
-    alone = "" if task.stage in TOGETHER else f" --node {task.node}"
+    node_option = "" if task.stage in COORDINATED_STAGES else f" --node {task.node}"
     return ClusterError(
         f"{task.node}: {task.task} failed",
         where=f"stage {task.stage}, role {task.role or 'none'}; the journal is {run.journal}",
         why=task.message.replace("\n", "\n         "),
-        hint=f"fix it, then: cluster up {cluster} --only {task.stage}{alone}",
+        hint=f"fix it, then: cluster up {cluster} --only {task.stage}{node_option}",
     )
 
 
-def failed_check(finding: Finding, cluster: str) -> ClusterError:
+def check_error(finding: Finding, cluster: str) -> ClusterError:
     """Return the error for a failed check, with the number of checks that fail for the same reason."""
     check, nodes = finding.check, " and ".join(finding.nodes) or "the cluster"
     return ClusterError(
         f"{nodes}: check failed: {check.test}",
         where=f"role {check.role}",
-        why="\n".join(filter(None, (check.message, following(finding)))).replace("\n", "\n         "),
+        why="\n".join(filter(None, (check.message, describe_consequences(finding)))).replace("\n", "\n         "),
         hint=f"cluster up {cluster}; then check this role again: cluster verify {cluster} --role {check.role}",
         code=Exit.VERIFY_FAILED,
     )

@@ -1,20 +1,20 @@
-"""The settings that make a user's playbook run as it would with plain Ansible."""
+"""Configure Ansible so that a user playbook runs as it would with plain Ansible."""
 
 import os
 from dataclasses import dataclass
 from pathlib import Path
 
-from cluster_cli.runs.ansible_settings import OURS
+from cluster_cli.runs.ansible_settings import BUNDLED_COLLECTIONS
 from cluster_cli.security.secrets.vault import VaultKey
-from cluster_cli.topology.playbook_files import VARIABLES
+from cluster_cli.topology.playbook_files import VARIABLE_DIRECTORIES
 
 CALLBACKS = ("cluster.core.stop_between_tasks", "cluster.core.mark_processes", "cluster.core.report_rescues")
-SYSTEM = ("/usr/share/ansible", "/etc/ansible")
+SYSTEM_FOLDERS = ("/usr/share/ansible", "/etc/ansible")
 
 
 @dataclass(frozen=True)
 class PlaybookSettings:
-    """Ansible's settings for a playbook of the user.
+    """Ansible's settings for a user playbook.
 
     Attributes:
         topology: The path of the topology file.
@@ -25,33 +25,35 @@ class PlaybookSettings:
     cluster: str
 
     def environment(self) -> dict[str, str]:
-        """Return the environment variables that differ from those for the cluster's roles.
+        """Return the environment variables that a user playbook needs, as opposed to the built-in roles.
 
-        Roles and collections are searched in the directory of the topology, and then in Ansible's default paths.
+        Ansible looks for roles and collections in the topology's directory, and then in its default paths.
         Files can be encrypted with the key of the cluster's secrets, or with an earlier key that was replaced.
         """
-        key = VaultKey.of(self.cluster)
-        named = os.environ.get("ANSIBLE_VAULT_IDENTITY_LIST")
-        identities = ",".join([*([named] if named else []), *(f"old@{each.path}" for each in key.old)])
+        key = VaultKey.for_cluster(self.cluster)
+        user_identities = os.environ.get("ANSIBLE_VAULT_IDENTITY_LIST")
+        identities = ",".join(
+            [*([user_identities] if user_identities else []), *(f"old@{old_key.path}" for old_key in key.old_keys)]
+        )
         return {
             "ANSIBLE_CALLBACKS_ENABLED": ",".join(CALLBACKS),
             "ANSIBLE_INJECT_FACT_VARS": "True",
-            "ANSIBLE_COLLECTIONS_PATH": f"{OURS}:{self.folders('collections')}",
+            "ANSIBLE_COLLECTIONS_PATH": f"{BUNDLED_COLLECTIONS}:{self.search_path('collections')}",
             "ANSIBLE_COLLECTIONS_SCAN_SYS_PATH": "True",
-            "ANSIBLE_ROLES_PATH": self.folders("roles"),
+            "ANSIBLE_ROLES_PATH": self.search_path("roles"),
             **({"ANSIBLE_VAULT_PASSWORD_FILE": str(key.path.absolute())} if key.path.exists() else {}),
             **({"ANSIBLE_VAULT_IDENTITY_LIST": identities} if identities else {}),
         }
 
-    def folders(self, kind: str) -> str:
-        """Return where Ansible looks for roles or collections."""
-        default = ":".join(f"{root}/{kind}" for root in (Path.home() / ".ansible", *SYSTEM))
+    def search_path(self, kind: str) -> str:
+        """Return Ansible's search path. `kind` is "roles" or "collections"."""
+        default = ":".join(f"{root}/{kind}" for root in (Path.home() / ".ansible", *SYSTEM_FOLDERS))
         return f"{self.topology.parent / kind}:{os.environ.get(f'ANSIBLE_{kind.upper()}_PATH', default)}"
 
     def inventory_folder(self, parent: Path) -> Path:
         """Create a directory for the inventory, with links to the variable directories next to the topology."""
         (folder := parent / "beside").mkdir()
-        for name in VARIABLES:
+        for name in VARIABLE_DIRECTORIES:
             if (variables := self.topology.parent / name).is_dir():
                 (folder / name).symlink_to(variables.resolve())
         return folder

@@ -1,4 +1,4 @@
-"""A recorded run: its lock, directory, journal and progress."""
+"""Set up a recorded run, with its lock, directory, journal and progress display."""
 
 import json
 import sys
@@ -17,20 +17,20 @@ from cluster_cli.base.files import write_private
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.nodes.contact import Contact
 from cluster_cli.nodes.lock.lease import LEASE_FILE, Lease, control_id
-from cluster_cli.nodes.lock.nodes import call_and_lock, lock_known
+from cluster_cli.nodes.lock.nodes import contact_and_lock, lock_known_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import lock
 from cluster_cli.runs.history import chain, last_runs, rundir
 from cluster_cli.runs.history.journal import Journal, read
-from cluster_cli.runs.history.timing import estimate
-from cluster_cli.runs.progress import Detail, for_stderr
-from cluster_cli.security.secrets.playbook_secrets import vaulted_texts
+from cluster_cli.runs.history.timing import estimate_stage_seconds
+from cluster_cli.runs.progress import Detail, create_progress_listener
+from cluster_cli.security.secrets.playbook_secrets import vault_values_by_file
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 from cluster_cli.security.secrets.store import Secrets
 
 KEEP_DAYS, KEEP_RUNS = 90, 20
-CONTACT = "contact"  # the stage in which a run contacts and locks the nodes
-CHANGES_NOTHING = ("plan", "verify")  # these commands check the nodes' locks, but do not take them
+CONTACT_STAGE = "contact"  # the stage in which a run contacts and locks the nodes
+READ_ONLY_VERBS = ("plan", "verify")  # these commands check the nodes' locks, but do not take them
 
 
 @dataclass
@@ -39,11 +39,11 @@ class Run:
 
     Attributes:
         listener: Receives the events.
-        head: The record in the history that says that this run started.
+        head: The history record of this run's start.
         lease: The run's lock on the nodes.
         redact: Removes secrets from output.
         code: The exit code. The command sets it before the run ends.
-        summary: Further facts for the event RunEnded. The command sets them before the run ends.
+        summary: Additional data for the RunEnded event. The command sets it before the run ends.
     """
 
     workspace: Workspace
@@ -59,11 +59,11 @@ class Run:
         """Pass an event to the listeners, without secrets."""
         self.listener(self.redact.clean_event(event))
 
-    def learn_secrets(self) -> None:
+    def load_secrets(self) -> None:
         """Load the secrets that must not appear in output. Raises ClusterError if they cannot be read."""
         paths = self.workspace.paths
-        vaulted = vaulted_texts(self.workspace.topology, paths)
-        self.redact = Redactor({**vaulted, **Secrets.open(paths.secrets, paths.name).texts()})
+        vaulted = vault_values_by_file(self.workspace.topology, paths)
+        self.redact = Redactor({**vaulted, **Secrets.open(paths.secrets, paths.name).values_to_redact()})
 
     @contextmanager
     def stage(self, name: str, title: str) -> Iterator[None]:
@@ -72,45 +72,45 @@ class Run:
         Raises ClusterError (exit 75) if the run has lost its lock on the nodes.
         """
         self.lease.check()
-        began = monotonic()
+        started_at = monotonic()
         self.emit(StageStarted(name, title))
         failed = 1
         try:
             yield
             failed = 0
         finally:
-            self.emit(StageEnded(name, round(monotonic() - began, 3), 0, failed, 0))
+            self.emit(StageEnded(name, round(monotonic() - started_at, 3), 0, failed, 0))
 
-    def call_nodes(self) -> dict[str, Contact]:
-        """Make first contact and lock the nodes. Raises ClusterError (exit 75) if another run holds a lock."""
-        return call_and_lock(self.workspace, self.lease, self.lock_request, str(self.head), self.tell)
+    def contact_nodes(self) -> dict[str, Contact]:
+        """Contact the nodes and lock them. Raises ClusterError (exit 75) if another run holds a lock."""
+        return contact_and_lock(self.workspace, self.lease, self.lock_request, str(self.head), self.report_waiting)
 
     def lock_nodes(self) -> None:
-        """Lock the nodes without first contact. Raises ClusterError (exit 75) if another run holds a lock."""
-        lock_known(self.workspace, self.lease, self.lock_request, self.tell)
+        """Lock the nodes with no `contact` stage. Raises ClusterError (exit 75) if another run holds a lock."""
+        lock_known_nodes(self.workspace, self.lease, self.lock_request, self.report_waiting)
 
     @property
     def lock_request(self) -> str:
         """The action for the nodes' locks: "take", or "look" to only check that no other run holds them."""
-        return "look" if self.folder.verb in CHANGES_NOTHING else "take"
+        return "look" if self.folder.verb in READ_ONLY_VERBS else "take"
 
-    def tell(self, node: str, text: str) -> None:
+    def report_waiting(self, node: str, text: str) -> None:
         """Report what the stage `contact` is waiting for."""
-        self.emit(Step(CONTACT, text, node, keep=True))
+        self.emit(Step(CONTACT_STAGE, text, node, keep=True))
 
     def unlock_nodes(self) -> None:
         """Release the locks. After an interruption, also close the shared connections."""
         if self.code == Exit.INTERRUPTED:
-            sessions.close(self.workspace.inventory.hosts)  # Ctrl-C also ends their processes
+            sessions.close(self.workspace.inventory.hosts)  # Ctrl-C also terminates the sessions' processes
         for node, commands in self.lease.release().items():
-            self.tell(node, f"still stopping `{commands[0]}`")
+            self.report_waiting(node, f"still stopping `{commands[0]}`")
         sessions.close(self.workspace.inventory.hosts)
         if self.code == Exit.INTERRUPTED:
             ssh.close_all(self.workspace.inventory.hosts)
 
 
 @contextmanager
-def recorded(
+def record_run(
     workspace: Workspace,
     verb: str,
     stages: Sequence[str],
@@ -119,89 +119,91 @@ def recorded(
     stage_nodes: Mapping[str, Sequence[str]] | None = None,
     plain: bool = False,
     detail: Detail = None,
-    unsealed: bool = False,
+    skip_secrets: bool = False,
     locked: bool = True,
 ) -> Iterator[Run]:
     """Hold the cluster's lock and record the run until the block ends.
 
-    The nodes are locked in the stage `contact`, or at once if the run has no such stage. At the end, the run is
-    stored on the monitoring nodes.
+    The nodes are locked in the stage `contact`, or immediately if the run has no such stage. At the end, the run
+    is stored on the monitoring nodes.
 
     Raises ClusterError (exit 75) if another run holds the lock. An error in the block ends the run with its exit
     code, and is raised again.
 
     Args:
-        unsealed: Whether the run needs no secrets. They are then not read, so their key is not required.
+        skip_secrets: Whether to skip reading the secrets, so that their key is not required.
         locked: Whether to hold the lock. A run that changes nothing does not need it.
     """
     state = workspace.paths.state
-    with lock.held(workspace.paths.lock, verb) if locked else nullcontext(), stored_on_nodes(workspace):
-        expected = estimate(read(run.journal) for run in rundir.newest_first(state) if run.verb == verb)
+    with lock.held(workspace.paths.lock, verb) if locked else nullcontext(), store_run_afterwards(workspace):
+        expected_seconds = estimate_stage_seconds(
+            read(run.journal) for run in rundir.newest_first(state) if run.verb == verb
+        )
         folder = rundir.create(state, verb)
-        facts = lock.owner(verb) | {"topology_sha256": workspace.sha256, "args": dict(arguments)}
+        facts = lock.owner_info(verb) | {"topology_sha256": workspace.sha256, "args": dict(arguments)}
         write_private(folder.path / "run.json", json.dumps(facts, default=str))
-        began = monotonic()
+        started_at = monotonic()
         with (
-            recorded_in_history(workspace, verb, folder.name, arguments) as link,
+            record_in_history(workspace, verb, folder.name, arguments) as entry,
             Journal(folder.journal) as journal,
-            for_stderr(expected, stage_nodes or {}, plain, detail) as progress,
+            create_progress_listener(expected_seconds, stage_nodes or {}, plain, detail) as progress,
         ):
-            lease = Lease(folder.name, control_id(state), lock.owner(verb), folder.path / LEASE_FILE)
-            run = Run(workspace, folder, fan_out(journal, progress), link.head, lease)
+            lease = Lease(folder.name, control_id(state), lock.owner_info(verb), folder.path / LEASE_FILE)
+            run = Run(workspace, folder, fan_out(journal, progress), entry.head, lease)
             nodes = tuple(workspace.topology.nodes)
             run.emit(RunStarted(folder.name, workspace.topology.name, verb, tuple(stages), nodes))
             try:
-                if not unsealed:
-                    run.learn_secrets()
-                if locked and CONTACT not in stages:
+                if not skip_secrets:
+                    run.load_secrets()
+                if locked and CONTACT_STAGE not in stages:
                     run.lock_nodes()
                 yield run
             except BaseException as error:
-                run.code = error.code if isinstance(error, ClusterError) else ending_of(error)
+                run.code = error.code if isinstance(error, ClusterError) else exit_code_for(error)
                 run.redact.clean_error(error)
                 raise
             finally:
                 try:
                     run.unlock_nodes()
                 finally:  # also after another Ctrl-C
-                    run.emit(RunEnded(int(run.code), round(monotonic() - began, 3), run.summary))
-                    link.code, link.journal = run.code, folder.journal
-        prune(state, folder.name)
+                    run.emit(RunEnded(int(run.code), round(monotonic() - started_at, 3), run.summary))
+                    entry.code, entry.journal = run.code, folder.journal
+        prune_old_runs(state, folder.name)
 
 
 @contextmanager
-def stored_on_nodes(workspace: Workspace) -> Iterator[None]:
+def store_run_afterwards(workspace: Workspace) -> Iterator[None]:
     """When the block ends, store the run on the monitoring nodes, whatever its result. Print any failure."""
     try:
         yield
     finally:
-        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, leave the storing to the next run
-            for node, why in last_runs.store_on_nodes(workspace).items():
-                click.echo(f"{node or 'monitoring'}: this run was not recorded: {why}", err=True)
+        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, the next run stores this run
+            for node, reason in last_runs.store_on_nodes(workspace).items():
+                click.echo(f"{node or 'monitoring'}: this run was not recorded: {reason}", err=True)
 
 
 @contextmanager
-def noted(
+def record_command(
     workspace: Workspace, verb: str, arguments: Mapping[str, object], *, locked: bool = True
-) -> Iterator["Link"]:
+) -> Iterator["HistoryEntry"]:
     """Record in the history who runs a command that has no stages, and how it ends.
 
     Args:
         locked: Whether to hold the cluster's lock during the block.
     """
-    held = lock.held(workspace.paths.lock, verb) if locked else nullcontext()
-    with held, recorded_in_history(workspace, verb, rundir.new_name(verb), arguments) as link:
-        yield link
+    cluster_lock = lock.held(workspace.paths.lock, verb) if locked else nullcontext()
+    with cluster_lock, record_in_history(workspace, verb, rundir.new_name(verb), arguments) as entry:
+        yield entry
 
 
 @dataclass
-class Link:
-    """Connects the two records of a run in the history: the one for its start, and the one for its end.
+class HistoryEntry:
+    """Holds a run's start record in the history, and the data for its end record.
 
     Attributes:
-        head: The record of the start.
-        code: The exit code to write to the record of the end.
-        journal: The journal whose digest is written to the record of the end.
+        head: The start record.
+        code: The exit code to write to the end record.
+        journal: The journal whose digest is written to the end record.
     """
 
     head: chain.Head
@@ -210,11 +212,11 @@ class Link:
 
 
 @contextmanager
-def recorded_in_history(
+def record_in_history(
     workspace: Workspace, verb: str, run: str, arguments: Mapping[str, object]
-) -> Iterator[Link]:
+) -> Iterator[HistoryEntry]:
     """Record the start of a run in the history before the block runs, and its end afterwards."""
-    path, began = chain.history_path(workspace.paths.state), monotonic()
+    path, started_at = chain.history_path(workspace.paths.state), monotonic()
     facts = {
         "run": run,
         "verb": verb,
@@ -223,27 +225,33 @@ def recorded_in_history(
         "args": dict(arguments),
     }
     facts["topology"] = str(workspace.paths.topology)
-    link = Link(chain.add(path, "started", facts))
+    entry = HistoryEntry(chain.append_record(path, "started", facts))
     try:
-        yield link
+        yield entry
     except BaseException as error:
-        link.code = error.code if isinstance(error, ClusterError) else ending_of(error)
+        entry.code = error.code if isinstance(error, ClusterError) else exit_code_for(error)
         raise
     finally:
-        ending: dict[str, object] = {"run": run, "code": int(link.code), "seconds": round(monotonic() - began, 3)}
-        if link.journal:
-            ending["journal_sha256"] = chain.digest_of(link.journal)
-        chain.add(path, "ended", ending)
+        end_record: dict[str, object] = {
+            "run": run,
+            "code": int(entry.code),
+            "seconds": round(monotonic() - started_at, 3),
+        }
+        if entry.journal:
+            end_record["journal_sha256"] = chain.file_digest(entry.journal)
+        chain.append_record(path, "ended", end_record)
 
 
-def prune(state: Path, running: str) -> None:
+def prune_old_runs(state: Path, current_run: str) -> None:
     """Delete the directories of old runs, after recording in the history that they were pruned."""
-    old = [run for run in rundir.outdated(state, days=KEEP_DAYS, keep=KEEP_RUNS) if run.name != running]
-    if old:
-        chain.add(chain.history_path(state), "pruned", {"runs": [run.name for run in old]})
-        rundir.remove(old)
+    expired = [
+        run for run in rundir.expired_runs(state, days=KEEP_DAYS, keep=KEEP_RUNS) if run.name != current_run
+    ]
+    if expired:
+        chain.append_record(chain.history_path(state), "pruned", {"runs": [run.name for run in expired]})
+        rundir.remove(expired)
 
 
-def ending_of(error: BaseException) -> Exit:
+def exit_code_for(error: BaseException) -> Exit:
     """Return the exit code for an exception that ended a run."""
     return Exit.INTERRUPTED if isinstance(error, KeyboardInterrupt) else Exit.FAILED

@@ -1,4 +1,4 @@
-"""Stop Ansible on signals: after the current task on the first Ctrl-C, at once on the second."""
+"""Stop Ansible on signals. The first Ctrl-C stops it after the current task, and the second immediately."""
 
 import signal
 from collections.abc import Callable, Iterator
@@ -9,45 +9,46 @@ from time import monotonic
 from types import FrameType
 
 from cluster_cli.base.events import Event, Step
-from cluster_cli.runs.interruption import leave_terminal, replaced
+from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_handler
 
 UNATTENDED_SECONDS = 20  # time limit for the current task after SIGTERM or SIGHUP, as no second signal follows
 
 
 @dataclass
-class Brake:
-    """Stops after the current task on the first signal, and at once on the second or after a time limit."""
+class StopController:
+    """Stops Ansible after the current task on the first signal, and immediately on the second or on a timeout."""
 
     stop_file: Path
     emit: Callable[[Event], None]
-    presses: int = 0
+    signal_count: int = 0
     limit: float = float("inf")
     stage: Callable[[], str] = field(default=lambda: "")
 
-    def press(self, number: int, _frame: FrameType | None) -> None:
+    def handle_signal(self, number: int, _frame: FrameType | None) -> None:
         """Handle a signal."""
-        self.presses += 1
+        self.signal_count += 1
         self.stop_file.touch()
         if number == signal.SIGHUP:
-            leave_terminal()
+            redirect_terminal_output()
         if number != signal.SIGINT:
             self.limit = min(self.limit, monotonic() + UNATTENDED_SECONDS)
-        again = (
-            "Ctrl-C again stops at once" if number == signal.SIGINT else f"at the latest in {UNATTENDED_SECONDS} s"
+        hint = (
+            "Ctrl-C again stops at once" if number == signal.SIGINT else f"waiting at most {UNATTENDED_SECONDS} s"
         )
         self.emit(
             Step(
-                self.stage(), f"stopping after the current task; {again}" if self.presses == 1 else "stopping now"
+                self.stage(),
+                f"stopping after the current task; {hint}" if self.signal_count == 1 else "stopping now",
             )
         )
 
     @property
-    def at_once(self) -> bool:
+    def must_stop_now(self) -> bool:
         """Whether Ansible must be stopped now."""
-        return self.presses > 1 or monotonic() > self.limit
+        return self.signal_count > 1 or monotonic() > self.limit
 
     @contextmanager
     def handling_signals(self) -> Iterator[None]:
-        """Handle the signals that end a run."""
-        with replaced(self.press):
+        """Handle the signals that stop a run during the block."""
+        with use_signal_handler(self.handle_signal):
             yield

@@ -1,12 +1,12 @@
 """Run a program, and stop all processes that it leaves behind.
 
-Usage: python supervise.py PARENT PROGRAM [ARGUMENT...], where PARENT is the process that starts this one.
+Usage: python supervise.py PARENT PROGRAM [ARGUMENT...], where PARENT is the ID of the parent process.
 
 Ansible's workers and Mitogen create their own process sessions. So they are not in the process group of the
 program, and outlive it. The kernel reparents such orphans to this process (PR_SET_CHILD_SUBREAPER, prctl(2)). This
-process stops them in three cases: the program has ended, SIGTERM arrives, or PARENT dies.
+process stops them in three cases: the program has exited, SIGTERM arrives, or PARENT dies.
 
-Shared SSH connections are not stopped: others may use them, and they end by themselves.
+Shared SSH connections are not stopped, because other programs may use them and they exit by themselves.
 
 This file uses only the standard library, so that it starts in a few milliseconds.
 """
@@ -21,26 +21,26 @@ from pathlib import Path
 from time import monotonic, sleep
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36  # linux/prctl.h
-PATIENCE_SECONDS = 5  # time for remaining processes to end by themselves
-LONGEST_PAUSE_SECONDS = 0.1  # polling is needed, because only a direct child sends SIGCHLD when it ends
-KILL_SECONDS = 10  # then give up: a process that waits for a failed disk cannot be killed
+GRACE_SECONDS = 5  # time for the remaining processes to exit by themselves
+POLL_SECONDS = 0.1  # polling is needed, because only a direct child sends SIGCHLD when it exits
+KILL_SECONDS = 10  # give up after this time, because a process that waits for a failed disk cannot be killed
 SHARED_CONNECTION = b"[mux]"  # in the process title of OpenSSH's ControlMaster
 
 
 class Terminated(Exception):  # noqa: N818  # not an error
-    """Raised on SIGTERM, to end the program."""
+    """Raised on SIGTERM, to stop the program."""
 
 
 def supervise(parent: int, program: list[str]) -> int:
-    """Run the program. Return its exit code after all its processes have ended."""
-    ask_kernel(PR_SET_CHILD_SUBREAPER, 1)
+    """Run the program. Return its exit code after all its processes have exited."""
+    call_prctl(PR_SET_CHILD_SUBREAPER, 1)
     signal.signal(signal.SIGTERM, raise_terminated)
-    ask_kernel(PR_SET_PDEATHSIG, signal.SIGTERM)
+    call_prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
     if os.getppid() != parent:  # the parent died before the signal was set up
         return 128 + signal.SIGTERM
     try:
-        code = exit_code_of(start(program))
-        await_descendants(PATIENCE_SECONDS)
+        code = wait_for_child(start_child(program))
+        wait_for_descendants(GRACE_SECONDS)
     except Terminated:
         code = 128 + signal.SIGTERM
     signal.signal(signal.SIGTERM, signal.SIG_IGN)
@@ -53,17 +53,17 @@ def raise_terminated(_signal: int, _frame: object) -> None:
     raise Terminated
 
 
-def ask_kernel(option: int, value: int) -> None:
+def call_prctl(option: int, value: int) -> None:
     """Call prctl(2)."""
     ctypes.CDLL(None).prctl(option, value, 0, 0, 0)
 
 
-def start(program: list[str]) -> int:
-    """Start the program as a child that dies with this process. Return its process id."""
+def start_child(program: list[str]) -> int:
+    """Start the program as a child that dies with this process. Return its process ID."""
     if child := os.fork():
         return child
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    ask_kernel(PR_SET_PDEATHSIG, signal.SIGKILL)
+    call_prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
     try:
         os.execvp(program[0], program)  # noqa: S606
     except OSError as error:
@@ -71,7 +71,7 @@ def start(program: list[str]) -> int:
         os._exit(127)
 
 
-def exit_code_of(child: int) -> int:
+def wait_for_child(child: int) -> int:
     """Wait for a child, and reap orphans meanwhile. Return its exit code as a shell does."""
     while True:
         pid, status = os.wait()
@@ -80,24 +80,24 @@ def exit_code_of(child: int) -> int:
             return code if code >= 0 else 128 - code
 
 
-def await_descendants(seconds: float) -> None:
-    """Wait for the remaining processes to end by themselves.
+def wait_for_descendants(seconds: float) -> None:
+    """Wait for the remaining processes to exit by themselves.
 
-    The process list is read again only when a child ends or after a pause, because reading it is slow on a
-    machine that runs a lab.
+    The process list is read again only when a child exits or after a pause, because reading it is slow on a
+    machine that runs a lab (a test cluster in local containers).
     """
-    end = monotonic() + seconds
+    deadline = monotonic() + seconds
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])
-    while list(descendants(os.getpid())) and monotonic() < end:
-        signal.sigtimedwait([signal.SIGCHLD], LONGEST_PAUSE_SECONDS)
+    while list(descendants(os.getpid())) and monotonic() < deadline:
+        signal.sigtimedwait([signal.SIGCHLD], POLL_SECONDS)
         reap()
 
 
 def kill_descendants(seconds: float) -> None:
     """Kill the remaining processes, repeatedly if necessary."""
-    end = monotonic() + seconds
-    while (left := list(descendants(os.getpid()))) and monotonic() < end:
-        for pid in left:
+    deadline = monotonic() + seconds
+    while (remaining := list(descendants(os.getpid()))) and monotonic() < deadline:
+        for pid in remaining:
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         reap()
@@ -105,7 +105,7 @@ def kill_descendants(seconds: float) -> None:
 
 
 def reap() -> None:
-    """Collect the exit codes of ended children."""
+    """Collect the exit codes of children that have exited."""
     with suppress(ChildProcessError):
         while os.waitpid(-1, os.WNOHANG)[0]:
             pass
@@ -114,18 +114,18 @@ def reap() -> None:
 def descendants(ancestor: int) -> Iterator[int]:
     """Yield the descendants of a process, except shared SSH connections and their children."""
     children: dict[int, list[int]] = {}
-    for pid, parent in parents():
+    for pid, parent in process_parents():
         children.setdefault(parent, []).append(pid)
-    found = list(children.get(ancestor, ()))
-    while found:
-        pid = found.pop()
+    pending = list(children.get(ancestor, ()))
+    while pending:
+        pid = pending.pop()
         if not is_shared_connection(pid):
             yield pid
-            found += children.get(pid, ())
+            pending += children.get(pid, ())
 
 
-def parents() -> Iterator[tuple[int, int]]:
-    """Yield every process with its parent, from /proc/PID/stat (proc(5))."""
+def process_parents() -> Iterator[tuple[int, int]]:
+    """Yield the ID and the parent's ID of every process, from /proc/PID/stat (proc(5))."""
     for entry in Path("/proc").iterdir():
         if entry.name.isdecimal():
             with suppress(OSError):

@@ -14,19 +14,24 @@ from pluggy import HookimplMarker
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Listener, TestEnded
-from cluster_cli.base.paths import shipped
+from cluster_cli.base.paths import bundled_path
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.assertion import in_words
+from cluster_cli.runs.assertion import describe_assertion
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 OUTCOMES = ("passed", "failed", "skipped")
-QUICK = ("-p", "no:unraisableexception", "-p", "no:logging")  # these plugins take as long as the tests
-NOTE = "note"  # the property with a note of a passed test
+DISABLE_SLOW_PLUGINS = (
+    "-p",
+    "no:unraisableexception",
+    "-p",
+    "no:logging",
+)  # these plugins take as long as the tests
+NOTE_PROPERTY = "note"  # the user property in which a passed test can leave a note
 hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
 
 @dataclass
-class Verified:
+class VerifyResult:
     """The result of a verification."""
 
     results: list[TestEnded] = field(default_factory=list)
@@ -46,7 +51,7 @@ class Reporter:
     """A pytest plugin that provides the workspace and reports every result."""
 
     def __init__(
-        self, workspace: Workspace, nodes: Sequence[str], emit: Listener, verified: Verified, redact: Redactor
+        self, workspace: Workspace, nodes: Sequence[str], emit: Listener, verified: VerifyResult, redact: Redactor
     ) -> None:
         self.workspace, self.nodes, self.emit, self.verified = workspace, nodes, emit, verified
         self.redact, self.problem = redact, ""
@@ -71,17 +76,18 @@ class Reporter:
     @hook(tryfirst=True)  # other plugins, such as for JUnit, must not get secrets
     def pytest_runtest_logreport(self, report: Any) -> None:
         """Report the end of a test, or a failed set-up."""
-        without_secrets(report, self.redact)
+        redact_report(report, self.redact)
         if report.when != "call" and report.outcome == "passed":
             return
-        facts = dict(report.user_properties)
+        properties = dict(report.user_properties)
         result = TestEnded(
             role=Path(report.fspath).parent.name,
-            node=facts.get("node", ""),
-            test=plain_name(report.nodeid) + (f" ({facts['case']})" if facts.get("case") else ""),
+            node=properties.get("node", ""),
+            test=readable_test_name(report.nodeid)
+            + (f" ({properties['case']})" if properties.get("case") else ""),
             outcome=report.outcome,
             seconds=round(report.duration, 3),
-            message=reason(report),
+            message=report_message(report),
         )
         self.verified.results.append(result)
         self.emit(result)
@@ -92,8 +98,8 @@ class Reporter:
             self.problem = self.redact(str(report.longrepr))
 
 
-def load() -> None:
-    """Import in the background what the tests need, while a run waits for the nodes."""
+def preload_test_modules() -> None:
+    """Import pytest and testinfra in the background, while a run waits for the nodes."""
     Thread(target=lambda: [import_module(name) for name in ("pytest", "testinfra")], daemon=True).start()
 
 
@@ -105,7 +111,7 @@ def verify(
     roles: Sequence[str] = (),
     junit: Path | None = None,
     redact: Redactor = NO_SECRETS,
-) -> Verified:
+) -> VerifyResult:
     """Verify all nodes and roles, or the selected ones.
 
     Raises ClusterError if the tests cannot be run.
@@ -116,23 +122,31 @@ def verify(
     """
     import pytest  # slow to import
 
-    folder = shipped("tests") / "testinfra"
-    verified = Verified()
+    folder = bundled_path("tests") / "testinfra"
+    verified = VerifyResult()
     reporter = Reporter(workspace, nodes, emit, verified, redact)
     paths = [str(folder / role) for role in roles] or [str(folder)]
-    words = ["-c", str(folder / "pytest.ini"), f"--rootdir={folder}", "-p", "no:terminal", *QUICK, *paths]
-    words += [f"--junitxml={junit}"] if junit else []
+    args = [
+        "-c",
+        str(folder / "pytest.ini"),
+        f"--rootdir={folder}",
+        "-p",
+        "no:terminal",
+        *DISABLE_SLOW_PLUGINS,
+        *paths,
+    ]
+    args += [f"--junitxml={junit}"] if junit else []
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"  # other installed plugins take long to import
-    code = pytest.main(words, plugins=[reporter])
+    code = pytest.main(args, plugins=[reporter])
     unload_tests(folder)
     verified.interrupted = code == pytest.ExitCode.INTERRUPTED and not reporter.problem
     if reporter.problem or code in (pytest.ExitCode.INTERNAL_ERROR, pytest.ExitCode.USAGE_ERROR):
         raise ClusterError(
             "the verification could not be run",
             where=str(folder),
-            why=reporter.problem.strip().splitlines()[-1] if reporter.problem else f"pytest ended with {code}",
-            hint="for the whole output: CLUSTER_TOPOLOGY=... pytest " + str(folder),
+            why=reporter.problem.strip().splitlines()[-1] if reporter.problem else f"pytest exited with {code}",
+            hint="for the full output: CLUSTER_TOPOLOGY=... pytest " + str(folder),
         )
     return verified
 
@@ -140,7 +154,7 @@ def verify(
 def unload_tests(folder: Path) -> None:
     """Make the next verification in this process import the tests again.
 
-    Some tests choose a random mark when they are imported. With the old mark, they would find their old records.
+    Some tests choose a random marker on import. If they reused it, they would find the records of their last run.
     """
     for name, module in list(sys.modules.items()):
         path = str(getattr(module, "__dict__", {}).get("__file__") or "")
@@ -148,7 +162,7 @@ def unload_tests(folder: Path) -> None:
             del sys.modules[name]
 
 
-def without_secrets(report: Any, redact: Redactor) -> None:
+def redact_report(report: Any, redact: Redactor) -> None:
     """Remove the secrets from a pytest report."""
     report.sections = redact.clean_value(report.sections)
     text = str(report.longrepr or "")
@@ -156,22 +170,24 @@ def without_secrets(report: Any, redact: Redactor) -> None:
         report.longrepr = redacted
 
 
-def plain_name(nodeid: str) -> str:
+def readable_test_name(nodeid: str) -> str:
     """Return a test's name as words."""
     name = nodeid.split("::")[-1].split("[")[0]
     return name.removeprefix("test_").replace("_", " ")
 
 
-def reason(report: Any) -> str:
-    """Return why a test failed or was skipped, without source code; or the note of a passed test."""
+def report_message(report: Any) -> str:
+    """Return why a test failed or was skipped, without source code. For a passed test, return its note."""
     if report.outcome == "passed":
-        return "; ".join(str(text) for name, text in report.user_properties if name == NOTE)
+        return "; ".join(str(text) for name, text in report.user_properties if name == NOTE_PROPERTY)
     if report.outcome == "skipped":
         return str(report.longrepr[2]) if isinstance(report.longrepr, tuple) else str(report.longrepr)
     crash = getattr(report.longrepr, "reprcrash", None)
-    words = str(crash.message if crash else report.longrepr)
-    first, *others = words.removeprefix("AssertionError: ").removeprefix("Failed: ").splitlines() or [""]
+    message = str(crash.message if crash else report.longrepr)
+    first, *others = message.removeprefix("AssertionError: ").removeprefix("Failed: ").splitlines() or [""]
     lines = [first, *(line.removeprefix("  ") for line in others)]  # pytest indents all but the first line
     lines = [line for line in lines if not line.lstrip().startswith(("+ ", "Use -v"))]
-    own = list(takewhile(lambda line: not line.startswith("assert "), lines))  # drop pytest's `assert` part
-    return in_words("\n".join(own or lines).strip())[:2000]
+    custom_lines = list(
+        takewhile(lambda line: not line.startswith("assert "), lines)
+    )  # drop pytest's `assert` part
+    return describe_assertion("\n".join(custom_lines or lines).strip())[:2000]

@@ -1,1 +1,1 @@
-"""Secrets, certificates and SSH access, which the control machine manages."""
+"""Manage secrets, certificates and SSH access on the control machine."""

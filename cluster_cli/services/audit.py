@@ -1,41 +1,41 @@
-"""Records of logins and commands, which collector nodes store."""
+"""Declare the audit service, which sends records of logins and commands to collector nodes for storage."""
 
 from collections.abc import Iterator
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.declarations import Certificate, Listener, RestartableUnit
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import every_node
+from cluster_cli.topology.sources import all_node_sources
 
 CERTIFICATE = "audit"
 AUDIT_PORT = 6514  # syslog over TLS (RFC 5425); RELP has no registered port
 
 
 def audit_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of role audit for a node; empty if the topology has no section `audit`."""
+    """Return a node's variables for the `audit` role. They are empty if the topology has no `audit` section."""
     if topology.audit is None:
         return {}
     address_of = address_texts(topology, "cluster")
-    collects = name in topology.audit.collectors
+    is_collector = name in topology.audit.collectors
     return {
         "audit_node_name": name,
         "audit_collectors": [
             {"name": node, "address": address_of[node]} for node in topology.audit.collectors if node != name
         ],
-        "audit_collects": collects,
+        "audit_collects": is_collector,
         "audit_senders": [
             {"name": node, "address": address_of[node]}
-            for node in (address_of if collects else ())
+            for node in (address_of if is_collector else ())
             if node != name
         ],
         "audit_port": AUDIT_PORT,
         "audit_certificate": folder(CERTIFICATE),
-        "audit_authority": AUTHORITY,
+        "audit_authority": CA_FILE,
     }
 
 
@@ -49,7 +49,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the port of each collector. It is open to all nodes of the cluster."""
     for i, name in enumerate(topology.audit.collectors if topology.audit else ()):
         path: FieldPath = ("audit", "collectors", i)
-        yield Listener(path, name, AUDIT_PORT, "records of logins", "rsyslogd", every_node(topology))
+        yield Listener(path, name, AUDIT_PORT, "records of logins", "rsyslogd", all_node_sources(topology))
 
 
 def members(topology: Topology) -> Iterator[Members]:
@@ -66,5 +66,7 @@ AUDIT = Service(
     listeners=listeners,
     certificates=lambda topology, _: [Certificate(CERTIFICATE, usage="both")] if topology.audit else [],
     members=members,
-    operable=lambda topology, _: [RestartableUnit("rsyslog", ("rsyslogd", "-N1"))] if topology.audit else [],
+    restartable_units=lambda topology, _: (
+        [RestartableUnit("rsyslog", ("rsyslogd", "-N1"))] if topology.audit else []
+    ),
 )

@@ -1,4 +1,4 @@
-"""The links between the sites of a lab: their delay and loss, and the status of a cut."""
+"""Simulate delay and packet loss between the sites of a lab, and report the sites that are cut off."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -6,40 +6,40 @@ from typing import Any
 
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.status import Answers, Status, StatusProblem
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.site_addresses import addresses_at, moving_virtual_ips, site_names
 
 UNIT = "cluster-distance"
 CUT_TABLE = "inet cluster_cut"  # the nftables table of `cluster site cut`
-LIST_CUTS = f"nft list table {CUT_TABLE} 2>/dev/null || true"
+LIST_CUTS_COMMAND = f"nft list table {CUT_TABLE} 2>/dev/null || true"
 CUT_COMMENT = re.compile(r'comment "site (\S+) is cut off"')
 
 
 def distance_needs_two_sites(topology: Topology) -> Iterator[Problem]:
-    """Report a distance in a lab whose nodes are at fewer than two sites."""
+    """Report `lab.distance` if the lab's nodes are at fewer than two sites."""
     sites = site_names(topology)
     if topology.is_lab and topology.lab.distance and len(sites) < 2:
-        found = f"the only site is {sites[0]}" if sites else "no node has a `site`"
+        detail = f"the only site is {sites[0]}" if sites else "no node has a `site`"
         yield Problem(
             ("lab", "distance"),
-            f"a distance needs nodes at two or more sites, but {found}",
+            f"a distance needs nodes at two or more sites, but {detail}",
             "set different values of `site` for the nodes, or remove `distance`",
         )
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for each node with a site, in a lab with a distance."""
+    """Yield the role if the lab has a `distance` and the node has a `site`."""
     topology = cluster.topology
     distance, site = topology.lab.distance, topology.nodes[node].site
     if topology.is_lab and distance and site:
-        others = [other for other in site_names(topology) if other != site]
+        other_sites = [other for other in site_names(topology) if other != site]
         variables = {
             "distance_round_trip_ms": distance.round_trip,
             "distance_loss_percent": distance.loss,
             "distance_remote_addresses": [
-                address for other in others for address in addresses_at(topology, other)
+                address for other in other_sites for address in addresses_at(topology, other)
             ],
             "distance_moving_addresses": moving_virtual_ips(topology, site),
         }
@@ -56,22 +56,22 @@ def cut_sites(rules: str) -> list[str]:
     return sorted(set(CUT_COMMENT.findall(rules)))
 
 
-def questions(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the command that lists the rules of a cut. Only lab nodes with a site can have them."""
-    return {"cuts": LIST_CUTS} if topology.is_lab and topology.nodes[host.name].site else {}
+def queries(topology: Topology, host: Host) -> dict[str, str]:
+    """Return the command that lists the rules that cut sites off. Only lab nodes with a site have such rules."""
+    return {"cuts": LIST_CUTS_COMMAND} if topology.is_lab and topology.nodes[host.name].site else {}
 
 
-def described(answers: Answers) -> dict[str, list[str]]:
+def describe_cuts(answers: QueryResults) -> dict[str, list[str]]:
     """Return each site that is cut off, with the nodes whose nftables rules enforce the cut."""
     cuts: dict[str, list[str]] = {}
-    for node, outcome in answers.to("cuts").items():
+    for node, outcome in answers.for_query("cuts").items():
         for site in cut_sites(outcome.stdout):
             cuts.setdefault(site, []).append(node)
     return cuts
 
 
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield each site that is cut off."""
+    """Yield a problem for each site that is cut off."""
     for site in document["cut_sites"]:
         yield StatusProblem(f"site {site} is cut off from the other sites", "cluster site reconnect")
 
@@ -82,6 +82,6 @@ DISTANCE = Service(
     roles=("distance",),
     on_node=on_node,
     rules=(distance_needs_two_sites,),
-    status=(Status("cut_sites", questions, described, problems),),
+    status=(Status("cut_sites", queries, describe_cuts, problems),),
     stop_if_removed=(UNIT,),
 )

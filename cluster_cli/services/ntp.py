@@ -1,4 +1,4 @@
-"""Time synchronisation with chrony: the cluster's time servers and their clients."""
+"""Declare the NTP service, in which chrony synchronises all clocks with the cluster's time servers."""
 
 import csv
 import io
@@ -11,16 +11,16 @@ from cluster_cli.contract.declarations import Listener, RestartableUnit, SecretD
 from cluster_cli.contract.limits import MAX_OFFSET_SECONDS
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.status import Answers, Status, StatusProblem
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import every_node
+from cluster_cli.topology.sources import all_node_sources
 
 
 def ntp_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of role ntp; empty if the topology has no section `time`."""
+    """Return the variables of the role `ntp`. The result is empty if the topology has no `time` section."""
     if topology.time is None:
         return {}
     address_of = cluster_addresses(topology)
@@ -32,26 +32,26 @@ def ntp_vars(topology: Topology, name: str) -> dict[str, Any]:
         "ntp_servers": [] if is_server else servers,
         "ntp_peers": [server for server in servers if server["name"] != name] if is_server else [],
         "ntp_upstream": list(topology.time.upstream) if is_server else [],
-        "ntp_allow": ntp_allow(topology) if is_server else [],
+        "ntp_allow": allowed_networks(topology) if is_server else [],
     }
 
 
-def free_running(topology: Topology) -> str:
-    """Return a warning if the clocks of existing machines follow no external time server; otherwise "".
+def no_upstream_warning(topology: Topology) -> str:
+    """Return a warning if the clocks of existing machines have no external time source. Otherwise, return "".
 
     Labs need no warning, because their containers share the clock of the host.
     """
     if topology.is_lab or topology.time is None or topology.time.upstream:
         return ""
     return (
-        f"all clocks follow that of {' or '.join(topology.time.servers)}, which has no external time source"
-        " and drifts by seconds a day; name your time servers in time.upstream"
+        f"all clocks follow {' or '.join(topology.time.servers)}. Without an external time source, they will"
+        " drift by seconds a day. List your time servers in `time.upstream`"
     )
 
 
 @cached_per_topology
-def ntp_allow(topology: Topology) -> list[str]:
-    """Return the networks that can use a time server: the cluster's subnet, and nodes outside it."""
+def allowed_networks(topology: Topology) -> list[str]:
+    """Return the networks that may query the time servers: the cluster's subnet, and each node outside it."""
     subnet = cluster_subnet(topology)
     outside = [
         f"{address}/32" for address in cluster_addresses(topology).values() if not subnet or address not in subnet
@@ -60,30 +60,30 @@ def ntp_allow(topology: Topology) -> list[str]:
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for every node if the topology has the section `time`."""
+    """Yield the role for every node if the topology has a `time` section."""
     if variables := ntp_vars(cluster.topology, node):
         yield Role("ntp", variables, ("chrony",), ("chrony",))
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the NTP port of the time servers, for the cluster's nodes."""
+    """Yield the NTP port of each time server. All nodes of the cluster may connect to it."""
     address_of = cluster_addresses(topology)
     for i, name in enumerate(topology.time.servers if topology.time else ()):
         path: FieldPath = ("time", "servers", i)
-        yield Listener(path, name, 123, "NTP", "chronyd", every_node(topology), address_of.get(name), "udp")
+        yield Listener(path, name, 123, "NTP", "chronyd", all_node_sources(topology), address_of.get(name), "udp")
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the time servers. Clocks keep the time for a while without them."""
+    """Yield the time servers as a group. No server must stay up, because clocks stay accurate for a while."""
     if topology.time:
         yield Members("time", "servers", topology.time.servers, needed=0)
 
 
-UNSYNCHRONISED = 3  # leap status of NTP, RFC 5905 figure 9: clock unsynchronised
+UNSYNCHRONISED = 3  # NTP's leap indicator for "clock unsynchronised" (RFC 5905, figure 9)
 
 
 def clock_state(outcome: Outcome) -> dict[str, Any]:
-    """Return the state, stratum and offset in seconds, from `chronyc -c tracking` (chronyc(1))."""
+    """Parse the output of `chronyc -c tracking` into the clock's state, offset and stratum (see chronyc(1))."""
     row = next(csv.reader(io.StringIO(outcome.stdout)), [])
     if outcome.rc or len(row) < 14:
         return {"synchronised": False, "offset_seconds": None, "stratum": None}
@@ -94,14 +94,14 @@ def clock_state(outcome: Outcome) -> dict[str, Any]:
     }
 
 
-def described(answers: Answers) -> dict[str, Any]:
+def describe_clocks(answers: QueryResults) -> dict[str, Any]:
     """Return the state of each node's clock."""
-    outcomes = answers.to("time")
-    return {host.name: clock_state(outcomes[host.name]) for host in answers.group("ntp")}
+    outcomes = answers.for_query("time")
+    return {host.name: clock_state(outcomes[host.name]) for host in answers.hosts_with_role("ntp")}
 
 
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield each reachable node whose clock is not synchronised, or too far off."""
+    """Yield a problem for each reachable node whose clock is not synchronised or has too large an offset."""
     for name, row in document["time"].items():
         if not document["nodes"][name]["reachable"]:
             continue
@@ -123,17 +123,17 @@ NTP = Service(
             "ntp_key",
             "authenticates the answers of the cluster's time servers",
             hexadecimal_key,
-            needed=lambda topology: ["ntp_key"] if topology.time else [],
+            needed_names=lambda topology: ["ntp_key"] if topology.time else [],
             stages=("ntp",),
         ),
     ),
     members=members,
-    operable=lambda topology, _: [RestartableUnit("chrony")] if topology.time else [],
+    restartable_units=lambda topology, _: [RestartableUnit("chrony")] if topology.time else [],
     status=(
         Status(
             "time",
             lambda _, host: {"time": "chronyc -n -c tracking"} if "ntp" in host.groups else {},
-            described,
+            describe_clocks,
             problems,
         ),
     ),

@@ -1,11 +1,11 @@
-"""SSH certificates of nodes, and settings of SSH clients and servers."""
+"""The service `ssh_trust`: the nodes' SSH certificates, and their SSH client and server settings."""
 
 from collections.abc import Iterator
 from itertools import count
 from typing import Any
 
 from cluster_cli.base.keys import ssh_private_key
-from cluster_cli.contract.connection import SSH_PORT, ssh_destination, ssh_of
+from cluster_cli.contract.connection import SSH_PORT, ssh_destination, ssh_settings
 from cluster_cli.contract.declarations import Listener, SecretDeclaration
 from cluster_cli.contract.secret_names import SSH_AUTHORITIES
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -16,28 +16,44 @@ from cluster_cli.topology.fields import IPAddress
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_names
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import Sources, SourcesByNetwork, every_node, operators, sources_by_address
+from cluster_cli.topology.sources import (
+    Sources,
+    SourcesByNetwork,
+    all_node_sources,
+    operator_sources,
+    sources_by_address,
+)
 
 CERTIFICATE_DAYS = 365
 
 
 def ssh_trust_vars(topology: Topology, name: str) -> dict[str, Any]:
     """Return the contents of a node's SSH certificates, and its settings as SSH client and server."""
-    own, reached = address_texts(topology, "cluster")[name], address_texts(topology, "management")[name]
-    ssh = ssh_of(topology, topology.nodes[name])
-    user, (connected, _) = ssh.user or DEFAULT_USER, ssh_destination(ssh, reached)
+    cluster_address, management_address = (
+        address_texts(topology, "cluster")[name],
+        address_texts(topology, "management")[name],
+    )
+    ssh = ssh_settings(topology, topology.nodes[name])
+    user, (ssh_host, _) = ssh.user or DEFAULT_USER, ssh_destination(ssh, management_address)
     return {
         "ssh_trust_user": user,
-        "ssh_trust_principals": [*host_names(topology, name), *dict.fromkeys([own, reached, connected])],
+        "ssh_trust_principals": [
+            *host_names(topology, name),
+            *dict.fromkeys([cluster_address, management_address, ssh_host]),
+        ],
         "ssh_trust_host_patterns": host_patterns(topology),
-        "ssh_trust_source_addresses": [own],
+        "ssh_trust_source_addresses": [cluster_address],
         "ssh_trust_certificate_days": CERTIFICATE_DAYS,
         "ssh_trust_key_id": key_id(topology, name),
         "ssh_trust_node_addresses": node_addresses(topology),
         "ssh_trust_operators": bool(topology.access.operators),
-        "ssh_trust_revoked": revoked(topology),
+        "ssh_trust_revoked": revoked_ids(topology),
         "ssh_trust_banner": topology.hardening.enabled,
-        **({"ssh_trust_destinations": different} if (different := destinations(topology, user)) else {}),
+        **(
+            {"ssh_trust_destinations": overrides}
+            if (overrides := non_default_destinations(topology, user))
+            else {}
+        ),
         **(
             {"ssh_trust_allow_tcp_forwarding": "local"}
             if jump_hosts(topology) & {*names_and_address(topology, name)}
@@ -47,7 +63,7 @@ def ssh_trust_vars(topology: Topology, name: str) -> dict[str, Any]:
 
 
 @cached_per_topology
-def revoked(topology: Topology) -> list[str]:
+def revoked_ids(topology: Topology) -> list[str]:
     """Return the revoked SSH certificates and keys."""
     return list(topology.access.revoked)
 
@@ -55,7 +71,7 @@ def revoked(topology: Topology) -> list[str]:
 @cached_per_topology
 def host_patterns(topology: Topology) -> list[str]:
     """Return the names and addresses of all nodes."""
-    return [text for node in cluster_addresses(topology) for text in names_and_address(topology, node)]
+    return [pattern for node in cluster_addresses(topology) for pattern in names_and_address(topology, node)]
 
 
 @cached_per_topology
@@ -70,9 +86,9 @@ def names_and_address(topology: Topology, node: str) -> list[str]:
 
 
 @cached_per_topology
-def destinations(topology: Topology, own_user: str) -> list[dict[str, Any]]:
-    """Return the nodes whose SSH port or user differs from the defaults of a client with this user."""
-    settings = {name: ssh_of(topology, node) for name, node in topology.nodes.items()}
+def non_default_destinations(topology: Topology, own_user: str) -> list[dict[str, Any]]:
+    """Return the nodes whose SSH port is not the default port, or whose SSH user is not `own_user`."""
+    settings = {name: ssh_settings(topology, node) for name, node in topology.nodes.items()}
     logins = {name: (ssh.port or SSH_PORT, ssh.user or DEFAULT_USER) for name, ssh in settings.items()}
     return [
         {"names": names_and_address(topology, name), "port": port, "user": user}
@@ -83,9 +99,9 @@ def destinations(topology: Topology, own_user: str) -> list[dict[str, Any]]:
 
 @cached_per_topology
 def jump_hosts(topology: Topology) -> set[str]:
-    """Return the names or addresses of the hosts through which nodes are reached. They need TCP forwarding."""
-    texts = [ssh_of(topology, node).jump for node in topology.nodes.values()]
-    return {text.rpartition("@")[2].split(":")[0] for text in texts if text}
+    """Return the names or addresses of the SSH jump hosts. These hosts must allow TCP forwarding."""
+    jumps = [ssh_settings(topology, node).jump for node in topology.nodes.values()]
+    return {jump.rpartition("@")[2].split(":")[0] for jump in jumps if jump}
 
 
 def key_id(topology: Topology, name: str) -> str:
@@ -93,31 +109,34 @@ def key_id(topology: Topology, name: str) -> str:
 
     If that ID is revoked, a number is appended, so that the node gets a new certificate.
     """
-    plain = f"{ssh_of(topology, topology.nodes[name]).user or DEFAULT_USER} of {name}"
-    ids = (plain if number == 1 else f"{plain}, {number}" for number in count(1))
+    base_id = f"{ssh_settings(topology, topology.nodes[name]).user or DEFAULT_USER} of {name}"
+    ids = (base_id if number == 1 else f"{base_id}, {number}" for number in count(1))
     return next(candidate for candidate in ids if candidate not in topology.access.revoked)
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node."""
-    packages = ("openssh-client",)  # Debian 13 no longer installs it with the server
+    packages = ("openssh-client",)  # on Debian 13, installing the server does not install the client
     yield Role("ssh_trust", ssh_trust_vars(cluster.topology, node), packages, units=("ssh",))
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the SSH ports: on the management network for operators, on the cluster's network for nodes."""
-    wanted: SourcesByNetwork = {"management": operators(topology), "cluster": every_node(topology)}
-    for name, sources, address in sources_by_address(topology, topology.nodes, wanted):
+    """Yield the SSH ports. Operators connect on the management network, and nodes on the cluster's network."""
+    sources_by_network: SourcesByNetwork = {
+        "management": operator_sources(topology),
+        "cluster": all_node_sources(topology),
+    }
+    for name, sources, address in sources_by_address(topology, topology.nodes, sources_by_network):
         port = topology.nodes[name].ssh.port or topology.ssh.port or SSH_PORT
         allowed: dict[IPAddress | None, Sources] = {address: sources}
         if address and name in ipv6_addresses(topology):
-            allowed[ipv6_addresses(topology)[name]] = operators(topology)
+            allowed[ipv6_addresses(topology)[name]] = operator_sources(topology)
         for destination, networks in allowed.items():
             path: FieldPath = ("nodes", name)
-            yield Listener(path, name, port, "SSH", "sshd", networks, limited=True, destination=destination)
+            yield Listener(path, name, port, "SSH", "sshd", networks, rate_limited=True, destination=destination)
 
 
-HOSTS, USERS = SSH_AUTHORITIES["host"], SSH_AUTHORITIES["user"]
+HOST_CA_SECRET, USER_CA_SECRET = SSH_AUTHORITIES["host"], SSH_AUTHORITIES["user"]
 SSH_TRUST = Service(
     name="ssh_trust",
     title="Configure SSH between nodes",
@@ -126,17 +145,17 @@ SSH_TRUST = Service(
     listeners=listeners,
     secrets=(
         SecretDeclaration(
-            HOSTS,
-            "signs the nodes' host keys; clients that trust it accept every node",
+            HOST_CA_SECRET,
+            "signs the nodes' host keys, so that a client that trusts it accepts every node",
             ssh_private_key,
-            needed=lambda _: [HOSTS],
+            needed_names=lambda _: [HOST_CA_SECRET],
             stages=("ssh_trust",),
         ),
         SecretDeclaration(
-            USERS,
-            "signs the keys of nodes and operators, which all nodes accept",
+            USER_CA_SECRET,
+            "signs the login keys of nodes and operators, so that all nodes accept these keys",
             ssh_private_key,
-            needed=lambda _: [USERS],
+            needed_names=lambda _: [USER_CA_SECRET],
             stages=("ssh_trust", "access"),
         ),
     ),

@@ -1,1 +1,1 @@
-"""The topology file: its model, its validation, and values that follow from it."""
+"""The topology file: its model, its validation, and the values that are derived from it."""

@@ -1,4 +1,4 @@
-"""Addresses of nodes on each network: from the topology, or assigned automatically in a lab."""
+"""The nodes' addresses on each network. They come from the topology, or are assigned automatically in a lab."""
 
 import zlib
 from collections.abc import Iterable, Mapping
@@ -16,7 +16,8 @@ NetworkName = Literal["cluster", SeparateNetworkName]
 Addresses = Mapping[str, IPv4Address]  # the key is the name of a node
 
 LOOPBACK = IPv4Address("127.0.0.1")
-FIRST_OFFSET = 11  # lower addresses are for the gateway and for manual use
+# The offset of the first assigned address in a subnet. Lower addresses are for the gateway and for manual use.
+FIRST_OFFSET = 11
 
 
 def cluster_subnet(topology: Topology) -> IPv4Network | None:
@@ -27,19 +28,19 @@ def cluster_subnet(topology: Topology) -> IPv4Network | None:
 
 
 def lab_subnet(name: str) -> IPv4Network:
-    """Return the default subnet of a lab. A name always gives the same subnet; two names usually differ."""
-    third = 40 + zlib.crc32(name.encode()) % 200
-    return IPv4Network(f"10.89.{third}.0/24")
+    """Return the default subnet of a lab. It depends only on the name, and usually differs between names."""
+    third_octet = 40 + zlib.crc32(name.encode()) % 200
+    return IPv4Network(f"10.89.{third_octet}.0/24")
 
 
-def usable(address: IPAddress, subnet: IPNetwork) -> bool:
+def is_usable(address: IPAddress, subnet: IPNetwork) -> bool:
     """Return whether a host of the subnet can have this address."""
-    ends = {subnet.network_address, subnet.broadcast_address} if subnet.prefixlen < 31 else set()
-    return address in subnet and address not in ends
+    reserved = {subnet.network_address, subnet.broadcast_address} if subnet.prefixlen < 31 else set()
+    return address in subnet and address not in reserved
 
 
 def separate_network(topology: Topology, network: SeparateNetworkName) -> SeparateNetwork | None:
-    """Return a separate network; None if the topology does not have it."""
+    """Return a network from the section `networks`; None if the topology does not define that network."""
     section: SeparateNetwork | None = getattr(topology.networks, network)
     return section
 
@@ -62,7 +63,7 @@ def cluster_addresses(topology: Topology) -> Addresses:
     subnet = cluster_subnet(topology)
     if subnet is None or not topology.is_lab:
         return fixed
-    return assigned(topology, topology.nodes, fixed, subnet)
+    return assign_addresses(topology, topology.nodes, fixed, subnet)
 
 
 @cached_per_topology
@@ -75,15 +76,15 @@ def separate_addresses(topology: Topology, network: SeparateNetworkName) -> Addr
     fixed = {name: address for name, address in configured.items() if address}
     if not topology.is_lab:
         return fixed
-    return assigned(topology, separate.nodes or tuple(topology.nodes), fixed, separate.subnet)
+    return assign_addresses(topology, separate.nodes or tuple(topology.nodes), fixed, separate.subnet)
 
 
 @cached_per_topology
 def traffic_addresses(topology: Topology, network: NetworkName) -> Addresses:
     """Return the address that each node uses for the traffic of a network.
 
-    This is the node's address on the separate network. If the topology or the node does not have that network, it
-    is the node's address on the cluster's network.
+    This is the node's address on the separate network. If the topology or the node does not have that network,
+    the node's address on the cluster's network is used instead.
     """
     return {
         **cluster_addresses(topology),
@@ -102,7 +103,7 @@ def ipv6_addresses(topology: Topology) -> Mapping[str, IPv6Address]:
     return {name: node.ipv6_address for name, node in topology.nodes.items() if node.ipv6_address}
 
 
-def own_address(topology: Topology, node: str, network: NetworkName) -> IPv4Interface | None:
+def address_on_network(topology: Topology, node: str, network: NetworkName) -> IPv4Interface | None:
     """Return a node's address on a network, with the prefix length; None if the node has none in the subnet."""
     address_of = cluster_addresses(topology) if network == "cluster" else separate_addresses(topology, network)
     address, subnet = address_of.get(node), traffic_subnet(topology, network)
@@ -110,9 +111,9 @@ def own_address(topology: Topology, node: str, network: NetworkName) -> IPv4Inte
 
 
 def interface_addresses(topology: Topology, node: str, interface: NodeInterface) -> list[IPv4Interface]:
-    """Return the addresses of an interface, with the node's address on its network first."""
-    own = own_address(topology, node, interface.network) if interface.network else None
-    return [*([own] if own else []), *interface.addresses]
+    """Return an interface's addresses. The node's address on the interface's network comes first."""
+    primary = address_on_network(topology, node, interface.network) if interface.network else None
+    return [*([primary] if primary else []), *interface.addresses]
 
 
 def frontend_addresses(
@@ -125,20 +126,24 @@ def frontend_addresses(
     """
     if frontend.address:
         return (frontend.address,)
-    own = separate_addresses(topology, "service").get(node)
+    service_address = separate_addresses(topology, "service").get(node)
     ipv6 = ipv6_addresses(topology).get(node)
-    return (own, *([ipv6] if ipv6 else []), *(vip.address for vip in balancer.virtual_ips)) if own else ()
+    return (
+        (service_address, *([ipv6] if ipv6 else []), *(vip.address for vip in balancer.virtual_ips))
+        if service_address
+        else ()
+    )
 
 
-def assigned(
+def assign_addresses(
     topology: Topology, names: Iterable[str], fixed: Mapping[str, IPv4Address], subnet: IPv4Network
 ) -> dict[str, IPv4Address]:
-    """Return the addresses of these nodes in a lab's subnet, assigned in the order of the topology."""
+    """Return the `fixed` addresses, plus a free address for each other node in `names`, in topology order."""
     virtual = {vip.address for balancer in topology.load_balancers.values() for vip in balancer.virtual_ips}
     taken = virtual.union(fixed.values())
     offset = FIRST_OFFSET if subnet.num_addresses > 64 else 2  # 1 is the gateway
     free = (subnet[i] for i in range(offset, subnet.num_addresses - 1) if subnet[i] not in taken)
-    wanted = set(names)
-    new = {name: next(free, None) for name in topology.nodes if name in wanted and name not in fixed}
-    by_node = {**fixed, **{name: address for name, address in new.items() if address}}
+    requested = set(names)
+    allocated = {name: next(free, None) for name in topology.nodes if name in requested and name not in fixed}
+    by_node = {**fixed, **{name: address for name, address in allocated.items() if address}}
     return {name: by_node[name] for name in topology.nodes if name in by_node}

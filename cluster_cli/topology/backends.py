@@ -47,7 +47,7 @@ class Backend(Model):
     one_at_a_time: bool = Field(
         default=False,
         description="Whether all connections go to one server as long as it is up, for services with a single "
-        "writer. That server keeps the connections when a failed server comes back. `balance` has no effect. "
+        "writer. When a failed server recovers, the connections stay where they are. `balance` has no effect. "
         "Only with engine `haproxy`, in mode `tcp`.",
     )
     sticky: Literal["none", "cookie", "source"] = Field(
@@ -69,7 +69,7 @@ class Backend(Model):
         default=500, description="Time limit for establishing a connection to a server."
     )
     server_timeout: Milliseconds = Field(
-        default=60_000, description="Longest time until a server begins its response to a request."
+        default=60_000, description="How long to wait for a server to begin its response to a request."
     )
     stream_timeout: Milliseconds = Field(
         default=HOUR,
@@ -106,8 +106,8 @@ class Backend(Model):
     @property
     def node_ports(self) -> tuple[tuple[str, int], ...]:
         """Return the node and port of each server in the cluster."""
-        further = ((server.node, server.port or self.port) for server in self.servers.values() if server.node)
-        return tuple(dict.fromkeys((*((node, self.port) for node in self.nodes), *further)))
+        additional = ((server.node, server.port or self.port) for server in self.servers.values() if server.node)
+        return tuple(dict.fromkeys((*((node, self.port) for node in self.nodes), *additional)))
 
     @property
     def check_type(self) -> str:
@@ -117,5 +117,5 @@ class Backend(Model):
     @property
     def retries_after_timeout(self) -> bool:
         """Return whether a safe request that exceeds `server_timeout` is sent again."""
-        chosen = self.retry_timeouts
-        return "server_timeout" in self.model_fields_set if chosen is None else chosen
+        configured = self.retry_timeouts
+        return "server_timeout" in self.model_fields_set if configured is None else configured

@@ -6,7 +6,7 @@ from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.calendar_events import Calendar
-from cluster_cli.topology.fields import DAY, MINUTE, Name, NodeKey, Span, TextFormat, duration_text
+from cluster_cli.topology.fields import DAY, MINUTE, DurationRange, Name, NodeKey, TextFormat, duration_text
 from cluster_cli.topology.stores import Store
 
 OWN_FILES = "cluster"  # name under which the topology, secrets, CAs and host keys are backed up
@@ -23,15 +23,15 @@ BackupPath = Annotated[
     ),
     Field(json_schema_extra={"examples": ["/srv/www"]}),
 ]
-BinlogInterval = Annotated[int, Span("10s", "1h"), PlainSerializer(duration_text)]
-Jitter = Annotated[int, Span("0s", "6h"), PlainSerializer(duration_text)]
-Age = Annotated[int, Span("1m", "90d"), PlainSerializer(duration_text)]
-RecoveryPeriod = Annotated[int, Span("1h", "400d"), PlainSerializer(duration_text)]
+BinlogInterval = Annotated[int, DurationRange("10s", "1h"), PlainSerializer(duration_text)]
+Jitter = Annotated[int, DurationRange("0s", "6h"), PlainSerializer(duration_text)]
+Age = Annotated[int, DurationRange("1m", "90d"), PlainSerializer(duration_text)]
+RecoveryPeriod = Annotated[int, DurationRange("1h", "400d"), PlainSerializer(duration_text)]
 BackupCount = Annotated[int, Field(ge=0, le=1000, strict=True)]
 
 
 class Schedule(Model):
-    """When backups run, as systemd calendar events in the nodes' time zone. A missed run is made up later."""
+    """When backups run, as systemd calendar events in the nodes' time zone. A missed backup runs later."""
 
     full: Calendar = Field(default="Sun 01:00", description="Schedule of full backups.")
     incremental: Calendar = Field(default="Mon..Sat 01:00", description="Schedule of incremental backups.")
@@ -45,7 +45,7 @@ class Schedule(Model):
         description="Schedule of restore tests. A restore test loads the newest backup into a temporary instance, "
         "and compares every row.",
     )
-    files: Calendar = Field(default="*-*-* 02:00", description="Schedule of the backups of files.")
+    files: Calendar = Field(default="*-*-* 02:00", description="Schedule of file backups.")
     jitter: Jitter = Field(default=10 * MINUTE, description="Maximum random delay of backups and restore tests.")
 
 
@@ -69,7 +69,7 @@ class Keep(Model):
 
 
 class FileSet(Model):
-    """Files of nodes that are backed up together, such as web sites or configuration."""
+    """A set of files that are backed up together, such as a web site or configuration files."""
 
     nodes: NodeList = Field(description="Nodes that have the files. Each node is backed up separately.")
     paths: Annotated[tuple[BackupPath, ...], Field(min_length=1, max_length=100)] = Field(
@@ -77,7 +77,7 @@ class FileSet(Model):
         "included."
     )
     fetched: Calendar | None = Field(
-        default=None, description="Schedule of the backups of these files. Default: `backup.schedule.files`."
+        default=None, description="Backup schedule for these files. Default: `backup.schedule.files`."
     )
 
 
@@ -86,18 +86,20 @@ class Overdue(Model):
 
     copies: Age = Field(
         default=2 * DAY,
-        description="Age of the last full or incremental backup at which `cluster status` and an alert report it "
-        "as overdue.",
+        description="If the last full or incremental backup is older than this, `cluster status` and an alert "
+        "report it as overdue.",
     )
     binlogs: Age = Field(
         default=15 * MINUTE,
-        description="Time since the last download of binary logs after which the download is reported as overdue.",
+        description="If the last download of binary logs is older than this, it is reported as overdue.",
     )
     proof: Age = Field(
-        default=2 * DAY, description="Age of the last successful restore test at which it is reported as overdue."
+        default=2 * DAY,
+        description="If the last successful restore test is older than this, it is reported as overdue.",
     )
     files: Age = Field(
-        default=2 * DAY, description="Age of the last backup of a node's files at which it is reported as overdue."
+        default=2 * DAY,
+        description="If the last backup of a node's files is older than this, it is reported as overdue.",
     )
 
 
@@ -106,12 +108,12 @@ class Backup(Model):
 
     nodes: NodeList = Field(description="Backup nodes. Each has its own repository, so two nodes keep two copies.")
     files: dict[Name, FileSet] = Field(
-        default_factory=dict, description="Sets of files on nodes to back up. You choose the name of each set."
+        default_factory=dict, description="Sets of files to back up. You choose the name of each set."
     )
     store: Store = Field(default_factory=Store, description="Location of the repository.")
     stores: dict[NodeKey, Store] = Field(
         default_factory=dict,
-        description="Location of the repository of individual backup nodes, by node. It overrides `store`.",
+        description="Repository locations for individual backup nodes, by node. They override `store`.",
     )
     schedule: Schedule = Field(
         default_factory=Schedule, description="When backups are made. A database can have its own schedule."
@@ -137,8 +139,8 @@ class DatabaseBackup(Model):
     enabled: bool = Field(default=True, description="Whether the database is backed up.")
     nodes: NodeList | None = Field(
         default=None,
-        description="Backup nodes that back up this database. Default: all backup nodes. All databases that one "
-        "backup node backs up must have the same engine.",
+        description="Backup nodes that back up this database. Default: all backup nodes. Databases that share a "
+        "backup node must have the same engine.",
     )
     full: Calendar | None = Field(
         default=None, description="Schedule of full backups. Default: `backup.schedule.full`."

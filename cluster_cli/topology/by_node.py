@@ -1,4 +1,4 @@
-"""Find the services of each node, computed once for all nodes. Nodes without services are omitted."""
+"""Look up services by node. Each mapping is computed once per topology, and omits nodes without a service."""
 
 from collections.abc import Callable, Iterable, Mapping
 from typing import TypeVar
@@ -10,10 +10,10 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.web import Web
 
 T = TypeVar("T")
-Parts = Mapping[str, Mapping[str, T]]  # by node, then by the name of the service
+ByNode = Mapping[str, Mapping[str, T]]  # by node, then by the name of the service
 
 
-def by_node(services: Mapping[str, T], nodes: Callable[[T], Iterable[str]]) -> Parts[T]:
+def by_node(services: Mapping[str, T], nodes: Callable[[T], Iterable[str]]) -> ByNode[T]:
     """Return the services of each node.
 
     Args:
@@ -28,37 +28,37 @@ def by_node(services: Mapping[str, T], nodes: Callable[[T], Iterable[str]]) -> P
 
 
 @cached_per_topology
-def balancers(topology: Topology) -> Parts[LoadBalancer]:
-    """Return the load balancers that nodes run."""
+def balancers(topology: Topology) -> ByNode[LoadBalancer]:
+    """Return the load balancers that each node runs."""
     return by_node(topology.load_balancers, lambda balancer: balancer.nodes)
 
 
 @cached_per_topology
-def webs(topology: Topology) -> Parts[Web]:
-    """Return the web services that nodes run."""
+def webs(topology: Topology) -> ByNode[Web]:
+    """Return the web services that each node runs."""
     return by_node(topology.web, lambda web: web.nodes)
 
 
 @cached_per_topology
-def databases(topology: Topology) -> Parts[Database]:
+def databases(topology: Topology) -> ByNode[Database]:
     """Return the databases whose data is on each node."""
     return by_node(topology.databases, lambda database: database.nodes)
 
 
 @cached_per_topology
-def votes(topology: Topology) -> Parts[Database]:
+def voting_databases(topology: Topology) -> ByNode[Database]:
     """Return the databases in which each node votes, with data or as an arbiter."""
     return by_node(topology.databases, lambda database: database.voters)
 
 
 @cached_per_topology
-def standbys(topology: Topology) -> Parts[Database]:
+def standbys(topology: Topology) -> ByNode[Database]:
     """Return the databases of which each node is a standby."""
     return by_node(topology.databases, lambda database: database.standby)
 
 
 @cached_per_topology
-def spares(topology: Topology) -> Parts[Database]:
+def spares(topology: Topology) -> ByNode[Database]:
     """Return the databases of which each node is a spare. A spare can replace a failed node."""
     return by_node(topology.databases, lambda database: database.spares)
 
@@ -73,5 +73,7 @@ def database_of(topology: Topology, node: str, mode: str = "") -> tuple[str, Dat
 
     If `mode` is given, databases in other modes are ignored.
     """
-    held = databases(topology).get(node, {})
-    return next(((name, database) for name, database in held.items() if mode in ("", database.mode)), None)
+    node_databases = databases(topology).get(node, {})
+    return next(
+        ((name, database) for name, database in node_databases.items() if mode in ("", database.mode)), None
+    )

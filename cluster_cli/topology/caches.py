@@ -8,14 +8,15 @@ from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.databases import AccountName
 from cluster_cli.topology.fields import Name, Port, Size, TextFormat
 
-SENTINEL_PORT = 26379  # registered for Sentinel
-# Accounts that the cluster creates in each cache. CHECK_ACCOUNT can only ask whether a server is the primary.
+SENTINEL_PORT = 26379  # Sentinel's standard port
+# Accounts that the cluster creates in each cache. Load balancers use CHECK_ACCOUNT to find the primary. That
+# account can run only PING and ROLE.
 CLUSTER_ACCOUNT, CHECK_ACCOUNT = "cluster", "cluster_watcher"
 Engine = Literal["redis", "valkey", "memcached"]
-PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
-REPLICATED = ("redis", "valkey")  # engines with a primary, replicas and Sentinel
+DEFAULT_PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
+REPLICATED_ENGINES = ("redis", "valkey")  # engines with a primary, replicas and Sentinel
 
-KeyPattern = Annotated[str, TextFormat(r"[!-~]+", "a pattern of keys", "without spaces, such as session:*", 200)]
+KeyPattern = Annotated[str, TextFormat(r"[!-~]+", "a key pattern", "without spaces, such as session:*", 200)]
 
 
 class CacheAccount(Model):
@@ -26,13 +27,13 @@ class CacheAccount(Model):
     )
     rights: Literal["read", "write", "owner"] = Field(
         default="write",
-        description="Rights of the account. `read` can read keys, `write` can also change keys, and `owner` can "
-        "also list and delete all keys.",
+        description="Privileges of the account. `read` can read keys, `write` can also change keys, and `owner` "
+        "can also list and delete all keys.",
     )
 
 
 class CacheSite(Model):
-    """The second site of a cache. Its nodes follow the primary. Sentinel never moves writes between sites."""
+    """The second site of a cache. Its nodes are replicas. Sentinel never fails over from one site to the other."""
 
     site: Name = Field(description="Name of the second site. The cache's nodes with this `site` belong to it.")
     through: Name | None = Field(default=None, description="Name of the load balancer at that site.")
@@ -53,7 +54,8 @@ class Cache(Model):
         "clients ask Sentinel for the address of the primary.",
     )
     second_site: CacheSite | None = Field(
-        default=None, description="Set this if the nodes are at two sites. `cluster site` then moves the writes."
+        default=None,
+        description="Set this if the nodes are at two sites. Use `cluster site` to switch between the sites.",
     )
     port: Port | None = Field(
         default=None,
@@ -91,12 +93,12 @@ class Cache(Model):
     accounts: dict[AccountName, CacheAccount] = Field(
         default={}, description="Accounts of applications, by name. Without any, memcached needs no login."
     )
-    tls: bool = Field(default=False, description="Whether memcached uses TLS. The other engines always do.")
+    tls: bool = Field(default=False, description="Whether memcached uses TLS. The other engines always use TLS.")
 
     @property
     def service_port(self) -> int:
         """Return the port of the servers."""
-        return self.port or PORTS[self.engine]
+        return self.port or DEFAULT_PORTS[self.engine]
 
     @property
     def balancers(self) -> tuple[str, ...]:
@@ -116,5 +118,5 @@ class Cache(Model):
 
 
 def cache_account(cache: str, account: str) -> str:
-    """Return the name of the secret with the password of an account."""
+    """Return the name of the secret that holds an account's password."""
     return f"cache_{cache}.{account}"

@@ -1,4 +1,4 @@
-"""Calendar events, with the limits of systemd (systemd.time(7), "Calendar Events")."""
+"""Validate calendar events, within the limits that systemd sets (systemd.time(7), "Calendar Events")."""
 
 import re
 from collections.abc import Iterator
@@ -7,13 +7,13 @@ from typing import Annotated
 
 from pydantic import Field
 
-from cluster_cli.topology.fields import TextFormat, shown
+from cluster_cli.topology.fields import TextFormat, format_value
 
 WEEKDAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
-PART = re.compile(r"(\w+)(?:\.\.(\w+))?(?:/(\d+))?")  # a value, a range, or one of them with a step
+PART = re.compile(r"(\w+)(?:\.\.(\w+))?(?:/(\d+))?")  # a value or a range, optionally with a step
 
 
-def field_form(value: str) -> str:
+def field_regex(value: str) -> str:
     """Return the regular expression for a field: `*`, or a list of values, ranges and steps.
 
     Args:
@@ -23,8 +23,8 @@ def field_form(value: str) -> str:
     return rf"(\*|{part}(,{part})*)"
 
 
-YEAR, MONTH, DAY_OF_MONTH = map(field_form, ("[12][0-9]{3}", "0?[1-9]|1[0-2]", "0?[1-9]|[12][0-9]|3[01]"))
-HOUR_OF_DAY, MINUTE_OR_SECOND = map(field_form, ("[01]?[0-9]|2[0-3]", "[0-5]?[0-9]"))
+YEAR, MONTH, DAY_OF_MONTH = map(field_regex, ("[12][0-9]{3}", "0?[1-9]|1[0-2]", "0?[1-9]|[12][0-9]|3[01]"))
+HOUR_OF_DAY, MINUTE_OR_SECOND = map(field_regex, ("[01]?[0-9]|2[0-3]", "[0-5]?[0-9]"))
 DATE = rf"({YEAR}-)?{MONTH}-{DAY_OF_MONTH}"
 TIME = rf"{HOUR_OF_DAY}:{MINUTE_OR_SECOND}(:{MINUTE_OR_SECOND})?"
 DAYS = rf"({'|'.join(WEEKDAYS)})(\.\.({'|'.join(WEEKDAYS)}))?"
@@ -41,17 +41,21 @@ class CalendarFormat(TextFormat):
     def check(self, value: str) -> str:
         """Return the value. Raises ValueError with a message if systemd would refuse it."""
         super().check(value)
-        for field, last in fields(value):
+        for field, last in event_fields(value):
             for match in PART.finditer(field):
                 begin, end, step = match.groups()
-                if end and number(end) < number(begin):
-                    raise ValueError(f"{match[0]} in {shown(value)} ends before it begins (list the values)")
-                if step and not 0 < int(step) <= last - number(begin):
-                    raise ValueError(f"{match[0]} in {shown(value)} never repeats (the field's maximum is {last})")
+                if end and to_number(end) < to_number(begin):
+                    raise ValueError(
+                        f"{match[0]} in {format_value(value)} ends before it begins (list the values instead)"
+                    )
+                if step and not 0 < int(step) <= last - to_number(begin):
+                    raise ValueError(
+                        f"{match[0]} in {format_value(value)} never repeats (the field's maximum is {last})"
+                    )
         return value
 
 
-def fields(event: str) -> Iterator[tuple[str, int]]:
+def event_fields(event: str) -> Iterator[tuple[str, int]]:
     """Yield each field of a calendar event with its last possible value."""
     for word in event.split():
         if ":" in word:
@@ -62,7 +66,7 @@ def fields(event: str) -> Iterator[tuple[str, int]]:
             yield word, len(WEEKDAYS) - 1
 
 
-def number(value: str) -> int:
+def to_number(value: str) -> int:
     """Return a value as a number. Weekdays count from 0 for Monday."""
     return WEEKDAYS.index(value) if value in WEEKDAYS else int(value)
 

@@ -19,8 +19,8 @@ class CoordinationAccount(Model):
     )
     rights: Literal["read", "write"] = Field(
         default="write",
-        description="Rights of the account. `read` can read keys, and `write` can also change and delete them. "
-        "ZooKeeper supports only `write`.",
+        description="Privileges of the account. `read` can read keys, and `write` can also change and delete "
+        "them. ZooKeeper supports only `write`.",
     )
 
 
@@ -29,8 +29,8 @@ class Coordination(Model):
 
     engine: Literal["etcd", "zookeeper"] = Field(default="etcd", description="Server software.")
     nodes: NodeList = Field(
-        description="Nodes that hold the data; there must be three or five. The service works while a majority of "
-        "them is up."
+        description="Nodes that hold the data; there must be three or five. The service is available while a "
+        "majority of them is up."
     )
     clients: tuple[NodeName, ...] = Field(
         default=(),

@@ -8,13 +8,13 @@ from cluster_cli.topology.backup import DatabaseBackup
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     SECOND,
+    DurationRange,
     FilePath,
     Milliseconds,
     Name,
     NodeKey,
     NodeName,
     Port,
-    Span,
     TextFormat,
     duration_text,
     text_or_number,
@@ -30,32 +30,32 @@ def server_value(value: object) -> int | str:
     return text_or_number(value)
 
 
-NAME_RULE = 'letters, digits, "_", "-" and ".", starting and ending with a letter, a digit or "_"'
-NAME_FORM = r"[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?"
-SchemaName = Annotated[str, TextFormat(NAME_FORM, "a schema's name", NAME_RULE, 64)]
-AccountName = Annotated[str, TextFormat(NAME_FORM, "an account's name", NAME_RULE, 32)]
+NAME_HINT = 'letters, digits, "_", "-" and ".", starting and ending with a letter, a digit or "_"'
+NAME_REGEX = r"[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?"
+SchemaName = Annotated[str, TextFormat(NAME_REGEX, "a schema name", NAME_HINT, 64)]
+AccountName = Annotated[str, TextFormat(NAME_REGEX, "an account name", NAME_HINT, 32)]
 ServerValue = Annotated[
     int | str,
     BeforeValidator(server_value, json_schema_input_type=float | bool | str),
     Field(json_schema_extra={"examples": [300, "64M", "ON"]}),
 ]
 VariableName = Annotated[str, TextFormat(r"[a-z][a-z0-9_]*", "a server variable", "such as max_connections", 64)]
-Share = Annotated[int, Field(ge=5, le=80, strict=True)]
-# A delay must be shorter than the week for which binary logs are kept, so that a delayed node can always fetch the
+MemoryPercent = Annotated[int, Field(ge=5, le=80, strict=True)]
+# Binary logs are kept for a week. A delay must be shorter than that, so that a delayed node can always fetch the
 # next changes.
-Delay = Annotated[int, Span("1m", "3d"), PlainSerializer(duration_text)]
-Lease = Annotated[int, Span("10s", "5m"), PlainSerializer(duration_text)]
-Behind = Annotated[int, Span("0s", "3d"), PlainSerializer(duration_text)]
+Delay = Annotated[int, DurationRange("1m", "3d"), PlainSerializer(duration_text)]
+Lease = Annotated[int, DurationRange("10s", "5m"), PlainSerializer(duration_text)]
+StandbyDelay = Annotated[int, DurationRange("0s", "3d"), PlainSerializer(duration_text)]
 
 
 DATABASE_PORT = 3306
-DOORBELL = 9200  # port of the "doorbell", the HTTP health check service on each database node
+DOORBELL_PORT = 9200  # port of cluster-doorbell, the HTTP health check service on each database node
 # Galera's ports for group traffic, full state transfers and incremental state transfers (Galera's documentation,
 # "Firewall settings").
-GROUP, STATE_TRANSFER, INCREMENTAL = 4567, 4444, 4568
+GALERA_GROUP_PORT, STATE_TRANSFER_PORT, INCREMENTAL_TRANSFER_PORT = 4567, 4444, 4568
 MODES = {"mariadb": ("galera", "replication"), "mysql": ("group_replication", "replication")}
-PROCESS = {"mariadb": "mariadbd", "mysql": "mysqld"}
-RESERVED = "cluster"  # prefix of the cluster's own accounts
+PROCESS_NAMES = {"mariadb": "mariadbd", "mysql": "mysqld"}
+RESERVED_PREFIX = "cluster"  # prefix of the cluster's own accounts
 REPLICATION_ACCOUNT = "cluster_replication"  # the account with which replicas log in, using a password
 
 
@@ -63,10 +63,10 @@ class DatabasePorts(Model):
     """Ports of a database on its load balancer."""
 
     write: Port = Field(
-        default=3306, description="Port of the load balancer that leads to the node that takes writes."
+        default=3306, description="Port on which the load balancer forwards to the node that accepts writes."
     )
     read: Port = Field(
-        default=3307, description="Port of the load balancer that leads to any node that is up to date."
+        default=3307, description="Port on which the load balancer forwards to any node that is up to date."
     )
 
 
@@ -78,13 +78,13 @@ class Account(Model):
     )
     rights: Literal["read", "write", "owner"] = Field(
         default="write",
-        description="Rights of the account. `read` can read rows, `write` can also change rows, and `owner` can "
-        "also create and change tables.",
+        description="Privileges of the account. `read` can read rows, `write` can also change rows, and `owner` "
+        "can also create and change tables.",
     )
 
 
 class SecondSite(Model):
-    """Makes a database the second site of another one. One site takes the writes, and the other follows it."""
+    """Makes a database the second site of another one. One site accepts writes, and the other replicates it."""
 
     of: Name = Field(
         description="Name of the first database. The second site inherits that database's engine, mode, ports, "
@@ -92,13 +92,13 @@ class SecondSite(Model):
     )
     witness: NodeName | None = Field(
         default=None,
-        description="Node at a third site. With a witness, a site takes writes only while it reaches the witness "
-        "or the other site. A site that is cut off therefore stops by itself, and the other one can be promoted "
-        "safely.",
+        description="Node at a third site. With a witness, a site accepts writes only while it can reach the "
+        "witness or the other site. A site that is cut off therefore stops accepting writes by itself, and the "
+        "other site can be promoted safely.",
     )
     lease: Lease = Field(
         default=10 * SECOND,
-        description="How long a site continues to take writes after it lost contact with the witness and with "
+        description="How long a site continues to accept writes after losing contact with both the witness and "
         "the other site. `cluster site promote` waits for this time. Only with a `witness`.",
     )
     hook: FilePath | None = Field(
@@ -148,14 +148,14 @@ class Database(Model):
     delayed: dict[NodeKey, Delay] = Field(
         default={},
         description="Nodes that apply writes late, each with its delay. Only in mode `replication`. During the "
-        "delay, such a node still has data that was deleted by mistake. It serves no reads, and takes writes only "
-        "if no other node can.",
+        "delay, such a node still has data that was deleted by mistake. It serves no reads, and accepts writes "
+        "only if no other node can.",
     )
-    standby: dict[NodeName, Behind] = Field(
+    standby: dict[NodeName, StandbyDelay] = Field(
         default={},
-        description="Nodes outside `nodes` that keep a copy of the database, each with the delay with which it "
-        "applies writes (`0s` for no delay). The copy is accessible only on the standby node itself. A node can "
-        "be the standby of several databases. Only for engine `mariadb`.",
+        description="Nodes outside `nodes` that keep a replica of the database, each with its replication delay "
+        "(`0s` for no delay). The replica is accessible only on the standby node itself. A node can be the "
+        "standby of several databases. Only for engine `mariadb`.",
     )
     spares: tuple[NodeName, ...] = Field(
         default=(),
@@ -165,7 +165,7 @@ class Database(Model):
     second_site: SecondSite | None = Field(
         default=None, description="Makes this database the second site of another one, for disaster recovery."
     )
-    memory_percent: Share = Field(
+    memory_percent: MemoryPercent = Field(
         default=40,
         description="Percentage of the node's memory that is used for the buffer pool "
         "(`innodb_buffer_pool_size`).",

@@ -1,4 +1,4 @@
-"""Types of the topology's fields, with messages for invalid values."""
+"""Define the types of the topology's fields, and the error messages for invalid values."""
 
 import re
 from collections.abc import Callable
@@ -12,16 +12,16 @@ from pydantic.json_schema import JsonSchemaValue
 from pydantic_core import CoreSchema, core_schema
 
 DURATION = re.compile(r"(\d{1,9}(?:\.\d{1,6})?)(ms|s|m|h|d)", re.ASCII)
-RANGE_FORM = r"\[([0-9]+|[a-z]):([0-9]+|[a-z])(:[0-9]+)?\]"
+RANGE_REGEX = r"\[([0-9]+|[a-z]):([0-9]+|[a-z])(:[0-9]+)?\]"
 UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
 SECOND, MINUTE, HOUR, DAY = 1000, 60_000, 3_600_000, 86_400_000  # durations are in milliseconds
 
 
-def shown(value: Any) -> str:
-    """Return a value for a message: short, on one line, and in quotes if it is text."""
+def format_value(value: Any) -> str:
+    """Format a value for a message. The result is short and on one line. Text is put in quotes."""
     if isinstance(value, str):
         text = value if len(value) <= 40 else value[:37] + "..."
-        return '"' + "".join(letter if letter.isprintable() else repr(letter)[1:-1] for letter in text) + '"'
+        return '"' + "".join(char if char.isprintable() else repr(char)[1:-1] for char in text) + '"'
     if isinstance(value, dict):
         return "a map"
     if isinstance(value, list):
@@ -31,101 +31,102 @@ def shown(value: Any) -> str:
 
 @dataclass(frozen=True)
 class TextFormat:
-    """The format of a text field, with the words for its error messages.
+    """The format of a text field, with the wording of its error messages.
 
     Attributes:
-        form: A regular expression that the whole text must match.
-        what: The name of the format in messages, for example "a host name".
-        rule: A description or an example of the format, for messages.
-        longest: The maximum number of characters.
-        hide_value: Whether messages omit the value. A user might have entered a secret instead of its name.
-        ranges: Whether the text can be written as a range such as `web[1:3]`, which is expanded before the check.
+        regex: A regular expression that the whole text must match.
+        noun: The name of the format in messages, for example "a host name".
+        hint: A description or an example of the format, for messages.
+        max_chars: The maximum number of characters.
+        hide_value: If true, messages omit the value, because a user might have entered a secret, not its name.
+        ranges: If true, the text can be a range such as `web[1:3]`. Ranges are expanded before the check.
     """
 
-    form: str
-    what: str
-    rule: str
-    longest: int = 255
+    regex: str
+    noun: str
+    hint: str
+    max_chars: int = 255
     hide_value: bool = False
     ranges: bool = False
 
     def check(self, value: str) -> str:
-        """Return the value. Raises ValueError with a message if it has another format."""
-        if not re.fullmatch(self.form, value, re.ASCII):
-            raise ValueError(f"{self.subject(value)} is not {self.what} ({self.rule})")
-        if len(value) > self.longest:
+        """Return the value if it matches the format and is not too long. Raises ValueError otherwise."""
+        if not re.fullmatch(self.regex, value, re.ASCII):
+            raise ValueError(f"{self.subject(value)} is not {self.noun} ({self.hint})")
+        if len(value) > self.max_chars:
             raise ValueError(
-                f"{self.subject(value)} is too long for {self.what} (at most {self.longest} characters)"
+                f"{self.subject(value)} is too long for {self.noun} (at most {self.max_chars} characters)"
             )
         return value
 
     def subject(self, value: str) -> str:
-        """Return the value as the beginning of a message."""
-        return "this value" if self.hide_value else shown(value)
+        """Return the subject of an error message: the quoted value, or "this value" if the value is hidden."""
+        return "this value" if self.hide_value else format_value(value)
 
     def __get_pydantic_core_schema__(self, source: Any, handler: GetCoreSchemaHandler) -> CoreSchema:
-        """Return the schema that checks the value after its type."""
+        """Return the pydantic schema, which checks the value's type first and its format afterwards."""
         text = core_schema.no_info_after_validator_function(self.check, handler(source))
         return core_schema.no_info_before_validator_function(self.check_number, text)
 
     def check_number(self, value: object) -> object:
-        """Return the value.
+        """Return the value unchanged.
 
-        Raises ValueError for a number that would not match the format even if it were quoted.
+        Raises ValueError for a number that would not match the format even if it were quoted. The type check
+        would otherwise give the useless hint to quote the number.
         """
-        if type(value) in (int, float) and not re.fullmatch(self.form, str(value), re.ASCII):
+        if type(value) in (int, float) and not re.fullmatch(self.regex, str(value), re.ASCII):
             subject = "this value" if self.hide_value else value
-            raise ValueError(f"{subject} is not {self.what} ({self.rule})")
+            raise ValueError(f"{subject} is not {self.noun} ({self.hint})")
         return value
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchemaValue:
         """Return the JSON Schema of the format, which editors use."""
-        pattern = f"^{self.form}$|{RANGE_FORM}" if self.ranges else f"^{self.form}$"
-        form = {"pattern": pattern, "maxLength": self.longest}
-        return handler(schema) | form | {"$comment": f"{self.what} ({self.rule})"}
+        pattern = f"^{self.regex}$|{RANGE_REGEX}" if self.ranges else f"^{self.regex}$"
+        constraints = {"pattern": pattern, "maxLength": self.max_chars}
+        return handler(schema) | constraints | {"$comment": f"{self.noun} ({self.hint})"}
 
 
 @dataclass(frozen=True)
-class Span:
-    """A duration between `least` and `most`. Both are written as in the topology, for example "10s"."""
+class DurationRange:
+    """The allowed range of a duration. `minimum` and `maximum` are written as in the topology, such as "10s"."""
 
-    least: str
-    most: str
+    minimum: str
+    maximum: str
 
     def check(self, value: object) -> int:
-        """Return a duration such as "500ms", "2s" or "1m" in milliseconds. Raises ValueError with a message."""
+        """Convert a duration such as "2s" to milliseconds. Raises ValueError if it is invalid or out of range."""
         duration = milliseconds(value)
         if duration is None:
             raise ValueError(
-                f"{shown(value)} is not a duration (a number with ms, s, m, h or d, such as 500ms or 2s)"
+                f"{format_value(value)} is not a duration (a number with ms, s, m, h or d, such as 500ms or 2s)"
             )
-        if not (milliseconds(self.least) or 0) <= duration <= (milliseconds(self.most) or 0):
-            raise ValueError(f"{value} is out of range (from {self.least} to {self.most})")
+        if not (milliseconds(self.minimum) or 0) <= duration <= (milliseconds(self.maximum) or 0):
+            raise ValueError(f"{value} is out of range (from {self.minimum} to {self.maximum})")
         return duration
 
     def __get_pydantic_core_schema__(self, source: Any, handler: GetCoreSchemaHandler) -> CoreSchema:
-        """Return the schema that converts the value before checking its type."""
+        """Return the pydantic schema, which converts the value to milliseconds before it checks the type."""
         return core_schema.no_info_before_validator_function(self.check, handler(source))
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchemaValue:
         """Return the JSON Schema of the duration, which editors use."""
-        what = f"a duration from {self.least} to {self.most}"
+        description = f"a duration from {self.minimum} to {self.maximum}"
         return {
             "type": "string",
             "pattern": f"^{DURATION.pattern}$",
             "examples": ["500ms", "2s"],
-            "$comment": what,
+            "$comment": description,
         }
 
 
 def milliseconds(value: object) -> int | None:
-    """Return a duration in milliseconds; None if the value is not a duration."""
+    """Convert a duration such as "2s" to milliseconds. Return None if the value is not a duration."""
     match = DURATION.fullmatch(value) if isinstance(value, str) else None
     return round(float(match[1]) * UNIT_SECONDS[match[2]] * SECOND) if match else None
 
 
 def mebibytes(size: str) -> int:
-    """Return a size such as 512m or 2g in MiB."""
+    """Convert a size such as "512m" or "2g" to MiB."""
     return int(size[:-1]) * (1024 if size.endswith("g") else 1)
 
 
@@ -136,18 +137,18 @@ def duration_text(value: int) -> str:
 
 
 def require_text(value: object) -> object:
-    """Return the value if it is text. Raises ValueError otherwise: `ipaddress` would read 5 as 0.0.0.5."""
+    """Return the value. Raises ValueError if it is not text, because `ipaddress` would read 5 as 0.0.0.5."""
     if not isinstance(value, str):
-        raise ValueError(f"must be text such as 10.0.0.11, not {shown(value)}")
+        raise ValueError(f"must be text such as 10.0.0.11, not {format_value(value)}")
     return value
 
 
-def ip_validator(parse: Callable[[str], Any], what: str, example: str) -> Callable[[object], Any]:
+def ip_validator(parse: Callable[[str], Any], noun: str, example: str) -> Callable[[object], Any]:
     """Return a validator for IPv4 and IPv6 addresses or networks.
 
     Args:
         parse: The function that converts the text, for example `ip_address`.
-        what: The name of the expected value in the error message.
+        noun: The name of the expected value in the error message.
         example: An example of a valid value, for the error message.
     """
 
@@ -155,24 +156,26 @@ def ip_validator(parse: Callable[[str], Any], what: str, example: str) -> Callab
         try:
             return parse(str(require_text(value)))
         except ValueError:
-            raise ValueError(f"{shown(value)} is not {what} ({example})") from None
+            raise ValueError(f"{format_value(value)} is not {noun} ({example})") from None
 
     return check
 
 
 def require_prefix(value: object) -> object:
-    """Return the value if it has a prefix length. Raises ValueError otherwise: `ipaddress` would assume /32."""
+    """Return the value. Raises ValueError if it has no prefix length, because `ipaddress` would assume /32."""
     if not isinstance(value, str) or "/" not in value:
-        raise ValueError(f"must be an address with its prefix, such as 192.0.2.5/24, not {shown(value)}")
+        raise ValueError(
+            f"must be an address with a prefix length, such as 192.0.2.5/24, not {format_value(value)}"
+        )
     return value
 
 
 def text_or_number(value: object) -> int | str:
-    """Return the value of a kernel setting: a line of text, or a whole number."""
+    """Return the value of a setting if it is one line of text or a whole number. Raises ValueError otherwise."""
     if isinstance(value, bool) or not isinstance(value, int | str):
-        raise ValueError(f"must be a whole number or text, not {shown(value)} (quote it to make it text)")
+        raise ValueError(f"must be a whole number or text, not {format_value(value)} (quote it to make it text)")
     if isinstance(value, str) and not value.isprintable():
-        raise ValueError(f"{shown(value)} has characters that are not printable (use one line of text)")
+        raise ValueError(f"{format_value(value)} has characters that are not printable (use one line of text)")
     return value
 
 
@@ -186,15 +189,17 @@ NAME = TextFormat(
 
 @dataclass(frozen=True)
 class HostFormat(TextFormat):
-    """The name of a machine (RFC 1123 section 2.1), as one label or with its domain, in lower case."""
+    """The format of a node's name: a lower-case host name (RFC 1123 section 2.1), with or without a domain."""
 
     def check(self, value: str) -> str:
-        """Return the value. Raises ValueError with a message that suggests a similar valid name, if any."""
+        """Return the value if it is valid. Otherwise raise ValueError, and suggest a valid name if possible."""
         if is_address(value):
-            raise ValueError(f"{shown(value)} is an address, not a name (write node1: {{address: {value}}})")
+            raise ValueError(
+                f"{format_value(value)} is an address, not a name (write `node1: {{address: {value}}}`)"
+            )
         suggestion = value.lower().replace("_", "-").strip("-.")
-        if suggestion != value and re.fullmatch(self.form, suggestion, re.ASCII):
-            raise ValueError(f"{shown(value)} is not {self.what} (write {suggestion})")
+        if suggestion != value and re.fullmatch(self.regex, suggestion, re.ASCII):
+            raise ValueError(f"{format_value(value)} is not {self.noun} (write {suggestion})")
         return super().check(value)
 
 
@@ -202,16 +207,18 @@ LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 HOST_NAME = HostFormat(
     rf"(?=.*[a-z]){LABEL}(\.{LABEL})*",
     "a valid host name",
-    'lower-case letters, digits and "-", at most 63, also with a domain: web1.example.com',
+    'lower-case letters, digits and "-", at most 63 per label, such as web1 or web1.example.com',
     100,
     ranges=True,
 )
 SECRET = TextFormat(
     r"[a-z][a-z0-9_.-]*", "the name of a secret", "such as alert_mail_password", 100, hide_value=True
 )
-# Markers for type annotations. NODE marks the name of a node that must exist; KEY marks other names of nodes.
-NODE, KEY = "node", "key"
-PATH_LETTERS = r"[^\s\"';{}\\\x00-\x1f\x7f]"
+# Markers for type annotations. NODE_MARK marks a reference to a node that must exist. NODE_KEY_MARK marks all
+# other node names, such as the keys under `nodes`.
+NODE_MARK, NODE_KEY_MARK = "node", "key"
+# Regular expressions from which the formats below are built.
+PATH_CHARACTER = r"[^\s\"';{}\\\x00-\x1f\x7f]"
 HOST = r"[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?"
 PORT = r"([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
 IPV6 = r"[0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*"
@@ -219,8 +226,8 @@ USER = r"[A-Za-z_][A-Za-z0-9_.-]{0,31}"
 PUBLIC_KEY = r"(ssh|ecdsa|sk-ssh|sk-ecdsa)-[a-z0-9@.-]+ [A-Za-z0-9+/=]{16,}"
 
 Name = Annotated[str, NAME]
-NodeKey = Annotated[str, HOST_NAME, KEY]  # the name of a node that the rule `nodes_exist` does not check
-NodeName = Annotated[str, HOST_NAME, NODE]
+NodeKey = Annotated[str, HOST_NAME, NODE_KEY_MARK]  # a node name that `check_nodes_exist` ignores
+NodeName = Annotated[str, HOST_NAME, NODE_MARK]
 Port = Annotated[int, Field(ge=1, le=65535, strict=True)]
 IPAddress = IPv4Address | IPv6Address
 IPNetwork = IPv4Network | IPv6Network
@@ -232,7 +239,7 @@ AnyAddress = Annotated[
 AnySubnet = Annotated[
     IPNetwork,
     BeforeValidator(
-        ip_validator(ip_network, "an IP network", "its first address and a prefix, such as 10.0.0.0/24")
+        ip_validator(ip_network, "an IP network", "a network address and a prefix length, such as 10.0.0.0/24")
     ),
 ]
 IPv6 = Annotated[IPv6Address, BeforeValidator(require_text)]
@@ -240,9 +247,9 @@ IPv6Subnet = Annotated[IPv6Network, BeforeValidator(require_text)]
 InterfaceAddress = Annotated[
     IPv4Interface, BeforeValidator(require_prefix), Field(json_schema_extra={"examples": ["192.0.2.5/24"]})
 ]
-Milliseconds = Annotated[int, Span("1ms", "1d"), PlainSerializer(duration_text)]
-# VRRP counts in hundredths of a second, with twelve bits (RFC 5798 section 5.2.7).
-AdvertInterval = Annotated[int, Span("10ms", "40s"), PlainSerializer(duration_text)]
+Milliseconds = Annotated[int, DurationRange("1ms", "1d"), PlainSerializer(duration_text)]
+# VRRP sends the interval as a 12-bit number of centiseconds, which sets these limits (RFC 5798 section 5.2.7).
+AdvertInterval = Annotated[int, DurationRange("10ms", "40s"), PlainSerializer(duration_text)]
 SecretName = Annotated[str, SECRET]
 Setting = Annotated[
     int | str, BeforeValidator(text_or_number), Field(json_schema_extra={"examples": [1, "1024 65000"]})
@@ -252,18 +259,20 @@ SettingName = Annotated[
 ]
 UrlPath = Annotated[
     str,
-    TextFormat(f"/{PATH_LETTERS}*", "a path", "with a leading slash, without spaces or quotes, such as /healthz"),
+    TextFormat(
+        f"/{PATH_CHARACTER}*", "a path", "with a leading slash, without spaces or quotes, such as /healthz"
+    ),
 ]
-Url = Annotated[str, TextFormat(f"https?://{PATH_LETTERS}+", "a URL", "such as http://127.0.0.1:3000")]
+Url = Annotated[str, TextFormat(f"https?://{PATH_CHARACTER}+", "a URL", "such as http://127.0.0.1:3000")]
 ApplicationUrl = Annotated[
-    str, TextFormat(f"(https?|grpc)://{PATH_LETTERS}+", "a URL", "such as http://127.0.0.1:3000")
+    str, TextFormat(f"(https?|grpc)://{PATH_CHARACTER}+", "a URL", "such as http://127.0.0.1:3000")
 ]
 HostName = Annotated[str, TextFormat(HOST, "a host name", "such as ntp.example.com or 10.0.0.1")]
 SshHost = Annotated[
     str,
     TextFormat(
         rf"({HOST}|\[{IPV6}\])(:{PORT})?|{IPV6}",
-        "where SSH connects",
+        "an SSH destination",
         "host or host:port, such as 198.51.100.60:2201",
         ranges=True,
     ),
@@ -296,7 +305,10 @@ PublicKey = Annotated[
     ),
 ]
 HostKey = Annotated[
-    str, TextFormat(PUBLIC_KEY, "a host key", "as in known_hosts without the host: ssh-ed25519 AAAA...", 16384)
+    str,
+    TextFormat(
+        PUBLIC_KEY, "a host key", "a known_hosts entry without the host, such as ssh-ed25519 AAAA...", 16384
+    ),
 ]
 FilePath = Annotated[
     str,
@@ -304,7 +316,8 @@ FilePath = Annotated[
     Field(json_schema_extra={"examples": ["~/.ssh/id_ed25519"]}),
 ]
 ProgramPath = Annotated[
-    str, TextFormat(r"/[A-Za-z0-9_./+-]+", "a program on the nodes", "its full path: /usr/local/sbin/move-address")
+    str,
+    TextFormat(r"/[A-Za-z0-9_./+-]+", "a program path", "an absolute path, such as /usr/local/sbin/move-address"),
 ]
 Folder = Annotated[
     str,
@@ -313,10 +326,10 @@ Folder = Annotated[
 ]
 ConfigLines = Annotated[
     str,
-    TextFormat(r"[^\x00-\x08\x0b-\x1f\x7f]+", "lines of a configuration", "without control characters", 32768),
+    TextFormat(r"[^\x00-\x08\x0b-\x1f\x7f]+", "configuration text", "lines without control characters", 32768),
 ]
 ServerOptions = Annotated[
-    str, TextFormat(r"[^\x00-\x1f\x7f#;{}]+", "parameters of a server", "one line, such as maxconn 100")
+    str, TextFormat(r"[^\x00-\x1f\x7f#;{}]+", "a line of server parameters", "such as maxconn 100")
 ]
 Rate = Annotated[
     str,
@@ -343,17 +356,17 @@ Interface = Annotated[
 
 
 def host_port(address: object, port: int) -> str:
-    """Return an address with a port, with IPv6 in brackets (RFC 3986 section 3.2.2)."""
+    """Return "address:port". An IPv6 address is put in brackets (RFC 3986 section 3.2.2)."""
     return f"[{address}]:{port}" if ":" in str(address) else f"{address}:{port}"
 
 
-def checked_name(value: str) -> str:
-    """Return the value if it is a valid name (a DNS label, RFC 1123). Raises ValueError with a message."""
+def validate_name(value: str) -> str:
+    """Return the value if it is a valid name (a DNS label, RFC 1123). Raises ValueError otherwise."""
     return NAME.check(value)
 
 
 def is_address(value: str) -> bool:
-    """Return whether a host name is an IP address."""
+    """Return whether the text is an IP address rather than a host name."""
     try:
         ip_address(value)
     except ValueError:

@@ -1,4 +1,4 @@
-"""Frontends of load balancers: ports that clients connect to, their certificates and routes."""
+"""Define load balancer frontends (the ports that clients connect to), with their certificates and routes."""
 
 from typing import Annotated, Literal
 
@@ -9,21 +9,23 @@ from cluster_cli.topology.fields import AnyAddress, ConfigLines, FilePath, Name,
 
 
 class ServerCertificate(Model):
-    """A certificate of a frontend: from the cluster's CA, from ACME, or your own."""
+    """A frontend's certificate. It comes from the cluster's CA, from an ACME service, or from your own file."""
 
     names: tuple[NamePattern, ...] = Field(
         default=(),
         description="Host names for which the certificate is valid, such as `shop.example.com` or "
-        "`*.example.com`. The names and addresses of the node and the virtual IPs are always included.",
+        "`*.example.com`. The certificate always includes the names and addresses of the node and of the virtual "
+        "IPs.",
     )
     certificate: FilePath | None = Field(
         default=None,
-        description="File with your own certificate and its chain (PEM), used instead of one from the cluster's "
-        "CA.",
+        description="File with your own certificate and its chain (PEM). It is used instead of a certificate from "
+        "the cluster's CA.",
     )
     key: FilePath | None = Field(
         default=None,
-        description="Private key (PEM) for `certificate`. The file can be plain, or encrypted with ansible-vault.",
+        description="File with the private key (PEM) for `certificate`. The file can be unencrypted, or encrypted "
+        "with ansible-vault.",
     )
     acme: bool = Field(
         default=False, description="Whether the certificate comes from the ACME service in section `certificates`."
@@ -35,19 +37,19 @@ class Tls(ServerCertificate):
 
     certificates: tuple[ServerCertificate, ...] = Field(
         default=(),
-        description="Additional certificates. A client gets the certificate that has the name it asks for (SNI). "
-        "For all other names, it gets the main certificate of `tls`.",
+        description="Additional certificates. A client gets the certificate that matches the host name it "
+        "requests (SNI). If none matches, the client gets the main certificate, which `tls` itself defines.",
     )
-    minimum: Literal["1.2", "1.3"] = Field(default="1.2", description="Minimum version of TLS.")
+    minimum: Literal["1.2", "1.3"] = Field(default="1.2", description="Minimum TLS version.")
 
     @property
     def all_certificates(self) -> tuple[ServerCertificate, ...]:
-        """Return all certificates. The first is the default for names that no other certificate has."""
+        """Return all certificates. The first is the default, which is used if no other matches the host name."""
         return (self, *self.certificates)
 
 
 class Route(Model):
-    """A rule that sends the requests for certain hosts and paths to their own backend."""
+    """A rule that sends the requests for certain hosts and paths to a specific backend."""
 
     hosts: Annotated[tuple[NamePattern, ...], Field(min_length=1)] | None = Field(
         default=None,
@@ -70,21 +72,21 @@ class Frontend(Model):
         default=None, description="Virtual IP to listen on. Default: all addresses."
     )
     mode: Literal["http", "tcp"] = Field(
-        default="http", description="Whether HTTP requests or TCP connections are balanced."
+        default="http", description="`http` balances HTTP requests, and `tcp` balances TCP connections."
     )
     backend: Name | None = Field(
         default=None, description="Backend that receives the traffic that matches none of the `routes`."
     )
     redirect: Name | None = Field(
         default=None,
-        description="Name of a frontend with TLS to which clients are redirected; use it instead of `backend`. "
+        description="Name of a TLS frontend to which clients are redirected. Set this field instead of `backend`. "
         "If that frontend is on port 443, it also sends an HSTS header, so that browsers always use TLS. "
         "Requests that match one of the `routes` are not redirected.",
     )
     routes: tuple[Route, ...] = Field(
         default=(),
-        description="Backends for certain hosts and paths. The order of the list does not matter: the route with "
-        "the most specific host applies, and among those the route with the longest path.",
+        description="Backends for certain hosts and paths. The order of the list does not matter. If several "
+        "routes match, the route with the most specific host wins. In a tie, the longest path wins.",
     )
     tls: Tls | None = Field(
         default=None,
@@ -99,10 +101,10 @@ class Frontend(Model):
     accept_proxy: bool = Field(
         default=False,
         description="Whether clients are other proxies that begin each connection with the PROXY protocol. "
-        "Connections without it are refused.",
+        "If true, connections without a PROXY header are refused.",
     )
     config: ConfigLines | None = Field(
         default=None,
-        description="Your own configuration lines for the frontend. They are added to its section of haproxy.cfg, "
-        "or to its `server` blocks of nginx.conf. haproxy or nginx checks the lines before they are used.",
+        description="Your own configuration lines for the frontend. They are added to its section in haproxy.cfg, "
+        "or to its `server` blocks in nginx.conf. haproxy or nginx checks the lines before they are used.",
     )

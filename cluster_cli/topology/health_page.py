@@ -1,4 +1,4 @@
-"""The default path of health checks."""
+"""Find the URL path that a backend's health checks request by default."""
 
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
@@ -7,15 +7,15 @@ DEFAULT_HEALTH_PATH = "/healthz"
 
 
 def health_path(topology: Topology, backend: Backend) -> str:
-    """Return the health page of a backend's web service; /healthz if the cluster does not manage the service."""
+    """Return the `health_path` of a backend's web servers, or /healthz if the cluster does not manage them."""
     return managed_health_path(topology, backend) or DEFAULT_HEALTH_PATH
 
 
 def managed_health_path(topology: Topology, backend: Backend) -> str | None:
-    """Return the health page of a backend's web service; None if the cluster does not manage the service."""
-    pages = (
+    """Return the `health_path` of a backend's web servers, or None if the cluster does not manage them."""
+    paths = (
         web.health_path
         for web in topology.web.values()
         if {(node, web.port) for node in web.nodes} & set(backend.node_ports)
     )
-    return next(pages, None)
+    return next(paths, None)

@@ -1,4 +1,4 @@
-"""The section `load_balancers` of the topology: engine, virtual IPs and statistics."""
+"""Define the topology's `load_balancers` section, which sets the engine, virtual IPs and statistics."""
 
 from typing import Annotated, Literal
 
@@ -25,24 +25,25 @@ class VirtualIp(Model):
     """An address that moves between the nodes of a load balancer by VRRP (RFC 5798)."""
 
     address: AnyAddress = Field(
-        description="Address that clients use: IPv4 or IPv6, in any network in which the nodes have addresses."
+        description="IPv4 or IPv6 address that clients use. It can be in any network that the nodes are on."
     )
     interface: Interface | None = Field(
         default=None,
         description="Interface that gets the virtual IP. Default: the interface that has the node's address in "
-        "the same network. Required if the virtual IP is outside the networks of the topology.",
+        "the same network. Required if the virtual IP is outside the topology's networks.",
     )
     prefix: Annotated[int, Field(ge=1, le=128, strict=True)] | None = Field(
         default=None,
-        description="Prefix length. Default: that of the network that contains the address. Outside the networks "
-        "of the topology, the default is 32 for IPv4 and 128 for IPv6.",
+        description="Prefix length. Default: the prefix length of the network that contains the address. If the "
+        "address is outside the topology's networks, the default is 32 for IPv4 and 128 for IPv6.",
     )
     prefer: NodeKey | None = Field(
         default=None, description="Node that holds the address when all nodes are healthy."
     )
     router_id: Annotated[int, Field(ge=1, le=255, strict=True)] | None = Field(
         default=None,
-        description="Virtual router ID (VRID), unique in the network. Default: the last octet of the address.",
+        description="Virtual router ID (VRID), which must be unique in the network. Default: the last octet of "
+        "an IPv4 address; for IPv6, a number derived from the address.",
     )
     config: ConfigLines | None = Field(
         default=None,
@@ -62,16 +63,17 @@ class Vrrp(Model):
         default="unicast", description="How VRRP advertisements are sent."
     )
     preempt: bool = Field(
-        default=True, description="Whether a preferred node takes its address back when it returns."
+        default=True, description="Whether a preferred node takes its virtual IP back after it recovers."
     )
     interface: Interface | None = Field(
-        default=None, description="Network interface on which VRRP runs. Default: the one with the node's address."
+        default=None,
+        description="Network interface on which VRRP runs. Default: the interface that has the node's address.",
     )
     notify: ProgramPath | None = Field(
         default=None,
-        description="Path of your own program on the nodes, which keepalived calls at each state change, for "
-        "example to move the address through the API of a cloud. Its arguments are the word `INSTANCE`, the name "
-        "of the virtual IP, the new state (`MASTER`, `BACKUP`, `FAULT` or `STOP`) and the priority.",
+        description="Path of your own program on the nodes. keepalived calls it at each state change, for example "
+        "to move the address with a cloud provider's API. The program's arguments are the word `INSTANCE`, the "
+        "name of the virtual IP, the new state (`MASTER`, `BACKUP`, `FAULT` or `STOP`) and the priority.",
     )
     config: ConfigLines | None = Field(
         default=None,
@@ -99,7 +101,8 @@ class LoadBalancer(Model):
     engine: Literal["haproxy", "nginx"] = Field(default="haproxy", description="Load balancing software.")
     nodes: Annotated[NodeList, Field(max_length=16)] = Field(description="Nodes that run the load balancer.")
     virtual_ips: tuple[VirtualIp, ...] = Field(
-        default=(), description="Virtual IPs. If two of them prefer different nodes, both nodes receive traffic."
+        default=(),
+        description="Virtual IPs. If two virtual IPs prefer different nodes, both nodes receive traffic.",
     )
     vrrp: Vrrp = Field(default_factory=Vrrp, description="VRRP settings.")
     frontends: dict[Name, Frontend] = Field(default={}, description="Ports that clients connect to.")

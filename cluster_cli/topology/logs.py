@@ -1,20 +1,30 @@
-"""The section `logs` of the topology: receivers, retention, and external systems."""
+"""Define the topology's `logs` section, which sets the receiving nodes, the retention and external systems."""
 
 from typing import Annotated
 
 from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import DAY, FilePath, Name, SecretName, Size, Span, TextFormat, Url, duration_text
+from cluster_cli.topology.fields import (
+    DAY,
+    DurationRange,
+    FilePath,
+    Name,
+    SecretName,
+    Size,
+    TextFormat,
+    Url,
+    duration_text,
+)
 
-LOGS_PORT = 2514  # RELP over mutual TLS, which has no registered port
-Kept = Annotated[int, Span("1d", "3650d"), PlainSerializer(duration_text)]
+LOGS_PORT = 2514  # for RELP over mutual TLS; RELP has no registered port
+LogRetention = Annotated[int, DurationRange("1d", "3650d"), PlainSerializer(duration_text)]
 Index = Annotated[
     str,
     TextFormat(
         r"[a-z0-9]([a-z0-9_.-]|%[YmdHGV])*",
         "an index",
-        'lower-case letters, digits, "_", "-", "." and the date as %Y, %m, %d, such as cluster-%Y.%m.%d',
+        'lower-case letters, digits, "_", "-", "." and the date codes %Y, %m and %d, such as cluster-%Y.%m.%d',
     ),
     Field(json_schema_extra={"examples": ["cluster-%Y.%m.%d"]}),
 ]
@@ -42,7 +52,7 @@ class Endpoint(Model):
         default=None,
         description="File with the CA certificate of the endpoint. Default: the CAs that the node trusts.",
     )
-    user: str | None = Field(default=None, description="User name.")
+    user: str | None = Field(default=None, description="User name with which to log in to the endpoint.")
     password: SecretName | None = Field(default=None, description="Name of the secret with the user's password.")
     api_key: SecretName | None = Field(
         default=None, description="Name of the secret with an Elasticsearch API key, in its encoded form."
@@ -63,7 +73,7 @@ class Endpoint(Model):
 
     @property
     def secret(self) -> str | None:
-        """Return the name of the secret for authentication."""
+        """Return the name of the secret with the password, the API key or the token, if one is set."""
         return self.password or self.api_key or self.token
 
 
@@ -71,16 +81,16 @@ class Logs(Model):
     """Central collection of the logs of all nodes."""
 
     nodes: Annotated[NodeList, Field(max_length=2)] = Field(
-        description="Nodes that receive and keep the logs, over mutual TLS. Two nodes keep two copies."
+        description="Nodes that receive the logs over mutual TLS and store them. Each node keeps its own copy."
     )
-    keep: Kept = Field(default=30 * DAY, description="How long logs are kept.")
-    keep_security: Kept = Field(
+    keep: LogRetention = Field(default=30 * DAY, description="How long logs are kept.")
+    keep_security: LogRetention = Field(
         default=180 * DAY, description="How long records of logins, sudo and configuration changes are kept."
     )
     keep_size: Size | None = Field(
         default=None,
         description="Maximum disk space for logs on each node that receives them. The oldest logs are removed "
-        "first, and records of logins, sudo and configuration changes last. Default: no limit.",
+        "first. Records of logins, sudo and configuration changes are removed last. Default: no limit.",
     )
     queue: Size = Field(
         default="1g",
@@ -89,6 +99,6 @@ class Logs(Model):
     )
     ship: dict[Name, Endpoint] = Field(
         default={},
-        description="External systems that also receive all new logs, by name. Each receiver forwards its logs "
-        "to them.",
+        description="External systems that also receive all new logs, by name. Each receiving node forwards its "
+        "logs to these systems.",
     )

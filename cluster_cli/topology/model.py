@@ -1,4 +1,4 @@
-"""The topology as frozen, typed models. The descriptions of the fields are their documentation."""
+"""Define the topology as frozen, typed models. The field descriptions become the reference documentation."""
 
 from typing import Annotated, Literal
 
@@ -56,7 +56,7 @@ class Network(Model):
     ipv6_subnet: IPv6Subnet | None = Field(
         default=None,
         description="IPv6 subnet for the addresses at which clients reach the load balancers. Nodes reach each "
-        "other by IPv4. Not for labs.",
+        "other over IPv4. Labs do not support this field.",
     )
 
 
@@ -66,8 +66,8 @@ class Ssh(Model):
     user: UserName | None = Field(default=None, description="User to log in as. Default: `admin`.")
     host: SshHost | None = Field(
         default=None,
-        description="Host to which the control machine connects with SSH, if it is not the node's address; for "
-        "example, a floating (NAT) address. The format is `host` or `host:port`.",
+        description="Host to which the control machine connects with SSH instead of the node's address, for "
+        "example a floating (NAT) address. The format is `host` or `host:port`.",
     )
     port: Port | None = Field(default=None, description="Port of the SSH server. Default: 22.")
     key: FilePath | None = Field(
@@ -85,7 +85,7 @@ class Ssh(Model):
     )
 
 
-# Debian 12, Debian 13, and Debian unstable.
+# These are the code names of Debian 12, Debian 13 and Debian unstable.
 Release = Literal["bookworm", "trixie", "sid"]
 
 
@@ -98,13 +98,13 @@ class Lab(Model):
     )
     image: Image | None = Field(
         default=None,
-        description="Base image of the nodes, such as `registry.example.com/debian:12`. Default: built from "
-        "Debian packages, without an image registry.",
+        description="Base image of the nodes, such as `registry.example.com/debian:12`. Default: an image that is "
+        "built from Debian packages, so no image registry is needed.",
     )
     distance: Distance | None = Field(
         default=None,
-        description="Delay and loss of packets between nodes whose `site` differs, including their virtual IPs. "
-        "Nodes without a site and the control machine are not affected. Ignored for existing machines.",
+        description="Packet delay and packet loss between nodes whose `site` differs, including their virtual "
+        "IPs. The control machine and nodes without a site are not affected. Ignored for existing machines.",
     )
 
 
@@ -119,7 +119,7 @@ class Node(Model):
     ipv6_address: IPv6 | None = Field(
         default=None, description="IPv6 address of the node in `network.ipv6_subnet`."
     )
-    site: Name | None = Field(default=None, description="Location, such as a rack, a room or a datacenter.")
+    site: Name | None = Field(default=None, description="Location, such as a rack, a room or a data centre.")
     weight: Weight = Field(
         default=1,
         description="Load balancing weight, which sets the node's share of the traffic in its backends. With 0, "
@@ -127,9 +127,9 @@ class Node(Model):
     )
     drained: bool = Field(
         default=False,
-        description="Whether load balancers send the node no new requests, whatever its weight. A drained load "
-        "balancer node gets virtual IPs only if no other node can hold them. `cluster node drain` sets "
-        "this field.",
+        description="If true, load balancers send no new requests to the node, whatever its weight. If the node "
+        "is itself a load balancer, it gets virtual IPs only if no other node can hold them. `cluster node drain` "
+        "sets this field.",
     )
     addresses: Addresses = Field(
         default_factory=Addresses,
@@ -141,7 +141,7 @@ class Node(Model):
         description="Network interfaces that the cluster configures with systemd-networkd. Interfaces that are "
         "not listed are not changed.",
     )
-    routes: tuple[Route, ...] = Field(default=(), description="Static routes over the interfaces in `interfaces`.")
+    routes: tuple[Route, ...] = Field(default=(), description="Static routes that use the node's `interfaces`.")
     take_over: bool = Field(
         default=False,
         description="Whether `cluster` may configure interfaces that ifupdown, NetworkManager or netplan "
@@ -149,8 +149,8 @@ class Node(Model):
     )
     release: Release | None = Field(
         default=None,
-        description="Debian release of this lab node, if it differs from `lab.release`. Not for existing "
-        "machines.",
+        description="Debian release of this lab node, if it differs from `lab.release`. Existing machines do "
+        "not support this field.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH settings that differ for this node.")
 
@@ -168,7 +168,7 @@ class System(Model):
         default={}, description="Kernel parameters (sysctl) for every node, by name."
     )
     admin_keys: tuple[PublicKey, ...] = Field(
-        default=(), description="Public SSH keys that may log in as the admin user."
+        default=(), description="Public SSH keys that are authorised for the admin user."
     )
 
 
@@ -178,8 +178,8 @@ class Time(Model):
     servers: NodeList = Field(description="Nodes that serve time (NTP) to the other nodes.")
     upstream: tuple[HostName, ...] = Field(
         default=(),
-        description="External time servers. Without any, the clocks of existing machines agree with each other, "
-        "but drift away from the true time.",
+        description="External time servers. If none are set, the clocks of existing machines agree with each "
+        "other, but drift away from the true time.",
     )
 
 
@@ -195,8 +195,8 @@ class Topology(Model):
     network: Network = Field(default_factory=Network, description="The network of the nodes.")
     networks: Networks = Field(
         default_factory=Networks,
-        description="Additional networks: `management` for SSH, statistics and monitoring, `service` for "
-        "frontends and virtual IPs, and `storage`, which no service uses yet. Without them, all traffic uses "
+        description="Additional networks. `management` is for SSH, statistics and monitoring. `service` is for "
+        "frontends and virtual IPs. Nothing uses `storage` yet. Without additional networks, all traffic uses "
         "`network`.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH access to the nodes.")
@@ -204,7 +204,7 @@ class Topology(Model):
     nodes: Annotated[dict[NodeKey, Node], Field(min_length=1)] = Field(description="The nodes, by name.")
     node_defaults: Node = Field(
         default_factory=Node,
-        description="Default settings of all nodes. A setting of a node overrides its default.",
+        description="Default settings of all nodes. A node's own setting overrides the default.",
     )
     system: System = Field(default_factory=System, description="Operating system settings of all nodes.")
     time: Time | None = Field(default=None, description="Time synchronisation.")
@@ -246,11 +246,11 @@ class Topology(Model):
     logs: Logs | None = Field(default=None, description="Central collection of the logs of all nodes.")
     playbooks: dict[Name, Playbook] = Field(
         default={},
-        description="Your own Ansible playbooks, by name. Playbooks that run before or after the same stage run "
-        "in the order in which they are listed.",
+        description="Your own Ansible playbooks, by name. If several playbooks are attached to the same point "
+        "before or after a stage, they run in the listed order.",
     )
 
     @property
     def is_lab(self) -> bool:
-        """Return whether a container engine creates the nodes."""
+        """Return whether the cluster is a lab, in which the nodes are containers."""
         return self.provider != "existing"

@@ -1,4 +1,4 @@
-"""The section `monitoring` of the topology: monitoring nodes, thresholds and receivers of notifications."""
+"""Define the topology's `monitoring` section, which sets the nodes, alert thresholds and alert receivers."""
 
 from typing import Annotated, Literal
 
@@ -9,30 +9,30 @@ from cluster_cli.topology.fields import (
     DAY,
     HOUR,
     SECOND,
+    DurationRange,
     HostName,
     Name,
     Port,
     SecretName,
-    Span,
     TextFormat,
     Url,
     duration_text,
 )
 
-# Usual ports of these programs (the Prometheus wiki, "Default port allocations").
+# These are the programs' default ports (see "Default port allocations" in the Prometheus wiki).
 PROMETHEUS_PORT, ALERTMANAGER_PORT, GOSSIP_PORT = 9090, 9093, 9094
-GRAFANA_PORT = 3000  # Grafana's documentation, "http_port"
+GRAFANA_PORT = 3000  # see "http_port" in Grafana's documentation
 NODE_PORT, BALANCER_PORT, DATABASE_SERVER_PORT, PROBER_PORT = 9100, 9101, 9104, 9115
-MONITORING_ACCOUNT = "prometheus"  # the account of monitoring on the nodes and in databases
+MONITORING_ACCOUNT = "prometheus"  # the account that monitoring uses on the nodes and in databases
 
 Severity = Literal["critical", "warning"]
 CRITICAL: Severity = "critical"
-Interval = Annotated[int, Span("1s", "5m"), PlainSerializer(duration_text)]
-Patience = Annotated[int, Span("2s", "1h"), PlainSerializer(duration_text)]
-Retention = Annotated[int, Span("1h", "400d"), PlainSerializer(duration_text)]
-Offset = Annotated[int, Span("1ms", "10s"), PlainSerializer(duration_text)]
-Latency = Annotated[int, Span("10ms", "5m"), PlainSerializer(duration_text)]
-Ahead = Annotated[int, Span("6h", "7d"), PlainSerializer(duration_text)]
+Interval = Annotated[int, DurationRange("1s", "5m"), PlainSerializer(duration_text)]
+AlertDelay = Annotated[int, DurationRange("2s", "1h"), PlainSerializer(duration_text)]
+Retention = Annotated[int, DurationRange("1h", "400d"), PlainSerializer(duration_text)]
+ClockOffset = Annotated[int, DurationRange("1ms", "10s"), PlainSerializer(duration_text)]
+Latency = Annotated[int, DurationRange("10ms", "5m"), PlainSerializer(duration_text)]
+ForecastPeriod = Annotated[int, DurationRange("6h", "7d"), PlainSerializer(duration_text)]
 Percent = Annotated[int, Field(ge=1, le=99, strict=True)]
 MailAddress = Annotated[
     str,
@@ -42,11 +42,11 @@ MailAddress = Annotated[
 
 
 class Webhook(Model):
-    """A URL that receives alerts as JSON (Alertmanager's documentation, "webhook_config")."""
+    """A URL that receives alerts as JSON (see "webhook_config" in Alertmanager's documentation)."""
 
     url: Url | None = Field(default=None, description="URL that receives the alerts.")
     url_secret: SecretName | None = Field(
-        default=None, description="Name of the secret with the URL, instead of `url`."
+        default=None, description="Name of the secret with the URL. Set this field instead of `url`."
     )
     token: SecretName | None = Field(
         default=None, description="Name of the secret with a bearer token (RFC 6750)."
@@ -60,7 +60,7 @@ class Email(Model):
     sender: MailAddress = Field(description="Address of the sender.")
     server: HostName = Field(description="Mail server.")
     port: Port = Field(default=587, description="Submission port of the mail server (RFC 6409).")
-    user: str | None = Field(default=None, description="User name at the mail server.")
+    user: str | None = Field(default=None, description="User name with which to log in to the mail server.")
     password: SecretName | None = Field(default=None, description="Name of the secret with the user's password.")
     tls: bool = Field(default=True, description="Whether TLS is required.")
 
@@ -73,40 +73,44 @@ class Receiver(Model):
     severities: Annotated[tuple[Severity, ...], Field(min_length=1)] = Field(
         default=("critical", "warning"), description="Severities of the alerts that are sent to this receiver."
     )
-    repeat: Annotated[int, Span("1m", "7d"), PlainSerializer(duration_text)] = Field(
+    repeat: Annotated[int, DurationRange("1m", "7d"), PlainSerializer(duration_text)] = Field(
         default=4 * HOUR, description="Interval at which notifications are repeated while an alert fires."
     )
 
 
 class Thresholds(Model):
-    """Thresholds of alerts."""
+    """Alert thresholds."""
 
     disk_percent: Percent = Field(
         default=85,
-        description="Percentage of used space or inodes of a file system that causes a warning. The alert for "
-        "used space becomes critical halfway between this value and 100.",
+        description="A warning fires if a file system has used more than this percentage of its space or inodes. "
+        "The alert for used space becomes critical halfway between this value and 100.",
     )
     memory_percent: Percent = Field(
-        default=90, description="Percentage of a node's memory in use above which an alert fires."
+        default=90, description="An alert fires if a node uses more than this percentage of its memory."
     )
-    clock_offset: Offset = Field(default=100, description="Clock offset above which an alert fires.")
+    clock_offset: ClockOffset = Field(
+        default=100, description="An alert fires if a node's clock offset exceeds this time."
+    )
     error_percent: Percent = Field(
         default=5,
-        description="Percentage of server errors (5xx) among a backend's responses above which an alert fires.",
+        description="An alert fires if more than this percentage of a backend's responses are server errors "
+        "(5xx).",
     )
     latency: Latency = Field(
-        default=1000, description="Mean response time of a backend's servers above which an alert fires."
+        default=1000,
+        description="An alert fires if the mean response time of a backend's servers exceeds this time.",
     )
     connections_percent: Percent = Field(
         default=85,
-        description="Percentage of the connection limit of a load balancer or database above which an "
-        "alert fires.",
+        description="An alert fires if a load balancer or a database uses more than this percentage of its "
+        "connection limit.",
     )
-    ahead: Ahead = Field(
+    ahead: ForecastPeriod = Field(
         default=DAY,
-        description="An alert fires if a resource is forecast to run out within this time. The forecast uses the "
-        "trend over a quarter of this time. Connections and sessions change faster, so a sixth of this time "
-        "applies to them.",
+        description="Forecast period. An alert fires if a resource is forecast to run out within this period. The "
+        "forecast extends the recent trend, which is measured for a quarter of the period. Connections and "
+        "sessions change faster, so their forecast period is a sixth of this value.",
     )
 
 
@@ -118,42 +122,46 @@ class Grafana(Model):
     )
     repository: Name | None = Field(
         default=None,
-        description="Name of the repository in `system.repositories` that has the Grafana package. It is used "
-        "only for that package, and only on the nodes that serve Grafana. Default: the package sources of "
-        "the nodes.",
+        description="Name of the repository in `system.repositories` that has the Grafana package. The "
+        "repository is used only for that package, and only on the nodes that serve Grafana. Default: the nodes' "
+        "package sources.",
     )
 
 
 class Monitoring(Model):
-    """Metrics and alerts of all nodes, on monitoring nodes."""
+    """Monitoring nodes collect the metrics of all nodes and evaluate the alerts."""
 
     nodes: Annotated[NodeList, Field(max_length=4)] = Field(
-        description="Monitoring nodes. Each has all metrics and evaluates all alerts; notifications are sent once."
+        description="Monitoring nodes. Each of them stores all metrics and evaluates all alerts, but every "
+        "notification is sent only once."
     )
     interval: Interval = Field(default=15_000, description="Interval at which metrics are collected.")
-    patience: Patience = Field(
+    patience: AlertDelay = Field(
         default=60_000,
         description="How long an urgent problem must last before an alert fires. A problem that is not urgent "
         "must last five times as long.",
     )
     retention: Retention = Field(default=15 * DAY, description="How long metrics are kept.")
     retention_gigabytes: Annotated[int, Field(ge=1, le=100_000, strict=True)] | None = Field(
-        default=None, description="Maximum disk space for metrics; the oldest are removed. Default: no limit."
+        default=None,
+        description="Maximum disk space for metrics. The oldest metrics are removed first. Default: no limit.",
     )
     receivers: dict[Name, Receiver] = Field(
         default={},
-        description="Receivers of notifications. Without any, only `cluster alerts` and `cluster status` show "
-        "alerts.",
+        description="Receivers of notifications. If none are set, alerts appear only in `cluster alerts` and "
+        "`cluster status`.",
     )
-    thresholds: Thresholds = Field(default_factory=Thresholds, description="Thresholds of alerts.")
-    grafana: Grafana | None = Field(default=None, description="Dashboards in Grafana, besides the status page.")
+    thresholds: Thresholds = Field(default_factory=Thresholds, description="Alert thresholds.")
+    grafana: Grafana | None = Field(
+        default=None, description="Dashboards in Grafana, in addition to the status page."
+    )
 
     @property
     def interval_seconds(self) -> int:
-        """Return the interval at which metrics are collected."""
+        """Return the interval at which metrics are collected, in seconds."""
         return self.interval // SECOND
 
     @property
     def grafana_nodes(self) -> tuple[str, ...]:
-        """Return the nodes that serve Grafana; none if it is not configured."""
+        """Return the nodes that serve Grafana. The result is empty if Grafana is not configured."""
         return (self.grafana.nodes or self.nodes) if self.grafana else ()

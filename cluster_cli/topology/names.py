@@ -1,4 +1,4 @@
-"""Names that follow from a topology: its domain, host names, and the names of databases."""
+"""Derive names from a topology: the cluster's domain, host names, and the names of replication groups."""
 
 import zlib
 from collections import Counter
@@ -20,10 +20,10 @@ def domain(topology: Topology) -> str:
 
 @cached_per_topology
 def short_names(topology: Topology) -> Mapping[str, str]:
-    """Return the first label of each fully qualified node name. Labels that several nodes share are left out."""
-    labels = Counter(node.partition(".")[0] for node in topology.nodes)
+    """Map each fully qualified node name to its first label, unless another node has the same first label."""
+    label_counts = Counter(node.partition(".")[0] for node in topology.nodes)
     first_labels = {node: node.partition(".")[0] for node in topology.nodes if "." in node}
-    return {node: label for node, label in first_labels.items() if labels[label] == 1}
+    return {node: label for node, label in first_labels.items() if label_counts[label] == 1}
 
 
 def host_names(topology: Topology, node: str) -> tuple[str, ...]:
@@ -33,19 +33,19 @@ def host_names(topology: Topology, node: str) -> tuple[str, ...]:
     return (node, short_names(topology)[node]) if node in short_names(topology) else (node,)
 
 
-def names_on(topology: Topology, node: str, network: str) -> list[str]:
+def names_on_network(topology: Topology, node: str, network: str) -> list[str]:
     """Return the names of a node's address on a separate network, such as lb1-management."""
     label, _, suffix = node.partition(".")
-    full = f"{label}-{network}.{suffix or domain(topology)}"
-    return [full, f"{label}-{network}"] if not suffix or node in short_names(topology) else [full]
+    qualified = f"{label}-{network}.{suffix or domain(topology)}"
+    return [qualified, f"{label}-{network}"] if not suffix or node in short_names(topology) else [qualified]
 
 
 @cached_per_topology
 def host_entries(topology: Topology) -> list[dict[str, Any]]:
-    """Return the names of every address: nodes, their addresses on separate networks, and virtual IPs.
+    """Return every node address and virtual IP, each with its host names.
 
-    The name of a node resolves to its address on the cluster's network. Names such as lb1-management, lb1-service
-    and lb1-storage resolve to its addresses on the separate networks.
+    A node's name resolves to its address on the cluster's network. Names such as lb1-management, lb1-service and
+    lb1-storage resolve to the node's addresses on the separate networks.
     """
     suffix = domain(topology)
     nodes = [
@@ -53,12 +53,12 @@ def host_entries(topology: Topology) -> list[dict[str, Any]]:
         for name, address in cluster_addresses(topology).items()
     ]
     separate = [
-        {"address": str(address), "names": names_on(topology, name, network)}
+        {"address": str(address), "names": names_on_network(topology, name, network)}
         for network, _ in networks(topology)
         for name, address in separate_addresses(topology, network).items()
     ]
     ipv6 = [
-        {"address": str(address), "names": names_on(topology, name, "ipv6")}
+        {"address": str(address), "names": names_on_network(topology, name, "ipv6")}
         for name, address in ipv6_addresses(topology).items()
     ]
     virtual = [
@@ -71,7 +71,7 @@ def host_entries(topology: Topology) -> list[dict[str, Any]]:
 
 @cached_per_topology
 def names_by_address(topology: Topology) -> Mapping[str, list[str]]:
-    """Return the names of each address."""
+    """Map each address to its host names."""
     by_address: dict[str, list[str]] = {}
     for row in host_entries(topology):
         by_address.setdefault(row["address"], []).extend(row["names"])
@@ -85,7 +85,7 @@ def virtual_names(topology: Topology, balancer: LoadBalancer) -> tuple[list[str]
 
 
 def group_name(topology: Topology, database: str) -> str:
-    """Return the name of a database's replication group. It includes the cluster's name, so that it is unique."""
+    """Return the name of a database's replication group. To be unique, it includes the cluster's name."""
     return f"{topology.name}-{database}"
 
 

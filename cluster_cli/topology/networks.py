@@ -1,7 +1,8 @@
-"""Separate networks, and the interfaces of existing machines.
+"""Define separate networks, and the network interfaces of existing machines.
 
-A separate network has one of three fixed names, one for each kind of traffic. `traffic_addresses` returns each
-node's address for a kind of traffic. Without a separate network for it, the address is on the cluster's network.
+A separate network carries one kind of traffic and is named after it: `management`, `service` or `storage`.
+`traffic_addresses` returns each node's address for a kind of traffic. If that kind has no separate network, the
+address is on the cluster's network.
 """
 
 from typing import Annotated, Literal
@@ -20,7 +21,7 @@ VlanId = Annotated[int, Field(ge=1, le=4094, strict=True)]
 
 
 class SeparateNetwork(Model):
-    """A separate network."""
+    """A network for one kind of traffic, in addition to the cluster's network."""
 
     subnet: Subnet = Field(description="Subnet in CIDR notation. In a lab, the network has its own bridge.")
     nodes: tuple[NodeName, ...] = Field(
@@ -53,19 +54,20 @@ class Addresses(Model):
 
 
 class NodeInterface(Model):
-    """A network interface of an existing machine: a physical one, a bond or a VLAN."""
+    """A network interface of an existing machine. It is a physical interface, a bond or a VLAN."""
 
-    bond: tuple[Interface, ...] = Field(default=(), description="Physical interfaces of the bond.")
+    bond: tuple[Interface, ...] = Field(default=(), description="Physical interfaces that form the bond.")
     mode: BondMode | None = Field(
         default=None,
-        description="Mode of the bond. Default: `active-backup`. `802.3ad` must also be configured on the switch.",
+        description="Bonding mode. The mode `802.3ad` must also be configured on the switch. Default: "
+        "`active-backup`.",
     )
     vlan: VlanId | None = Field(default=None, description="VLAN ID.")
     link: Interface | None = Field(default=None, description="Interface that carries the VLAN.")
     network: Literal["cluster", SeparateNetworkName] | None = Field(
         default=None,
-        description="Network to which the interface is connected; `cluster` is the main network (`network`). The "
-        "interface gets the node's address in that network.",
+        description="Network to which the interface is connected. The interface gets the node's address in that "
+        "network. The value `cluster` means the main network, which the section `network` defines.",
     )
     addresses: tuple[InterfaceAddress, ...] = Field(
         default=(), description="Additional addresses with prefix length, such as `192.0.2.5/24`."
@@ -77,5 +79,5 @@ class NodeInterface(Model):
 class Route(Model):
     """A static route."""
 
-    to: Subnet = Field(description="Destination network; `0.0.0.0/0` for the default route.")
-    via: Address = Field(description="Address of the router, in one of the node's networks.")
+    to: Subnet = Field(description="Destination network. Use `0.0.0.0/0` for the default route.")
+    via: Address = Field(description="Address of the router. It must be in one of the node's networks.")

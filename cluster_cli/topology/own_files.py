@@ -1,4 +1,4 @@
-"""The section `own_files` of the topology: copies of the files that a control machine needs."""
+"""Define the topology's `own_files` section, which sets where copies of the control machine's files are kept."""
 
 from pydantic import Field
 

@@ -1,4 +1,4 @@
-"""Ansible playbooks of the user."""
+"""Define the topology's `playbooks` section, which lists the user's own Ansible playbooks."""
 
 from typing import Annotated
 
@@ -11,7 +11,7 @@ StageName = Annotated[str, TextFormat("[a-z][a-z0-9_]*", "a stage", "such as web
 
 
 class Playbook(Model):
-    """A playbook of the user, with its place among the stages."""
+    """One of your own playbooks, and the stage before or after which it runs."""
 
     file: FilePath = Field(description="Path of the playbook, relative to the topology file.")
     before: StageName | None = Field(
@@ -21,6 +21,6 @@ class Playbook(Model):
     after: StageName | None = Field(default=None, description="Stage after which the playbook runs.")
     nodes: NodeList | None = Field(
         default=None,
-        description="Nodes to which the playbook is limited. A play runs only on those of them that its `hosts` "
-        "pattern also matches. Default: all nodes.",
+        description="Nodes to which the playbook is limited. A play runs on a node only if the node is listed "
+        "here and also matches the play's `hosts` pattern. Default: all nodes.",
     )

@@ -1,18 +1,18 @@
-"""Additional package repositories."""
+"""Define the additional package repositories in `system.repositories`."""
 
 from typing import Annotated
 
 from pydantic import Field
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import PATH_LETTERS, FilePath, TextFormat
+from cluster_cli.topology.fields import PATH_CHARACTER, FilePath, TextFormat
 
 Uri = Annotated[
     str,
     TextFormat(
-        rf"(https?://|file:/){PATH_LETTERS}+",
-        "the address of a repository",
-        "with http://, https:// or file:/, such as https://packages.example.com/debian",
+        rf"(https?://|file:/){PATH_CHARACTER}+",
+        "a repository address",
+        "starting with http://, https:// or file:/, such as https://packages.example.com/debian",
         1000,
     ),
 ]
@@ -35,8 +35,8 @@ class Pin(Model):
     """The packages that a repository is used for."""
 
     packages: Annotated[tuple[PackagePattern, ...], Field(min_length=1)] = Field(
-        description="Packages to install from this repository, by name or pattern. Other packages come from it "
-        "only if no other repository has them."
+        description="Packages to install from this repository, by name or pattern. Any other package is installed "
+        "from this repository only if no other repository has it."
     )
     priority: Annotated[int, Field(ge=101, le=1001, strict=True)] = Field(
         default=990,

@@ -1,4 +1,4 @@
-"""The JSON Schema of the topology for editors, from the same models that validate it."""
+"""Generate the topology's JSON Schema for editors, from the same models that validate the topology."""
 
 from typing import Any
 
@@ -16,15 +16,15 @@ def schema() -> dict[str, Any]:
     for model in (document, *document["$defs"].values()):
         for name, field in model.get("properties", {}).items():
             field["title"] = name
-            tidy(field)
-            # Pydantic omits a field's description if it equals the docstring of the field's model.
+            adjust_field(field)
+            # Pydantic omits a description that equals the docstring of the field's model, so copy the docstring.
             if "description" not in field:
                 field["description"] = document["$defs"][field["$ref"].rpartition("/")[2]]["description"]
-    document["patternProperties"] = {"^x-": {}}  # keys that only hold YAML anchors
+    document["patternProperties"] = {"^x-": {}}  # allow `x-` keys, which exist to hold YAML anchors
     return {"$schema": DIALECT, **document, "title": "Topology of a cluster"}
 
 
-def tidy(field: dict[str, Any]) -> None:
+def adjust_field(field: dict[str, Any]) -> None:
     """Adjust the schema of a field for editors.
 
     A default duration is written as text, an empty default is removed, and a map rejects keys that do not match
@@ -43,7 +43,7 @@ def tidy(field: dict[str, Any]) -> None:
 def duration_in_largest_unit(milliseconds: int) -> str:
     """Return a duration as people write it, such as 14d or 90s."""
     for unit in ("d", "h", "m", "s"):
-        count, rest = divmod(milliseconds, UNIT_SECONDS[unit] * SECOND)
-        if count and not rest:
+        count, remainder = divmod(milliseconds, UNIT_SECONDS[unit] * SECOND)
+        if count and not remainder:
             return f"{count:.0f}{unit}"
     return f"{milliseconds}ms"

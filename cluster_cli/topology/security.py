@@ -1,4 +1,4 @@
-"""The sections of the topology about security: firewall, certificates, hardening, operators and audit."""
+"""Define the topology's security sections: `firewall`, `certificates`, `hardening`, `access` and `audit`."""
 
 from typing import Annotated, Literal
 
@@ -9,24 +9,24 @@ from cluster_cli.topology.fields import (
     DAY,
     HOUR,
     AnySubnet,
+    DurationRange,
     FilePath,
     NodeName,
     Port,
     PublicKey,
-    Span,
     TimeOfDay,
     UserName,
     duration_text,
 )
 
-Life = Annotated[int, Span("1h", "825d"), PlainSerializer(duration_text)]
-Window = Annotated[int, Span("15m", "1d"), PlainSerializer(duration_text)]
-LOGIN_SPAN = Span("1m", "30d")
-LoginLife = Annotated[int, LOGIN_SPAN, PlainSerializer(duration_text)]
+CertificateLifetime = Annotated[int, DurationRange("1h", "825d"), PlainSerializer(duration_text)]
+UpdateWindow = Annotated[int, DurationRange("15m", "1d"), PlainSerializer(duration_text)]
+LOGIN_LIFETIME_RANGE = DurationRange("1m", "30d")
+LoginLifetime = Annotated[int, LOGIN_LIFETIME_RANGE, PlainSerializer(duration_text)]
 
 
 class Opening(Model):
-    """An open port of software that the cluster does not manage."""
+    """A port to open for software that the cluster does not manage."""
 
     port: Port = Field(description="Port to open.")
     protocol: Literal["tcp", "udp"] = Field(default="tcp", description="Protocol.")
@@ -52,11 +52,11 @@ class Firewall(Model):
         description="Networks that can use the frontends, in addition to those in `operators`. Default: any "
         "address.",
     )
-    open: tuple[Opening, ...] = Field(default=(), description="Open ports of your own software.")
-    rollback: Annotated[int, Span("5s", "10m"), PlainSerializer(duration_text)] = Field(
+    open: tuple[Opening, ...] = Field(default=(), description="Ports to open for your own software.")
+    rollback: Annotated[int, DurationRange("5s", "10m"), PlainSerializer(duration_text)] = Field(
         default=30_000,
-        description="Time after which new firewall rules are rolled back unless the control machine can "
-        "reconnect. Changes of network interfaces are rolled back after twice this time.",
+        description="If the control machine cannot reconnect within this time, new firewall rules are rolled "
+        "back. For changes to network interfaces, the limit is twice this time.",
     )
 
 
@@ -76,7 +76,7 @@ class Acme(Model):
 class Certificates(Model):
     """TLS certificates."""
 
-    life: Life = Field(
+    life: CertificateLifetime = Field(
         default=90 * DAY,
         description="Lifetime of certificates. A certificate is renewed in the last third of its lifetime.",
     )
@@ -88,12 +88,13 @@ class Updates(Model):
 
     enabled: bool = Field(default=True, description="Whether security updates are installed automatically.")
     start: TimeOfDay = Field(default="02:00", description="Start of the update window, in the nodes' time zone.")
-    span: Window = Field(
+    span: UpdateWindow = Field(
         default=4 * HOUR,
-        description="Length of the update window. The nodes of a redundant service take turns within it.",
+        description="Length of the update window. Within the window, the nodes of a redundant service update "
+        "one after another.",
     )
     reboot: bool = Field(
-        default=False, description="Whether a node reboots during its turn if an update requires it."
+        default=False, description="Whether a node reboots in its time slot if an update requires a reboot."
     )
 
 
@@ -118,8 +119,8 @@ class Operator(Model):
     )
     keys: tuple[PublicKey, ...] = Field(
         default=(),
-        description="Public SSH keys with which the person can log in. Default: none; the person logs in only "
-        "with certificates from `cluster access`.",
+        description="Public SSH keys with which the person can log in. Default: none, so the person needs a "
+        "certificate from `cluster access` to log in.",
     )
 
 
@@ -131,7 +132,7 @@ class Access(Model):
         default=(),
         description="IDs of revoked SSH certificates, as `cluster access list` shows them.",
     )
-    life: LoginLife = Field(
+    life: LoginLifetime = Field(
         default=12 * HOUR,
         description="Default lifetime of the SSH certificates that `cluster access grant` issues.",
     )
@@ -140,4 +141,4 @@ class Access(Model):
 class Audit(Model):
     """Central collection of records of logins and commands."""
 
-    collectors: NodeList = Field(description="Nodes that receive the records, over mutual TLS.")
+    collectors: NodeList = Field(description="Nodes that receive the records over mutual TLS.")

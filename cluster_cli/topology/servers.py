@@ -1,4 +1,4 @@
-"""Servers of backends, TLS to them, and their health checks."""
+"""Define backend servers, their TLS settings and their health checks."""
 
 from typing import Annotated, Literal
 
@@ -18,13 +18,13 @@ from cluster_cli.topology.fields import (
 
 
 class Server(Model):
-    """A server of a backend: on a node, or at an address outside of the cluster."""
+    """A backend server. It runs on a node, or at an address outside the cluster."""
 
     node: NodeName | None = Field(default=None, description="Node that runs the server.")
     address: ServerAddress | None = Field(
         default=None,
-        description="Address or host name of a server that is not in this topology. A host name needs engine "
-        "`haproxy`, which follows changes of the name in DNS.",
+        description="Address or host name of a server that is not in this topology. A host name requires the "
+        "engine `haproxy`, which follows changes to the name's DNS records.",
     )
     port: Port | None = Field(default=None, description="Port of the server. Default: the port of the backend.")
     weight: Weight | None = Field(
@@ -44,33 +44,33 @@ class ServerTls(Model):
 
     name: HostName | None = Field(
         default=None,
-        description="Name that the certificates of the servers must have. It is also sent to the servers (SNI). "
+        description="Host name that the servers' certificates must have. It is also sent to the servers (SNI). "
         "Required if `verify` is true.",
     )
-    verify: bool = Field(default=True, description="Whether the certificates of the servers are verified.")
+    verify: bool = Field(default=True, description="Whether the servers' certificates are verified.")
     authority: FilePath | None = Field(
         default=None,
-        description="File with the certificate (PEM) of the CA that signed the certificates of the servers. "
+        description="File with the certificate (PEM) of the CA that signed the servers' certificates. "
         "Default: the CAs that the system trusts.",
     )
 
 
 class Check(Model):
-    """Health check of the servers of a backend."""
+    """Health check of a backend's servers."""
 
     type: Literal["http", "tcp", "none"] | None = Field(
         default=None,
-        description="Type of the health check. Default: the `mode` of the backend, but `tcp` for gRPC.",
+        description="Type of the health check. Default: `tcp` for gRPC, otherwise the backend's `mode`.",
     )
     port: Port | None = Field(default=None, description="Port to check. Default: the port of the server.")
     path: UrlPath | None = Field(
         default=None,
         description="URL path that an HTTP check requests. Default: `health_path` of the entry under `web` that "
-        "listens on the server's port, otherwise `/healthz`.",
+        "listens on the server's port, or `/healthz` if there is no such entry.",
     )
     host: HostName | None = Field(default=None, description="Host header of an HTTP check.")
     expect: Annotated[int, Field(ge=100, le=599, strict=True)] = Field(
-        default=200, description="HTTP status of a healthy server."
+        default=200, description="HTTP status that a healthy server returns."
     )
     interval: Milliseconds = Field(default=1000, description="Interval between checks.")
     timeout: Milliseconds = Field(default=500, description="Timeout of a check.")

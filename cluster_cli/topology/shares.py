@@ -1,4 +1,4 @@
-"""The section `shares` of the topology."""
+"""Define the topology's `shares` section, which describes shared file systems."""
 
 from typing import Annotated, Literal
 
@@ -10,20 +10,20 @@ from cluster_cli.topology.fields import (
     HOST,
     SECOND,
     AnySubnet,
+    DurationRange,
     Name,
     NodeName,
     SecretName,
-    Span,
     TextFormat,
     duration_text,
 )
 
-FOLDER = "/var/lib/cluster-shares"  # directory in which a node keeps its copies (GlusterFS bricks) of shares
-MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # registered for GlusterFS and NFS
-# Each copy (brick) has its own port. A restarted brick gets another port, because the old port is blocked for a
-# minute. So each share needs two ports.
-COPY_PORTS = range(49152, 49160)
-MAX_SHARES = len(COPY_PORTS) // 2  # maximum number of shares on one node
+BRICKS_DIRECTORY = "/var/lib/cluster-shares"  # directory in which a node keeps its GlusterFS bricks
+MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # the registered ports of GlusterFS and NFS
+# Each brick has its own port. A restarted brick gets a different port, because its old port is blocked for a
+# minute. Each share therefore needs two ports.
+BRICK_PORTS = range(49152, 49160)
+MAX_SHARES = len(BRICK_PORTS) // 2  # maximum number of shares on one node
 
 MountPath = Annotated[
     str,
@@ -39,7 +39,7 @@ Principal = Annotated[
     ),
     Field(json_schema_extra={"examples": ["nfs/files.example.org@EXAMPLE.ORG"]}),
 ]
-Pause = Annotated[int, Span("1s", "1d"), PlainSerializer(duration_text)]
+CopyDuration = Annotated[int, DurationRange("1s", "1d"), PlainSerializer(duration_text)]
 
 
 class Mount(Model):
@@ -52,11 +52,11 @@ class Mount(Model):
 
 
 class Kerberos(Model):
-    """Requires a ticket of your Kerberos realm from NFS clients."""
+    """Kerberos settings. With them, NFS clients need a ticket from your Kerberos realm."""
 
     principal: Principal = Field(
-        description="Principal of the NFS servers. Clients mount its host name, which must resolve to the "
-        "virtual IP."
+        description="Principal of the NFS servers. Clients mount the share from the host name in this principal. "
+        "That host name must resolve to the virtual IP."
     )
     keytab: SecretName = Field(description="Name of the secret with the principal's keytab file, in base64.")
     security: Literal["krb5p", "krb5i", "krb5"] = Field(
@@ -86,41 +86,46 @@ class Nfs(Model):
         description="Networks from which NFS clients may mount the share."
     )
     kerberos: Kerberos | None = Field(
-        default=None, description="Default: none, so the server trusts the user IDs that clients send."
+        default=None,
+        description="Kerberos settings. Default: none, so the server trusts the user IDs that clients send.",
     )
 
 
 class ShareSite(SecondSite):
-    """Makes a share the second site of another one. One site takes the writes, and the other copies its files."""
+    """Makes a share the second site of another share. One site accepts writes, and the other copies its files."""
 
-    of: Name = Field(description="Name of the first share.")
-    interval: Pause = Field(
+    of: Name = Field(description="Name of the share at the first site.")
+    interval: CopyDuration = Field(
         default=10 * SECOND,
-        description="Pause between two copies. Each copy reads the attributes of all files at both sites.",
+        description="Pause between two copy runs. Each run reads the attributes of all files at both sites.",
     )
-    max_lag: Pause = Field(
-        default=300 * SECOND, description="Age of the last complete copy at which status and alerts report it."
+    max_lag: CopyDuration = Field(
+        default=300 * SECOND,
+        description="If the last complete copy is older than this, `cluster status` and alerts report the lag.",
     )
 
 
 class Share(Model):
-    """Files that several nodes read and write, kept by GlusterFS."""
+    """A GlusterFS file system that several nodes read and write."""
 
-    nodes: NodeList = Field(description="Nodes that keep a copy of all files: three, or two with an `arbiter`.")
+    nodes: NodeList = Field(
+        description="Nodes that keep a replica of all files. List three nodes, or two if there is an `arbiter`."
+    )
     arbiter: NodeName | None = Field(
         default=None,
         description="Node that keeps only the names of the files, and not their content. With an arbiter, a share "
-        "with two copies still has a majority after one node fails.",
+        "with two replicas still has a majority after one node fails.",
     )
     mount: Mount | None = Field(default=None, description="Where nodes of the cluster mount the share.")
     nfs: Nfs | None = Field(default=None, description="Access for clients outside the cluster. Default: none.")
     second_site: ShareSite | None = Field(
-        default=None, description="Makes this share a read-only copy of another one that can take over its writes."
+        default=None,
+        description="Makes this share a read-only copy of another share. The copy can take over the writes.",
     )
 
     @property
     def members(self) -> tuple[str, ...]:
-        """Return the nodes that vote: those with a copy, and the arbiter last."""
+        """Return the nodes that count towards the quorum: the nodes with a replica, followed by the arbiter."""
         return (*self.nodes, self.arbiter) if self.arbiter else self.nodes
 
     @property

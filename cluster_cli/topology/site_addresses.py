@@ -1,4 +1,4 @@
-"""The addresses at each site of a lab. Labs have only IPv4."""
+"""List the addresses at each site of a lab. Labs have only IPv4, so IPv6 node addresses are left out."""
 
 from collections.abc import Iterator
 
@@ -13,14 +13,14 @@ def site_names(topology: Topology) -> list[str]:
 
 
 def addresses_at(topology: Topology, site: str) -> list[str]:
-    """Return all addresses of a site's nodes, and the virtual IPs that can only be at this site."""
+    """Return all addresses of a site's nodes, and the virtual IPs that never leave this site."""
     by_network = [
         cluster_addresses(topology),
         *(separate_addresses(topology, name) for name, _ in networks(topology)),
     ]
     nodes = [name for name, node in topology.nodes.items() if node.site == site]
-    own = [str(by_node[name]) for name in nodes for by_node in by_network if name in by_node]
-    return own + [address for address, sites in virtual_ip_sites(topology) if sites == {site}]
+    node_addresses = [str(by_node[name]) for name in nodes for by_node in by_network if name in by_node]
+    return node_addresses + [address for address, sites in virtual_ip_sites(topology) if sites == {site}]
 
 
 def moving_virtual_ips(topology: Topology, site: str) -> list[str]:

@@ -1,4 +1,7 @@
-"""Databases and shares that have two sites. Each site is an entry under `databases` or `shares`."""
+"""Find the databases and shares that have two sites.
+
+Each site is its own entry under `databases` or `shares`. The two entries together are called a pair.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -9,7 +12,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.shares import Share, ShareSite
 
-SITE_PORT = 9203  # port on which the nodes of both sites and the witness exchange their state (mutual TLS)
+SITE_PORT = 9203  # the witness and the nodes of both sites exchange their state on this port (mutual TLS)
 SHARED_FIELDS = ("engine", "mode", "ports", "schemas", "accounts")  # these cannot differ between the sites
 INHERITED_FIELDS = (*SHARED_FIELDS, "settings", "my_cnf", "max_lag", "memory_percent")
 
@@ -21,7 +24,7 @@ class Pair:
     Attributes:
         first: The name of the first site. The pair has this name too.
         second: The name of the second site.
-        data_nodes: The nodes of both sites, those of the first site first.
+        data_nodes: The nodes of the first site, followed by the nodes of the second site.
         kind: "database" or "share".
     """
 
@@ -38,7 +41,7 @@ class Pair:
 
     @property
     def path(self) -> FieldPath:
-        """Return the place of `settings` in the topology."""
+        """Return the field path of `settings` in the topology."""
         return f"{self.kind}s", self.second, "second_site"
 
     @property
@@ -58,56 +61,56 @@ class Pair:
 
 @cached_per_topology
 def pairs(topology: Topology) -> Mapping[str, Pair]:
-    """Return the pairs of databases by name."""
+    """Return the database pairs, by the name of their first site."""
     return pairs_among(topology.databases, "database")
 
 
 @cached_per_topology
 def share_pairs(topology: Topology) -> Mapping[str, Pair]:
-    """Return the pairs of shares by name."""
+    """Return the share pairs, by the name of their first site."""
     return pairs_among(topology.shares, "share")
 
 
 def pairs_among(entries: Mapping[str, Database | Share], kind: str) -> Mapping[str, Pair]:
-    """Return the pairs in one section. Entries that cannot form a pair are left out; validation reports them."""
-    found: dict[str, Pair] = {}
+    """Return the pairs in one section. Skip entries that cannot form a pair, because validation reports them."""
+    result: dict[str, Pair] = {}
     for name, second in entries.items():
         settings = second.second_site
         if settings and (first := entries.get(settings.of)) and not first.second_site:
             nodes = (*data_nodes(first), *data_nodes(second))
-            found.setdefault(settings.of, Pair(settings.of, name, settings, nodes, kind))
-    return found
+            result.setdefault(settings.of, Pair(settings.of, name, settings, nodes, kind))
+    return result
 
 
 def data_nodes(site: Database | Share) -> tuple[str, ...]:
-    """Return the data nodes of a site. Those of a share include its arbiter."""
+    """Return the data nodes of a site. For a share, they include the arbiter."""
     return site.members if isinstance(site, Share) else site.nodes
 
 
 def all_pairs(topology: Topology) -> tuple[Pair, ...]:
-    """Return the pairs of databases, and then those of shares."""
+    """Return the database pairs, followed by the share pairs."""
     return *pairs(topology).values(), *share_pairs(topology).values()
 
 
 def site_nodes(topology: Topology, pair: Pair, site: str) -> tuple[str, ...]:
-    """Return the data nodes of one site of a pair."""
+    """Return the data nodes at one of a pair's sites."""
     return data_nodes(topology.shares[site] if pair.is_share else topology.databases[site])
 
 
-def share_site(topology: Topology, pair: Pair) -> ShareSite:
-    """Return the settings of a pair of shares."""
+def share_site_settings(topology: Topology, pair: Pair) -> ShareSite:
+    """Return the `second_site` settings of a share pair."""
     settings = topology.shares[pair.second].second_site
     assert settings
     return settings
 
 
 def share_pair_of(topology: Topology, share: str) -> Pair | None:
-    """Return the pair of which a share is a site; None if the share has only one site."""
+    """Return the pair to which a share belongs, or None if the share has only one site."""
     return next((pair for pair in share_pairs(topology).values() if share in pair.sites), None)
 
 
 def pair_of(topology: Topology, database: str) -> Pair | None:
-    """Return the pair of which a database is a site; None if the database has only one site."""
+    """Return the pair to which a database belongs, or None if the database has only one site."""
     return next((pair for pair in pairs(topology).values() if database in pair.sites), None)
 
 
@@ -117,19 +120,19 @@ def pairs_on(topology: Topology, node: str) -> tuple[Pair, ...]:
 
 
 def first_site(topology: Topology, database: str) -> str:
-    """Return the name under which both sites of a database share their passwords, GTID domain and backends."""
+    """Return the name of a database's first site. Both sites use it for passwords, GTID domain and backends."""
     pair = pair_of(topology, database)
     return pair.first if pair else database
 
 
 def other_site_nodes(topology: Topology, database: str) -> tuple[str, ...]:
-    """Return the nodes of a database's other site; empty if it has only one site."""
+    """Return the nodes of a database's other site. The result is empty if the database has only one site."""
     pair = pair_of(topology, database)
     return topology.databases[pair.other(database)].nodes if pair else ()
 
 
 def writer_candidates(topology: Topology, database: str) -> tuple[str, ...]:
-    """Return the nodes to which load balancers can send the writes of a database, in the order of the backend."""
+    """Return the nodes to which load balancers can send a database's writes, in the backend's order."""
     pair = pair_of(topology, database)
     return pair.data_nodes if pair else topology.databases[database].nodes
 
@@ -145,22 +148,24 @@ def balancers_of(topology: Topology, database: str) -> tuple[str, ...]:
 def linked_balancers(topology: Topology, balancer: str) -> tuple[str, ...]:
     """Return this load balancer and all others that must send a database's writes to the same node as it does."""
     linked, groups = {balancer}, [set(balancers_of(topology, name)) for name in pairs(topology)]
-    while joining := [group for group in groups if group & linked and not group <= linked]:
-        linked = linked.union(*joining)
+    while overlapping := [group for group in groups if group & linked and not group <= linked]:
+        linked = linked.union(*overlapping)
     return tuple(name for name in topology.load_balancers if name in linked)
 
 
 def with_inherited_fields(topology: Topology) -> Topology:
-    """Return the topology in which each second site inherits its unset fields from its first site."""
-    return copied_with_inherited_fields(topology) if pairs(topology) else topology
+    """Return a topology in which each database's second site inherits its unset fields from the first site."""
+    return copy_with_inherited_fields(topology) if pairs(topology) else topology
 
 
 @cached_per_topology
-def copied_with_inherited_fields(topology: Topology) -> Topology:
-    """Return a copy of the topology in which second sites have the fields of their first sites."""
-    known = topology.databases
-    seconds = {pair.second: inherit(known[pair.second], known[pair.first]) for pair in pairs(topology).values()}
-    return topology.model_copy(update={"databases": known | seconds})
+def copy_with_inherited_fields(topology: Topology) -> Topology:
+    """Return a copy of the topology in which second sites have inherited their unset fields."""
+    databases = topology.databases
+    second_sites = {
+        pair.second: inherit(databases[pair.second], databases[pair.first]) for pair in pairs(topology).values()
+    }
+    return topology.model_copy(update={"databases": databases | second_sites})
 
 
 def inherit(second: Database, first: Database) -> Database:
@@ -170,7 +175,7 @@ def inherit(second: Database, first: Database) -> Database:
 
 
 def is_inherited(topology: Topology, path: FieldPath) -> bool:
-    """Return whether a path is in an inherited field. Problems there are reported only for the first site."""
+    """Return whether a path is in an inherited field. Problems in such a field are reported at the first site."""
     database = topology.databases.get(str(path[1])) if len(path) > 2 and path[0] == "databases" else None
     if database is None or database.second_site is None:
         return False

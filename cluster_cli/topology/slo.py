@@ -1,18 +1,18 @@
-"""The section `slo` of the topology: service level objectives for failures."""
+"""Define the topology's `slo` section, which sets the service level objectives for failures."""
 
 from typing import Annotated, Literal
 
 from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.base import Model
-from cluster_cli.topology.fields import HOUR, Milliseconds, Span, TimeOfDay, duration_text
+from cluster_cli.topology.fields import HOUR, DurationRange, Milliseconds, TimeOfDay, duration_text
 
 Weekday = Literal["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 WEEK: tuple[Weekday, ...] = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
 class DrillWindow(Model):
-    """Times at which drills on existing machines need no confirmation, except with --force."""
+    """A maintenance window in which drills on existing machines need no confirmation, unless --force is used."""
 
     days: Annotated[tuple[Weekday, ...], Field(min_length=1)] = Field(
         default=WEEK,
@@ -20,27 +20,28 @@ class DrillWindow(Model):
         "confirmation.",
     )
     start: TimeOfDay = Field(description="Start of the window, in the nodes' time zone.")
-    span: Annotated[int, Span("15m", "1d"), PlainSerializer(duration_text)] = Field(
+    span: Annotated[int, DurationRange("15m", "1d"), PlainSerializer(duration_text)] = Field(
         default=2 * HOUR, description="Length of the window."
     )
 
 
 class Slo(Model):
-    """Service level objectives: how much clients may notice of a failure."""
+    """Service level objectives, which limit how much a failure may affect clients."""
 
     outage: Milliseconds = Field(
         default=15_000,
-        description="Longest acceptable time during a drill in which none of a client's requests succeeds.",
+        description="Longest acceptable outage during a drill. An outage is a period in which none of a client's "
+        "requests succeeds.",
     )
     failed_requests: Annotated[float, Field(ge=0, le=100)] = Field(
-        default=10, description="Share of requests that may fail during a drill, in percent."
+        default=10, description="Maximum percentage of requests that may fail during a drill."
     )
     lost_writes: Annotated[int, Field(ge=0, strict=True)] = Field(
-        default=0, description="Number of acknowledged writes that may be lost."
+        default=0, description="Maximum number of acknowledged writes that may be lost."
     )
     drills: DrillWindow | None = Field(
         default=None,
         description="Maintenance window for `cluster drill`. Outside the window, or with `--force`, a drill on "
-        "existing machines asks you to confirm with the cluster's name. Drills in a lab need no window and no "
-        "confirmation.",
+        "existing machines asks you to confirm by typing the cluster's name. Drills in a lab need no window and "
+        "no confirmation.",
     )

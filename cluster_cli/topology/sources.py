@@ -1,4 +1,4 @@
-"""The source networks from which each port can be used: frontends, servers, SSH and statistics."""
+"""Compute the source networks that may connect to frontends, backend servers, SSH and statistics pages."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network, IPv6Network, collapse_addresses
@@ -20,38 +20,39 @@ from cluster_cli.topology.names import host_names
 from cluster_cli.topology.walks import backends
 
 Sources = tuple[IPNetwork, ...]
-SourcesByNetwork = Mapping[NetworkName, Sources]  # source networks of a port, by the network on which they arrive
-# The nodes that connect to a port. The key is the target (a node, or the host of a URL) and its port.
-Ports = Mapping[tuple[str, int], tuple[str, ...]]
-ANYONE: Sources = (IPv4Network("0.0.0.0/0"),)
-ANYONE_BY_IPV6: Sources = (IPv6Network("::/0"),)
+# The allowed sources of a port, grouped by the network on which their traffic arrives.
+SourcesByNetwork = Mapping[NetworkName, Sources]
+# Maps (target, port) to the nodes that connect to that port. The target is a node, or the host of a URL.
+NodesByPort = Mapping[tuple[str, int], tuple[str, ...]]
+ANY_IPV4: Sources = (IPv4Network("0.0.0.0/0"),)
+ANY_IPV6: Sources = (IPv6Network("::/0"),)
 
 
 def balancers_using(topology: Topology, node: str, port: int) -> tuple[str, ...]:
-    """Return the nodes of load balancers that use this port of this node in a backend."""
+    """Return the load balancer nodes that have a backend which connects to this node and port."""
     return all_balancers_using(topology).get((node, port), ())
 
 
 @cached_per_topology
-def all_balancers_using(topology: Topology) -> Ports:
+def all_balancers_using(topology: Topology) -> NodesByPort:
     """Return the load balancer nodes that connect to each backend port. The key is (node, port)."""
     users: dict[tuple[str, int], tuple[str, ...]] = {}
     for _, balancer, backend in backends(topology):
         for node, port in backend.node_ports:
-            for used in {port, backend.check.port or port}:
-                users[node, used] = (*users.get((node, used), ()), *balancer.nodes)
+            for target_port in {port, backend.check.port or port}:
+                users[node, target_port] = (*users.get((node, target_port), ()), *balancer.nodes)
     return users
 
 
-def sites_using(topology: Topology, node: str, port: int) -> tuple[str, ...]:
-    """Return the nodes of web servers that forward requests to this port of this node."""
-    users = all_sites_using(topology)
+def web_nodes_using(topology: Topology, node: str, port: int) -> tuple[str, ...]:
+    """Return the web nodes that forward requests to this node and port."""
+    users = all_web_nodes_using(topology)
     names = names_of(topology, node) if users else ()
-    return tuple(site for name in names for site in users.get((name, port), ()))
+    return tuple(web_node for name in names for web_node in users.get((name, port), ()))
 
 
 @cached_per_topology
-def all_sites_using(topology: Topology) -> Ports:
+def all_web_nodes_using(topology: Topology) -> NodesByPort:
     """Return the web nodes that forward requests to each upstream. The key is (host, port)."""
     users: dict[tuple[str, int], tuple[str, ...]] = {}
     for web in topology.web.values():
@@ -61,13 +62,13 @@ def all_sites_using(topology: Topology) -> Ports:
 
 
 def names_of(topology: Topology, node: str) -> set[str]:
-    """Return the names and the address of a node that can be in a URL."""
+    """Return the host names and the address by which a URL can refer to a node."""
     return {*host_names(topology, node), str(address_texts(topology, "cluster").get(node))}
 
 
 @cached_per_topology
 def nodes_by_name(topology: Topology) -> Mapping[str, list[str]]:
-    """Return the nodes by each name or address that can be in a URL."""
+    """Map each host name or address that a URL can contain to the nodes that have it."""
     by_name: dict[str, list[str]] = {}
     for node in topology.nodes:
         for name in names_of(topology, node):
@@ -76,7 +77,7 @@ def nodes_by_name(topology: Topology) -> Mapping[str, list[str]]:
 
 
 def host_and_port(url: str) -> tuple[str, int]:
-    """Return the host and the port of an application's URL. The port is 0 if it is not valid."""
+    """Return the host and the port of an application's URL. Return ("", 0) if the URL is not valid."""
     try:
         parts = urlsplit(url)
         port = {"https": 443}.get(parts.scheme, 80) if parts.port is None else parts.port
@@ -88,10 +89,10 @@ def host_and_port(url: str) -> tuple[str, int]:
 def sources_by_address(
     topology: Topology, names: Iterable[str], sources_by_network: SourcesByNetwork
 ) -> Iterator[tuple[str, Sources, IPv4Address | None]]:
-    """Yield (node, sources, address) for each address of these nodes that has sources.
+    """Yield (node, sources, address) for each address of these nodes. Addresses without sources are skipped.
 
-    The address is None if the node has the same address on all networks. Nodes with the same sources share one
-    tuple of sources.
+    The address is None if the node has the same address on all networks. Nodes with the same sources get the same
+    tuple object.
     """
     addresses = {network: traffic_addresses(topology, network) for network in sources_by_network}
     joined: dict[tuple[NetworkName, ...], Sources] = {}
@@ -102,33 +103,36 @@ def sources_by_address(
             networks_of[address] = (*networks_of.get(address, ()), network)
         for address, networks in networks_of.items():
             if networks not in joined:
-                joined[networks] = tuple(each for network in networks for each in sources_by_network[network])
+                joined[networks] = tuple(source for network in networks for source in sources_by_network[network])
             if joined[networks]:
                 yield node, joined[networks], address if len(networks_of) > 1 else None
 
 
 @cached_per_topology
-def clients(topology: Topology) -> Sources:
-    """Return the networks that can use the frontends: `firewall.clients` and operators. The default is anyone."""
+def client_sources(topology: Topology) -> Sources:
+    """Return the networks that can use the frontends.
+
+    These are `firewall.clients` and the operators' networks. If `firewall.clients` is empty, anyone has access.
+    """
     clients = topology.firewall.clients
-    return (*clients, *operators(topology)) if clients else anyone(topology)
+    return (*clients, *operator_sources(topology)) if clients else any_address(topology)
 
 
 @cached_per_topology
-def anyone(topology: Topology) -> Sources:
-    """Return all addresses, with IPv6 if the cluster has it."""
-    return (*ANYONE, *ANYONE_BY_IPV6) if topology.network.ipv6_subnet else ANYONE
+def any_address(topology: Topology) -> Sources:
+    """Return the networks that match any address. IPv6 is included if the cluster has an IPv6 subnet."""
+    return (*ANY_IPV4, *ANY_IPV6) if topology.network.ipv6_subnet else ANY_IPV4
 
 
 @cached_per_topology
 def probe_sources(topology: Topology) -> Sources:
     """Return the addresses from which monitoring nodes probe the frontends."""
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
-    return (*nodes(topology, monitoring_nodes, "service"), *ipv6_of(topology, monitoring_nodes))
+    return (*node_sources(topology, monitoring_nodes, "service"), *ipv6_sources(topology, monitoring_nodes))
 
 
 @cached_per_topology
-def ipv6_of(topology: Topology, names: tuple[str, ...]) -> Sources:
+def ipv6_sources(topology: Topology, names: tuple[str, ...]) -> Sources:
     """Return the IPv6 addresses of these nodes."""
     address_of = ipv6_addresses(topology)
     return tuple(IPv6Network(address_of[name]) for name in names if name in address_of)
@@ -137,17 +141,17 @@ def ipv6_of(topology: Topology, names: tuple[str, ...]) -> Sources:
 def statistics_readers(topology: Topology, balancer: LoadBalancer) -> Sources:
     """Return the networks that can read a load balancer's statistics page."""
     allowed = balancer.stats.allow
-    return (*allowed, *operators(topology)) if allowed else nodes_and_operators(topology)
+    return (*allowed, *operator_sources(topology)) if allowed else nodes_and_operators(topology)
 
 
 @cached_per_topology
 def nodes_and_operators(topology: Topology) -> Sources:
-    """Return the addresses of all nodes, and the networks of operators."""
-    return (*every_node(topology), *every_node(topology, "management"), *operators(topology))
+    """Return the addresses of all nodes, and the operators' networks."""
+    return (*all_node_sources(topology), *all_node_sources(topology, "management"), *operator_sources(topology))
 
 
 @cached_per_topology
-def operators(topology: Topology) -> Sources:
+def operator_sources(topology: Topology) -> Sources:
     """Return the networks of control machines and operators. The default is the management network."""
     networks = [cluster_subnet(topology), traffic_subnet(topology, "management")]
     hosts = [
@@ -160,7 +164,7 @@ def operators(topology: Topology) -> Sources:
 
 
 @cached_per_topology
-def nodes(topology: Topology, names: tuple[str, ...], network: NetworkName = "cluster") -> Sources:
+def node_sources(topology: Topology, names: tuple[str, ...], network: NetworkName = "cluster") -> Sources:
     """Return the distinct addresses of these nodes, in the order of the topology."""
     numbered = numbered_addresses(topology, network)
     return tuple(address for _, address in sorted(numbered[name] for name in set(names) if name in numbered))
@@ -168,35 +172,35 @@ def nodes(topology: Topology, names: tuple[str, ...], network: NetworkName = "cl
 
 @cached_per_topology
 def numbered_addresses(topology: Topology, network: NetworkName) -> Mapping[str, tuple[int, IPv4Network]]:
-    """Return, by node, the node's index in the topology and its address on a network."""
+    """Map each node to its index in the topology and its address on a network."""
     address_of = traffic_addresses(topology, network)
-    return {name: (number, IPv4Network(address)) for number, (name, address) in enumerate(address_of.items())}
+    return {name: (index, IPv4Network(address)) for index, (name, address) in enumerate(address_of.items())}
 
 
 @cached_per_topology
-def every_node(topology: Topology, network: NetworkName = "cluster") -> Sources:
+def all_node_sources(topology: Topology, network: NetworkName = "cluster") -> Sources:
     """Return the addresses of all nodes."""
-    return nodes(topology, tuple(topology.nodes), network)
+    return node_sources(topology, tuple(topology.nodes), network)
 
 
-def collapsed(topology: Topology, *sources: Sources) -> list[str]:
-    """Return the shortest list of networks for these sources.
+def collapse_sources(topology: Topology, *sources: Sources) -> list[str]:
+    """Return the shortest list of networks that covers exactly these sources.
 
     Calls with the same arguments return the same list object, so that an inventory stores the list only once.
     """
-    cache, key = collapsed_by_id(topology), tuple(map(id, sources))
+    cache, key = collapse_cache(topology), tuple(map(id, sources))
     if key not in cache:
-        networks = [network for each in sources for network in each]
-        ipv4 = collapse_addresses(each for each in networks if isinstance(each, IPv4Network))
-        ipv6 = collapse_addresses(each for each in networks if isinstance(each, IPv6Network))
+        networks = [network for item in sources for network in item]
+        ipv4 = collapse_addresses(item for item in networks if isinstance(item, IPv4Network))
+        ipv6 = collapse_addresses(item for item in networks if isinstance(item, IPv6Network))
         cache[key] = sources, [*map(str, ipv4), *map(str, ipv6)]
     return cache[key][1]
 
 
 @cached_per_topology
-def collapsed_by_id(_: Topology) -> dict[tuple[int, ...], tuple[tuple[Sources, ...], list[str]]]:
-    """Return the cache of `collapsed`, whose keys are the `id` of each tuple of sources.
+def collapse_cache(_: Topology) -> dict[tuple[int, ...], tuple[tuple[Sources, ...], list[str]]]:
+    """Return the cache of `collapse_sources`. Each key holds the `id` values of the source tuples in one call.
 
-    The cache also keeps these tuples alive, so that Python does not reuse their IDs.
+    The cache also keeps the source tuples alive, so that Python does not reuse their IDs.
     """
     return {}

@@ -1,4 +1,4 @@
-"""Location of a backup node's repository: a directory, or an S3 bucket."""
+"""Define where a backup node keeps its repository: in a directory or in an S3 bucket."""
 
 from typing import Annotated, Literal
 
@@ -24,7 +24,7 @@ BucketName = Annotated[
     str,
     TextFormat(
         r"[a-z0-9][a-z0-9.-]+[a-z0-9]",
-        "a bucket's name",
+        "a bucket name",
         'lower-case letters, digits, "-" and ".", 3 to 63 characters',
         63,
     ),
@@ -37,12 +37,12 @@ Prefix = Annotated[
     Field(json_schema_extra={"examples": ["backups/shop"]}),
 ]
 Region = Annotated[str, TextFormat(r"[A-Za-z0-9-]+", "a region", "such as eu-central-1", 64)]
-# S3 providers that have a host name for each bucket.
-BY_NAME = (".amazonaws.com", ".aliyuncs.com")
+# These S3 providers have a host name for each bucket, so their default `bucket_lookup` is "dns".
+DNS_LOOKUP_DOMAINS = (".amazonaws.com", ".aliyuncs.com")
 
 
 class S3(Model):
-    """A bucket of an S3 store. The repository of a node is below `prefix`, in a directory with the node's name."""
+    """An S3 bucket. A node's repository is under `prefix`, in a directory that is named after the node."""
 
     endpoint: Endpoint = Field(description="URL of the S3 service.")
     bucket: BucketName = Field(description="Name of an existing bucket.")
@@ -65,21 +65,21 @@ class S3(Model):
 
     @property
     def lookup(self) -> Literal["dns", "path"]:
-        """Return whether the bucket is part of the host name or of the path."""
+        """Return "dns" if the bucket is addressed in the host name, or "path" if it is addressed in the path."""
         # A wildcard certificate covers only one label, so a bucket with a dot in its name must be in the path.
-        by_name = self.endpoint.split(":")[1].endswith(BY_NAME) and "." not in self.bucket
-        return self.bucket_lookup or ("dns" if by_name else "path")
+        uses_dns = self.endpoint.split(":")[1].endswith(DNS_LOOKUP_DOMAINS) and "." not in self.bucket
+        return self.bucket_lookup or ("dns" if uses_dns else "path")
 
     def repository(self, cluster: str, node: str) -> str:
-        """Return the address of a node's repository for restic."""
+        """Return the location of a node's repository in restic's syntax."""
         return f"s3:{self.endpoint}/{self.bucket}/{self.prefix or cluster}/{node}"
 
 
 class Store(Model):
-    """Location of a backup node's repository: a directory, or a bucket of an S3 store."""
+    """Location of a backup node's repository: a directory or an S3 bucket."""
 
     path: StorePath = Field(
         default="/srv/cluster-backup",
         description="Directory or mount point for the backup repository, on the backup node.",
     )
-    s3: S3 | None = Field(default=None, description="Bucket of an S3 store, instead of a directory.")
+    s3: S3 | None = Field(default=None, description="S3 bucket to use instead of a directory.")

@@ -1,6 +1,10 @@
-"""Validate a tree, and report all problems at once. If some parts are invalid, the rules still check the rest."""
+"""Validate a parsed topology against the models, and report all problems at once.
+
+Invalid parts are removed, so that the rules (the checks across several fields) can still check the rest.
+"""
 
 import difflib
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, get_args, get_origin
@@ -9,10 +13,11 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.problems import FieldPath, Problem, explain
+from cluster_cli.topology.problems import FieldPath, Problem, problem_from_error
 
-ROUNDS = 8  # maximum rounds of removing invalid parts: removing a required value makes its parent invalid too
-DECISIVE = {"name", "provider", "network", "networks", "ssh"}  # most rules depend on these
+# Invalid parts are removed in several rounds, because removing a required value makes its parent invalid too.
+MAX_ROUNDS = 8
+ESSENTIAL_SECTIONS = {"name", "provider", "network", "networks", "ssh"}  # most rules need these sections
 
 
 @dataclass(frozen=True)
@@ -20,8 +25,8 @@ class ValidParts:
     """The valid parts of a topology, on which the rules can still run.
 
     Attributes:
-        topology: The topology without its invalid parts; None if too little is left.
-        problems: The problems of the invalid parts.
+        topology: The topology without its invalid parts, or None if too little is left for the rules.
+        problems: The problems that were found in the invalid parts.
         removed: The paths of the invalid parts.
     """
 
@@ -29,79 +34,80 @@ class ValidParts:
     problems: tuple[Problem, ...] = ()
     removed: frozenset[FieldPath] = frozenset()
 
-    def trusts(self, problem: Problem) -> bool:
+    def is_real_problem(self, problem: Problem) -> bool:
         """Return whether a problem that a rule found is real, and not caused by a removed part.
 
-        It is not trusted if its path is at, above or below a removed part, or if its message names such a part.
+        A problem does not count as real if its path is at, above or below a removed part, or if its message
+        mentions a removed part.
         """
-        words = set(problem.message.replace('"', " ").replace(",", " ").replace(":", " ").split())
+        words = set(re.findall(r'[^\s"`,:]+', problem.message))
         return not any(
             problem.path[: len(path)] == path
             or path[: len(problem.path)] == problem.path
             or words & {*path, *similar_section(path)}
-            for path in map(scope, self.removed)
+            for path in map(affected_path, self.removed)
         )
 
 
-def scope(path: FieldPath) -> FieldPath:
+def affected_path(path: FieldPath) -> FieldPath:
     """Return the path of the part that depends on the value at `path`.
 
-    For a field at the first or second level of a service, this is the whole service.
+    If the value is one or two levels below a service, the whole service depends on it.
     """
     return path[:2] if len(path) in (3, 4) else path
 
 
 def valid_parts(tree: dict[str, Any]) -> ValidParts:
-    """Return the topology in `tree`, or its valid parts with the problems of the rest."""
+    """Validate `tree`. Return its valid parts as a topology, together with the problems in its invalid parts."""
     problems: tuple[Problem, ...] = ()
     removed: set[FieldPath] = set()
-    for _ in range(ROUNDS):
+    for _ in range(MAX_ROUNDS):
         try:
             topology: Topology | None = Topology.model_validate(tree)
             return ValidParts(topology, problems, frozenset(removed))
         except ValidationError as error:
             details = without_redundant(error.errors(include_url=False))
         if not removed:
-            problems = tuple(explained(tree, detail) for detail in details)
+            problems = tuple(problem_in_file(tree, detail) for detail in details)
         invalid = {path_to_remove(tree, detail) for detail in details}
-        if any(is_decisive(path) for path in invalid):
+        if any(is_essential(path) for path in invalid):
             break
         removed |= invalid
         for path in invalid:
-            tree = without(tree, path)
+            tree = without_path(tree, path)
     return ValidParts(None, problems)
 
 
 def without_redundant(details: list[ErrorDetails]) -> list[ErrorDetails]:
     """Drop the error "must not be empty" if a list counts as empty only because its entries are invalid."""
-    inner = {detail["loc"][:i] for detail in details for i in range(len(detail["loc"]))}
-    return [detail for detail in details if detail["type"] != "too_short" or detail["loc"] not in inner]
+    parent_paths = {detail["loc"][:i] for detail in details for i in range(len(detail["loc"]))}
+    return [detail for detail in details if detail["type"] != "too_short" or detail["loc"] not in parent_paths]
 
 
-def is_decisive(path: FieldPath) -> bool:
+def is_essential(path: FieldPath) -> bool:
     """Return whether most rules depend on the part at this path, even if its key is misspelt."""
     if not path or path == ("nodes",):
         return True
-    return bool(DECISIVE.intersection(similar_section(path)))
+    return bool(ESSENTIAL_SECTIONS.intersection(similar_section(path)))
 
 
 def similar_section(path: FieldPath) -> list[str]:
-    """Return the section of a path, even if its name is misspelt; empty if none is similar."""
+    """Return a list with the section that the path's first key most resembles. It is empty if none is similar."""
     return difflib.get_close_matches(str(path[0])[:80], Topology.model_fields, n=1) if path else []
 
 
-def explained(tree: Any, detail: ErrorDetails) -> Problem:
-    """Return a pydantic error as a problem."""
+def problem_in_file(tree: Any, detail: ErrorDetails) -> Problem:
+    """Convert a pydantic error to a problem at the error's path in the file."""
     path = path_in_file(tree, detail)
-    return explain(detail, path, known_keys(path) if detail["type"] == "extra_forbidden" else ())
+    return problem_from_error(detail, path, valid_keys(path) if detail["type"] == "extra_forbidden" else ())
 
 
 def path_in_file(tree: Any, detail: ErrorDetails) -> FieldPath:
-    """Return the path of an error in the file; for a missing key, the path at which it belongs."""
+    """Return the path of an error in the file. For a missing key, return the path at which the key belongs."""
     path: list[str | int] = []
     for step in detail["loc"]:
-        inside = step in tree if isinstance(tree, dict) else isinstance(tree, list) and isinstance(step, int)
-        if not inside:
+        exists = step in tree if isinstance(tree, dict) else isinstance(tree, list) and isinstance(step, int)
+        if not exists:
             return (*path, step) if detail["type"] == "missing" else tuple(path)
         path.append(step)
         tree = tree[step]
@@ -111,7 +117,7 @@ def path_in_file(tree: Any, detail: ErrorDetails) -> FieldPath:
 def path_to_remove(tree: Any, detail: ErrorDetails) -> FieldPath:
     """Return the path to remove for an error.
 
-    For an entry of a list, the whole list is removed. Removing one entry would change the indexes of the others.
+    If a list entry is invalid, the whole list is removed. Removing one entry would shift the other indexes.
     """
     path = path_in_file(tree, detail)
     if detail["type"] == "missing":
@@ -121,26 +127,26 @@ def path_to_remove(tree: Any, detail: ErrorDetails) -> FieldPath:
     return path
 
 
-def without(tree: Any, path: FieldPath) -> Any:
+def without_path(tree: Any, path: FieldPath) -> Any:
     """Return a copy of `tree` without the value at `path`."""
     step, *rest = path
     if isinstance(tree, dict):
         if step not in tree:
             return tree
-        return {k: without(v, tuple(rest)) if k == step else v for k, v in tree.items() if rest or k != step}
+        return {k: without_path(v, tuple(rest)) if k == step else v for k, v in tree.items() if rest or k != step}
     if isinstance(tree, list) and isinstance(step, int) and rest and step < len(tree):
-        return [without(v, tuple(rest)) if i == step else v for i, v in enumerate(tree)]
+        return [without_path(v, tuple(rest)) if i == step else v for i, v in enumerate(tree)]
     return tree
 
 
-def known_keys(path: FieldPath) -> Iterable[str]:
+def valid_keys(path: FieldPath) -> Iterable[str]:
     """Return the keys that are valid in the map that contains the unknown key at `path`."""
     model: Any = Topology
-    chosen = False  # whether the next step is a user-chosen name; if so, it must not be looked up as a field
+    is_user_key = False  # if true, the next step is a user-chosen name, so it is not looked up as a field
     for step in path[:-1]:
-        field = None if chosen else getattr(model, "model_fields", {}).get(step)
+        field = None if is_user_key else getattr(model, "model_fields", {}).get(step)
         model = model_in(field.annotation) if field else model
-        chosen = field is not None and get_origin(field.annotation) is dict
+        is_user_key = field is not None and get_origin(field.annotation) is dict
     return getattr(model, "model_fields", {})
 
 

@@ -1,4 +1,4 @@
-"""The network in which nodes send the VRRP advertisements for each virtual IP."""
+"""Find the network in which VRRP advertises a virtual IP, and the virtual IP's prefix length and router ID."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -10,16 +10,16 @@ from cluster_cli.topology.addresses import (
     cluster_addresses,
     cluster_subnet,
     ipv6_addresses,
+    is_usable,
     separate_addresses,
     separate_network,
-    usable,
 )
 from cluster_cli.topology.fields import IPAddress
 from cluster_cli.topology.load_balancers import VirtualIp
 from cluster_cli.topology.model import Topology
 
-# The service network, which clients use, is first. A virtual IP outside all networks is advertised in the first of
-# these networks that the topology has.
+# If a virtual IP is outside all networks, it is advertised in the first of these networks that the topology has.
+# The service network comes first, because clients use it.
 NETWORK_NAMES: tuple[NetworkName, ...] = ("service", "cluster", "storage", "management")
 
 
@@ -33,7 +33,7 @@ class NodeNetwork:
 
 
 def node_networks(topology: Topology) -> Iterator[NodeNetwork]:
-    """Yield the IPv4 networks of the topology, with the network of clients first."""
+    """Yield the IPv4 networks of the topology, starting with the network that clients use."""
     for network in NETWORK_NAMES:
         if network == "cluster":
             node_addresses, subnet = cluster_addresses(topology), cluster_subnet(topology)
@@ -45,17 +45,18 @@ def node_networks(topology: Topology) -> Iterator[NodeNetwork]:
 
 
 def network_containing(topology: Topology, address: IPAddress) -> NodeNetwork | None:
-    """Return the network that contains an address; None if the topology has none."""
+    """Return the topology's network that contains an address, or None if no network contains it."""
     if isinstance(address, IPv6Address):
         subnet = topology.network.ipv6_subnet
         return NodeNetwork("ipv6", ipv6_addresses(topology), subnet) if subnet and address in subnet else None
-    return next((network for network in node_networks(topology) if usable(address, network.subnet)), None)
+    return next((network for network in node_networks(topology) if is_usable(address, network.subnet)), None)
 
 
 def vrrp_network(topology: Topology, vip: VirtualIp) -> NodeNetwork | None:
     """Return the network in which VRRP advertises a virtual IP.
 
-    For IPv4, this is the network that contains the address. If none does, it is the network that clients use.
+    For IPv4, this is the network that contains the address. If no network contains it, the result is the network
+    that clients use.
     """
     if isinstance(vip.address, IPv6Address):  # nodes use their link-local addresses, so the subnet has no effect
         return NodeNetwork("ipv6", ipv6_addresses(topology), IPv6Network(vip.address))
@@ -63,7 +64,7 @@ def vrrp_network(topology: Topology, vip: VirtualIp) -> NodeNetwork | None:
 
 
 def prefix_length(topology: Topology, vip: VirtualIp) -> int:
-    """Return the prefix length of a virtual IP. The default is that of its network."""
+    """Return the prefix length of a virtual IP. The default is the prefix length of its network."""
     network = network_containing(topology, vip.address)
     return vip.prefix or (network.subnet.prefixlen if network else vip.address.max_prefixlen)
 

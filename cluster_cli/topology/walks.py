@@ -1,4 +1,4 @@
-"""Iterators that several rules share. Each one yields parts of a topology, with their paths or names."""
+"""Iterate over the parts of a topology, with their field paths or names. Several rules share these iterators."""
 
 from collections.abc import Iterator
 from typing import get_args
@@ -14,14 +14,14 @@ from cluster_cli.topology.stores import Store
 
 
 def stores(topology: Topology) -> Iterator[tuple[FieldPath, Store]]:
-    """Yield the location of each repository, with its path."""
+    """Yield the location of each backup repository as (field path, store)."""
     if topology.backup:
         yield ("backup", "store"), topology.backup.store
         yield from ((("backup", "stores", node), store) for node, store in topology.backup.stores.items())
 
 
 def networks(topology: Topology) -> Iterator[tuple[SeparateNetworkName, SeparateNetwork]]:
-    """Yield every separate network by name."""
+    """Yield every separate network as (name, network)."""
     for name in get_args(SeparateNetworkName):
         if network := getattr(topology.networks, name):
             yield name, network
@@ -49,11 +49,11 @@ def frontends(topology: Topology) -> Iterator[tuple[FieldPath, LoadBalancer, Fro
 
 
 def server_certificates(topology: Topology) -> Iterator[tuple[FieldPath, int, Frontend, ServerCertificate]]:
-    """Yield every certificate of the frontends as (path, its number from 0, frontend, certificate)."""
+    """Yield every frontend certificate as (path, index, frontend, certificate). The main one has index 0."""
     for path, _, frontend in frontends(topology):
-        for number, certificate in enumerate(frontend.tls.all_certificates if frontend.tls else ()):
-            suffix = ("certificates", number - 1) if number else ()
-            yield (*path, "tls", *suffix), number, frontend, certificate
+        for index, certificate in enumerate(frontend.tls.all_certificates if frontend.tls else ()):
+            suffix = ("certificates", index - 1) if index else ()
+            yield (*path, "tls", *suffix), index, frontend, certificate
 
 
 def endpoints(topology: Topology) -> Iterator[tuple[FieldPath, Endpoint]]:

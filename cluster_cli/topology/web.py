@@ -1,4 +1,4 @@
-"""The section `web` of the topology."""
+"""Define the topology's `web` section, which describes web servers."""
 
 from typing import Literal
 
@@ -9,7 +9,7 @@ from cluster_cli.topology.fields import ApplicationUrl, ConfigLines, Folder, Por
 
 
 class Web(Model):
-    """A web server on some nodes."""
+    """A web server that runs on one or more nodes."""
 
     nodes: NodeList = Field(description="Nodes that run the web server.")
     engine: Literal["nginx", "apache"] = Field(default="nginx", description="Web server software.")
@@ -19,7 +19,7 @@ class Web(Model):
     )
     site: Folder | None = Field(
         default=None,
-        description="Directory with the files of your site, relative to the topology file. Default: a small page "
+        description="Directory with your website's files, relative to the topology file. Default: a small page "
         "with the node's name.",
     )
     upstream: ApplicationUrl | None = Field(

@@ -1,1 +1,1 @@
-"""Accounts of operators, and the programs that they may run as root."""
+"""Operator accounts, and the programs that operators may run as root."""

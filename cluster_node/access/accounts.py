@@ -1,4 +1,4 @@
-"""Create the accounts of operators, and lock those of former operators.
+"""Create an account for each operator, and lock the accounts of former operators.
 
 Usage: python3 - REQUEST
 
@@ -7,8 +7,8 @@ REQUEST is a JSON object with the keys:
     make: Whether to make the changes. If false, they are only reported.
 
 The program prints a JSON object with the keys:
-    done: The changes.
-    problems: The conflicts that prevent all changes.
+    done: A description of each change.
+    problems: The conflicts with existing accounts. If there is a conflict, nothing is changed.
     files: The files that sshd needs to permit the logins. The caller writes them.
 
 Every account that this program creates joins the group GROUP. The program uses the group to find former operators.
@@ -26,11 +26,12 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 GROUP = "cluster-operators"
-# Comment field of the accounts. It identifies an account if the program was killed before adding it to GROUP.
-MARK = "cluster operator"
-KEYS, PRINCIPALS = "/etc/ssh/cluster_operators", "/etc/ssh/auth_principals"
-LOCKED = "1"  # expiry date in shadow(5), in days since 1970
-FIRST_USER = 1000  # lower uids belong to system accounts
+# The comment (GECOS field) of each created account. If the program was killed before it added an account to GROUP,
+# the next run recognises the account by this comment.
+ACCOUNT_COMMENT = "cluster operator"
+KEYS_DIR, PRINCIPALS_DIR = "/etc/ssh/cluster_operators", "/etc/ssh/auth_principals"
+LOCKED_EXPIRY = "1"  # an expiry date in the past locks an account; shadow(5) counts days since 1970
+FIRST_USER_UID = 1000  # lower uids belong to system accounts
 
 Accounts = Mapping[str, pwd.struct_passwd]
 Command = tuple[str, ...]
@@ -39,27 +40,27 @@ Command = tuple[str, ...]
 def main() -> None:
     """Print the report, and make the changes if requested."""
     request = json.loads(sys.argv[1])
-    wanted = [operator["name"] for operator in request["operators"]]
-    existing = accounts()
-    problems = list(conflicts(wanted, existing))
-    changes = [] if problems else list(steps(wanted, existing))
+    operator_names = [operator["name"] for operator in request["operators"]]
+    existing = managed_accounts()
+    problems = list(find_conflicts(operator_names, existing))
+    changes = [] if problems else list(plan_changes(operator_names, existing))
     for _, command in changes if request["make"] else ():
         run(*command)
     for name, entry in existing.items() if request["make"] and not problems else ():
-        if name not in wanted:
-            end_processes(entry.pw_uid)
-    report = {"problems": problems, "done": [what for what, _ in changes]}
-    print(json.dumps({**report, "files": list(files(request["operators"], existing))}))
+        if name not in operator_names:
+            kill_processes(entry.pw_uid)
+    report = {"problems": problems, "done": [description for description, _ in changes]}
+    print(json.dumps({**report, "files": list(sshd_files(request["operators"], existing))}))
 
 
-def run(*words: str) -> None:
-    """Run a program that must succeed. Otherwise exit with its error message."""
-    done = subprocess.run(words, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
-    if done.returncode != 0:
-        sys.exit(f"{' '.join(words)}: {done.stderr.strip() or done.stdout.strip()}")
+def run(*args: str) -> None:
+    """Run a program. If it fails, exit with its error message."""
+    result = subprocess.run(args, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+    if result.returncode != 0:
+        sys.exit(f"{' '.join(args)}: {result.stderr.strip() or result.stdout.strip()}")
 
 
-def members() -> set[str]:
+def group_members() -> set[str]:
     """Return the members of GROUP, or an empty set if the group does not exist."""
     try:
         return set(grp.getgrnam(GROUP).gr_mem)
@@ -68,63 +69,63 @@ def members() -> set[str]:
 
 
 def has_group() -> bool:
-    """Return whether the group exists."""
+    """Return whether GROUP exists."""
     try:
         return bool(grp.getgrnam(GROUP))
     except KeyError:
         return False
 
 
-def accounts() -> dict[str, pwd.struct_passwd]:
+def managed_accounts() -> dict[str, pwd.struct_passwd]:
     """Return the accounts that this program has created, by name."""
     entries = {entry.pw_name: entry for entry in pwd.getpwall()}
-    marked = {name for name, entry in entries.items() if entry.pw_gecos == MARK}
-    return {name: entries[name] for name in sorted(members() | marked) if name in entries}
+    marked = {name for name, entry in entries.items() if entry.pw_gecos == ACCOUNT_COMMENT}
+    return {name: entries[name] for name in sorted(group_members() | marked) if name in entries}
 
 
 def is_locked(name: str) -> bool:
     """Return whether this program has locked the account (shadow(5), field 8)."""
     with open("/etc/shadow", encoding="utf-8", errors="surrogateescape") as file:
         rows = (line.rstrip("\n").split(":") for line in file)
-        return next((row[7] == LOCKED for row in rows if row[0] == name), False)
+        return next((row[7] == LOCKED_EXPIRY for row in rows if row[0] == name), False)
 
 
-def conflicts(wanted: Sequence[str], existing: Accounts) -> Iterator[str]:
+def find_conflicts(operator_names: Sequence[str], existing: Accounts) -> Iterator[str]:
     """Yield a message for each operator whose name is taken by an account that this program did not create."""
-    for name in wanted:
+    for name in operator_names:
         if name in existing:
             continue
         try:
             entry = pwd.getpwnam(name)
         except KeyError:
             continue
-        if entry.pw_uid < FIRST_USER:
+        if entry.pw_uid < FIRST_USER_UID:
             yield f"{name} is a system account on this node (uid {entry.pw_uid}). Give the operator another name."
         else:
             yield (
-                f"{name} has an account on this node that cluster did not make, and it was not changed. Give the "
+                f"{name} has an account on this node that cluster did not create. It was not changed. Give the "
                 f"operator another name, or let cluster manage the account: usermod -aG {GROUP} {name}"
             )
 
 
-def steps(wanted: Sequence[str], existing: Accounts) -> Iterator[tuple[str, Command]]:
-    """Yield each change with its command."""
-    if wanted and not has_group():
+def plan_changes(operator_names: Sequence[str], existing: Accounts) -> Iterator[tuple[str, Command]]:
+    """Yield the description and the command of each change that is needed."""
+    if operator_names and not has_group():
         yield f"group {GROUP} created", ("groupadd", "--system", GROUP)
-    for name in wanted:
+    for name in operator_names:
         if name not in existing:
             create = ("useradd", "--create-home", "--shell", "/bin/bash", "--password", "*")
-            yield f"{name} created", (*create, "--comment", MARK, "--groups", GROUP, name)
+            yield f"{name} created", (*create, "--comment", ACCOUNT_COMMENT, "--groups", GROUP, name)
         elif is_locked(name):
             yield f"{name} unlocked", ("usermod", "--expiredate", "", name)
-        if name in existing and name not in members():
+        if name in existing and name not in group_members():
             yield f"{name} added to {GROUP}", ("usermod", "-aG", GROUP, name)
     for name in existing:
-        if name not in wanted and not is_locked(name):
-            yield f"{name} locked", ("usermod", "--expiredate", LOCKED, name)
+        if name not in operator_names and not is_locked(name):
+            yield f"{name} locked", ("usermod", "--expiredate", LOCKED_EXPIRY, name)
 
 
-def end_processes(uid: int) -> None:
+def kill_processes(uid: int) -> None:
     """Kill all processes of an account."""
     for path in glob.glob("/proc/[0-9]*"):
         try:
@@ -134,15 +135,15 @@ def end_processes(uid: int) -> None:
             continue
 
 
-def files(operators: Sequence[Mapping[str, Any]], existing: Collection[str]) -> Iterator[dict[str, str]]:
+def sshd_files(operators: Sequence[Mapping[str, Any]], existing: Collection[str]) -> Iterator[dict[str, str]]:
     """Yield the sshd files of each operator. The files of former operators are yielded with the state `absent`."""
     names = {operator["name"] for operator in operators}
-    former = ({os.path.basename(path) for path in glob.glob(f"{KEYS}/*")} | set(existing)) - names
+    former = ({os.path.basename(path) for path in glob.glob(f"{KEYS_DIR}/*")} | set(existing)) - names
     for operator in operators:
-        limits = "" if operator["role"] == "admin" else "restrict,pty "  # no forwarding, as in certificates
-        text = "".join(f"{limits}{key}\n" for key in operator["keys"])
-        yield {"path": f"{KEYS}/{operator['name']}", "content": text}
-        yield {"path": f"{PRINCIPALS}/{operator['name']}", "content": f"{operator['principal']}\n"}
+        key_options = "" if operator["role"] == "admin" else "restrict,pty "  # no forwarding, as with certificates
+        text = "".join(f"{key_options}{key}\n" for key in operator["keys"])
+        yield {"path": f"{KEYS_DIR}/{operator['name']}", "content": text}
+        yield {"path": f"{PRINCIPALS_DIR}/{operator['name']}", "content": f"{operator['principal']}\n"}
     for name in sorted(former):
-        yield {"path": f"{KEYS}/{name}", "state": "absent"}
-        yield {"path": f"{PRINCIPALS}/{name}", "state": "absent"}
+        yield {"path": f"{KEYS_DIR}/{name}", "state": "absent"}
+        yield {"path": f"{PRINCIPALS_DIR}/{name}", "state": "absent"}

@@ -9,20 +9,20 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 
 SETTINGS_FILE = "/etc/cluster/services.json"
-CLEAN = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "SYSTEMD_PAGER": "", "TERM": "dumb"}
-USAGE = 2  # exit code
+CLEAN_ENV = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "SYSTEMD_PAGER": "", "TERM": "dumb"}
+EXIT_USAGE = 2  # exit code for an invalid or refused command
 
 Services = Mapping[str, Sequence[str]]  # maps a unit name to the command that checks its configuration
-Verb = Callable[..., int]  # takes the services and words of the command line, returns an exit code
+Verb = Callable[..., int]  # receives the services and the command-line arguments, and returns an exit code
 
 
 def services_on_node() -> Services:
-    """Return the services of the cluster on this node."""
+    """Return the cluster's services on this node."""
     return {row["name"]: row["check"] for row in read_json(SETTINGS_FILE)["services"]}
 
 
-def permitted(name: str, services: Services) -> str:
-    """Return the name if it is a service of the cluster on this node. Otherwise raise RefusedError."""
+def validate_service(name: str, services: Services) -> str:
+    """Return `name` if it is one of the cluster's services on this node. Otherwise raise RefusedError."""
     if name not in services:
         raise RefusedError(
             f"{name!r} is not a cluster service on this node; choose from {', '.join(sorted(services))}"
@@ -30,25 +30,25 @@ def permitted(name: str, services: Services) -> str:
     return name
 
 
-def run(*words: str) -> int:
+def run(*args: str) -> int:
     """Run a program with a clean environment and without input. Return its exit code."""
     sys.stdout.flush()
-    return subprocess.run(words, env=CLEAN, stdin=subprocess.DEVNULL, cwd="/", check=False).returncode
+    return subprocess.run(args, env=CLEAN_ENV, stdin=subprocess.DEVNULL, cwd="/", check=False).returncode
 
 
-def execute(words: Sequence[str], verbs: Mapping[str, Verb], usage: str) -> int:
-    """Run the verb that the arguments name. Return its exit code, or 2 if it is refused."""
-    if not words or words[0] not in verbs:
+def execute(args: Sequence[str], verbs: Mapping[str, Verb], usage: str) -> int:
+    """Run the verb in the first argument. Return its exit code, or 2 if the command is invalid or refused."""
+    if not args or args[0] not in verbs:
         print(usage, file=sys.stderr)
-        return USAGE
-    verb, services = verbs[words[0]], services_on_node()
+        return EXIT_USAGE
+    verb, services = verbs[args[0]], services_on_node()
     try:
-        inspect.signature(verb).bind(services, *words[1:])
-    except TypeError:  # a word is missing, or there are too many
+        inspect.signature(verb).bind(services, *args[1:])
+    except TypeError:  # there are too few or too many arguments
         print(usage, file=sys.stderr)
-        return USAGE
+        return EXIT_USAGE
     try:
-        return verb(services, *words[1:])
+        return verb(services, *args[1:])
     except RefusedError as error:
         print(f"refused: {error}", file=sys.stderr)
-        return USAGE
+        return EXIT_USAGE

@@ -1,1 +1,5 @@
-"""Backups of databases, files and the cluster itself in a restic repository (role backup)."""
+"""Back up databases, files and the cluster's own files to a restic repository (role backup).
+
+For a database, a "copy" is a full or incremental backup of its data files. Its binary logs are backed up
+separately.
+"""

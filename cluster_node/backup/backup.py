@@ -1,6 +1,6 @@
-"""A backup, and the tags of its snapshot in the repository.
+"""Describe a backup, and convert the description to and from the tags of its restic snapshot.
 
-A snapshot is a backup only if its tags say that it is complete.
+A snapshot counts as a backup only if its tags say that it is complete.
 """
 
 import base64
@@ -12,15 +12,15 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-COMPLETE, DESCRIPTION, PROVEN = "whole", "meta:", "proven"  # tags
+COMPLETE, META_PREFIX, PROVEN = "whole", "meta:", "proven"  # tags
 FULL, INCREMENTAL, BINLOGS, RESTORED = "full", "incremental", "binlogs", "restored"
-# The kinds of backups that hold no database: control machine files, and node files.
+# The kinds of backups that contain no database: the control machine's files, and the files of nodes.
 CLUSTER, FILES = "cluster", "files"
-COPIES = (FULL, INCREMENTAL)
+COPY_KINDS = (FULL, INCREMENTAL)
 Snapshot = tuple[str, Sequence[str]]  # id and tags
 
 
-class BrokenError(RefusedError):
+class BrokenBackupError(RefusedError):
     """A backup cannot be restored."""
 
 
@@ -29,8 +29,8 @@ class Backup:
     """One backup.
 
     Attributes:
-        kind: `full` or `incremental` (a copy of the data files), `binlogs`, `restored` (the mark that begins a new
-            history, see histories.py), `cluster` or `files`.
+        kind: `full` or `incremental` (a copy of the data files), `binlogs`, `cluster`, `files` or `restored`.
+            An entry of the kind `restored` is a "mark": it begins a new history (see histories.py).
         at: When the backup began, in seconds since 1970.
         base: For an incremental copy, the id of the copy on which it builds.
         lineage: Identifies the data files to which the log sequence numbers `from_lsn` and `to_lsn` belong.
@@ -40,7 +40,8 @@ class Backup:
             the latest possible one if `start` is set. For a mark, the reason for the new history.
         topology: A hash of the database's description in the topology.
         digest: The SHA-256 of all bytes of the backup.
-        history: The id of the mark that begins this backup's history. Empty for the first history.
+        history: The id of the mark that begins this backup's history, or "" for the first history. For a mark,
+            this is the history that the mark ends.
         until: For a mark, the time of the last download of binary logs before the mark.
         replaced: For a mark, whether the history began with a new database that lacks the earlier data.
         plain: For the kind `cluster`, the SHA-256 of the files before encryption.
@@ -76,41 +77,41 @@ class Backup:
     snapshot: str = ""
 
 
-def time_in_id(at: float) -> str:
+def format_id_time(timestamp: float) -> str:
     """Return a time in the format of backup ids."""
-    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(at))
+    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(timestamp))
 
 
-def tags(backup: Backup) -> list[str]:
-    """Return the tags of a complete backup. Tags cannot contain commas."""
+def backup_tags(backup: Backup) -> list[str]:
+    """Return the tags of a complete backup. The fields are Base64-encoded, because tags cannot contain commas."""
     fields = {name: value for name, value in asdict(backup).items() if name not in ("snapshot", "proven")}
-    packed = base64.urlsafe_b64encode(json.dumps(fields, separators=(",", ":")).encode()).decode()
-    named = [f"files:{backup.files}", f"node:{backup.node}"] if backup.kind == FILES else []
-    return [COMPLETE, f"database:{backup.database}", f"kind:{backup.kind}", *named, DESCRIPTION + packed]
+    encoded = base64.urlsafe_b64encode(json.dumps(fields, separators=(",", ":")).encode()).decode()
+    file_tags = [f"files:{backup.files}", f"node:{backup.node}"] if backup.kind == FILES else []
+    return [COMPLETE, f"database:{backup.database}", f"kind:{backup.kind}", *file_tags, META_PREFIX + encoded]
 
 
-def unfinished_tags(backup: Backup, run: str) -> list[str]:
-    """Return the tags of a backup that is still being written. `run` is a random id of this attempt."""
-    named = [f"files:{backup.files}"] if backup.kind == FILES else []
-    return ["part", f"database:{backup.database}", f"kind:{backup.kind}", f"run:{run}", *named]
+def unfinished_tags(backup: Backup, run_id: str) -> list[str]:
+    """Return the tags of a backup that is still being written. `run_id` is a random id of this attempt."""
+    file_tags = [f"files:{backup.files}"] if backup.kind == FILES else []
+    return ["part", f"database:{backup.database}", f"kind:{backup.kind}", f"run:{run_id}", *file_tags]
 
 
-def parse(snapshots: Iterable[Mapping[str, Any]]) -> tuple[list[Backup], list[Snapshot]]:
+def parse_snapshots(snapshots: Iterable[Mapping[str, Any]]) -> tuple[list[Backup], list[Snapshot]]:
     """Split the rows of `restic snapshots --json` into backups (oldest first) and all other snapshots."""
     backups, others = [], []
     for row in snapshots:
         tags = row.get("tags") or []
-        packed = next((each.removeprefix(DESCRIPTION) for each in tags if each.startswith(DESCRIPTION)), "")
-        if COMPLETE in tags and packed:
-            fields = json.loads(base64.urlsafe_b64decode(packed))
+        encoded = next((item.removeprefix(META_PREFIX) for item in tags if item.startswith(META_PREFIX)), "")
+        if COMPLETE in tags and encoded:
+            fields = json.loads(base64.urlsafe_b64decode(encoded))
             fields = {name: value for name, value in fields.items() if name in Backup.__dataclass_fields__}
             backups.append(replace(Backup(**fields), snapshot=row["id"], proven=PROVEN in tags))
         else:
             others.append((row["id"], tags))
-    return sorted(backups, key=lambda each: each.at), others
+    return sorted(backups, key=lambda item: item.at), others
 
 
-def unfinished(others: Iterable[Snapshot], database: str, kinds: Iterable[str]) -> list[str]:
+def unfinished_snapshots(others: Iterable[Snapshot], database: str, kinds: Iterable[str]) -> list[str]:
     """Return the ids of the incomplete snapshots of these kinds. Interrupted runs leave such snapshots behind."""
-    wanted = {f"kind:{kind}" for kind in kinds}
-    return [snapshot for snapshot, tags in others if f"database:{database}" in tags and wanted & {*tags}]
+    kind_tags = {f"kind:{kind}" for kind in kinds}
+    return [snapshot for snapshot, tags in others if f"database:{database}" in tags and kind_tags & {*tags}]

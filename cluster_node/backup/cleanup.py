@@ -11,17 +11,20 @@ from cluster_node.backup.settings import Database, Settings
 def delete_expired(settings: Settings, database: Database, repository: Repository) -> list[str]:
     """Delete expired backups, and return their ids."""
     backups, _ = repository.snapshots()
-    name, keep = database["name"], settings["keep"]
-    kept = repository.kept([f"database:{name}", f"kind:{FULL}"], keep)
-    full = {each.id for each in backups if each.snapshot in kept} | last_proven_copy(name)
-    expired = retention.expendable(backups, name, full, time.time() - keep["binlogs_seconds"])
+    name, policy = database["name"], settings["keep"]
+    kept_snapshots = repository.snapshots_to_keep([f"database:{name}", f"kind:{FULL}"], policy)
+    full_ids = {backup.id for backup in backups if backup.snapshot in kept_snapshots} | last_proven_copy(name)
+    expired = retention.expired_backups(backups, name, full_ids, time.time() - policy["binlogs_seconds"])
     if expired:
-        repository.forget([each.snapshot for each in expired])
+        repository.forget([backup.snapshot for backup in expired])
         repository.prune()
-    return [each.id for each in expired]
+    return [backup.id for backup in expired]
 
 
 def last_proven_copy(database: str) -> set[str]:
-    """Return the id of the full copy that last passed a restore test. The copy is kept until another passes."""
-    good = results.read()["databases"].get(database, {}).get("proof", {}).get("good") or {}
-    return set(good.get("chain", [])[:1])
+    """Return a set with the id of the full copy that last passed a restore test, or an empty set.
+
+    This copy is kept until another copy passes a restore test.
+    """
+    last_success = results.read()["databases"].get(database, {}).get("proof", {}).get("good") or {}
+    return set(last_success.get("chain", [])[:1])

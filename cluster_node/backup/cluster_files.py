@@ -1,7 +1,7 @@
 """Store the files that a new control machine needs to manage the cluster. They arrive here already encrypted.
 
-The encryption key is only on the control machine and on the recovery sheet. An attacker on this backup node gets
-the backups of databases, but not the certificate authorities and passwords of the cluster.
+The encryption key is only on the control machine and on the recovery sheet. An attacker on this backup node can
+therefore read the database backups, but not the cluster's CAs and passwords.
 """
 
 import json
@@ -12,14 +12,14 @@ from dataclasses import replace
 from typing import Any
 
 from cluster_node.backup import results
-from cluster_node.backup.backup import CLUSTER, Backup, time_in_id, unfinished
-from cluster_node.backup.histories import select
+from cluster_node.backup.backup import CLUSTER, Backup, format_id_time, unfinished_snapshots
+from cluster_node.backup.histories import select_backups
 from cluster_node.backup.repository import Repository
-from cluster_node.backup.settings import Settings, held
+from cluster_node.backup.settings import Settings, hold_lock
 from cluster_node.base.errors import RefusedError
 
-ENCRYPTED = "$ANSIBLE_VAULT;"
-KEPT = 30  # number of versions to keep; a new version is stored only if the files changed
+VAULT_HEADER = "$ANSIBLE_VAULT;"
+VERSIONS_TO_KEEP = 30  # number of versions to keep; a new version is stored only if the files changed
 
 
 def store(settings: Settings, repository: Repository) -> dict[str, Any]:
@@ -29,47 +29,49 @@ def store(settings: Settings, repository: Repository) -> dict[str, Any]:
     encryption). The result has the `id` of the version, and `new`, which says whether it was stored just now.
     """
     files = json.loads(sys.stdin.read())
-    if not files["sealed"].startswith(ENCRYPTED):
+    if not files["sealed"].startswith(VAULT_HEADER):
         raise RefusedError("the cluster's own files are not encrypted, so they are not stored")
-    with held("own"):
+    with hold_lock("own"):
         backups, others = repository.snapshots()
-        versions = select(backups, "", CLUSTER)
+        versions = select_backups(backups, "", CLUSTER)
         if versions and versions[-1].plain == files["digest"]:
-            note(versions[-1])
+            record_version(versions[-1])
             return {"id": versions[-1].id, "new": False}
-        repository.forget(unfinished(others, "", (CLUSTER,)))
+        repository.forget(unfinished_snapshots(others, "", (CLUSTER,)))
         stored = store_version(settings, repository, files)
-        note(stored)
-        repository.forget([each.snapshot for each in [*versions, stored][:-KEPT]])
+        record_version(stored)
+        repository.forget([version.snapshot for version in [*versions, stored][:-VERSIONS_TO_KEEP]])
         return {"id": stored.id, "new": True}
 
 
 def store_version(settings: Settings, repository: Repository, files: dict[str, str]) -> Backup:
-    """Store a new version."""
-    run, began = secrets.token_hex(8), time.time()
+    """Store a new version of the files, and return its backup."""
+    run_id, started = secrets.token_hex(8), time.time()
     backup = Backup(
-        id=f"{CLUSTER}-{time_in_id(began)}-{run[:4]}", database="", kind=CLUSTER, at=round(began, 3),
+        id=f"{CLUSTER}-{format_id_time(started)}-{run_id[:4]}", database="", kind=CLUSTER, at=round(started, 3),
         node=settings["node"], engine="", plain=files["digest"],
     )  # fmt: skip
-    backup = repository.put(backup, [files["sealed"].encode()], run)
-    backup = replace(backup, seconds=round(time.time() - began, 3))
+    backup = repository.put(backup, [files["sealed"].encode()], run_id)
+    backup = replace(backup, seconds=round(time.time() - started, 3))
     repository.commit(backup)
     return backup
 
 
-def note(last: Backup) -> None:
+def record_version(version: Backup) -> None:
     """Record the last version for `cluster status` and Prometheus."""
-    results.update(CLUSTER, "own", good=results.summary(last), bad=None)
+    results.update(CLUSTER, "own", good=results.summarize_backup(version), bad=None)
 
 
-def read(repository: Repository, chosen: str = "") -> dict[str, Any]:
-    """Return the version with the id `chosen`, or else the last version, as {id, digest, sealed}."""
+def read(repository: Repository, version_id: str = "") -> dict[str, Any]:
+    """Return a version as {id, digest, sealed}. If `version_id` is empty, return the last version."""
     backups, _ = repository.snapshots()
-    versions = [each for each in select(backups, "", CLUSTER) if chosen in ("", each.id)]
+    versions = [version for version in select_backups(backups, "", CLUSTER) if version_id in ("", version.id)]
     if not versions:
         raise RefusedError(
-            f"there is no {chosen} here" if chosen else "the control machine's files were never stored here"
+            f"there is no version {version_id} on this node"
+            if version_id
+            else "the control machine's files were never stored on this node"
         )
-    with repository.opened(versions[-1]) as stream:
+    with repository.open_backup(versions[-1]) as stream:
         sealed = b"".join(iter(stream.read, b""))
     return {"id": versions[-1].id, "digest": versions[-1].plain, "sealed": sealed.decode()}

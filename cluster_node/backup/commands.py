@@ -1,4 +1,4 @@
-"""Commands for one database or one file set, and reports about all of them."""
+"""Implement the commands that act on one database or file set, and the reports that cover all of them."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import asdict
@@ -15,72 +15,73 @@ from cluster_node.backup import (
     snapshot_proof,
     statement_search,
 )
-from cluster_node.backup.backup import COPIES, FULL, INCREMENTAL, RESTORED, Backup
+from cluster_node.backup.backup import COPY_KINDS, FULL, INCREMENTAL, RESTORED, Backup
 from cluster_node.backup.catalogue import binlogs_after, copy_chain, latest_copy, replay_start
 from cluster_node.backup.cleanup import delete_expired
-from cluster_node.backup.copies import copy
-from cluster_node.backup.histories import select
-from cluster_node.backup.replaced import ReplacedError, choices, is_replaced
+from cluster_node.backup.copies import make_copy
+from cluster_node.backup.histories import select_backups
+from cluster_node.backup.replaced import ReplacedError, is_replaced, restore_instructions
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import Database, Settings
 from cluster_node.base.errors import RefusedError
-from cluster_node.mysql.source_selection import states
+from cluster_node.mysql.source_selection import query_states
 
-MAX_REASON = 300
+MAX_REASON_LENGTH = 300
 Result = dict[str, Any]
 Command = Callable[[Settings, Mapping[str, Any], Repository], Result]
 
 
 def copy_full(settings: Settings, database: Database, repository: Repository) -> Result:
     """Make a full copy, then delete expired backups."""
-    backup = copy_continuing(settings, database, repository, FULL)
-    return {**summary(backup), "gone": delete_expired(settings, database, repository)}
+    backup = copy_or_start_history(settings, database, repository, FULL)
+    return {**summarize_backup(backup), "gone": delete_expired(settings, database, repository)}
 
 
 def copy_incremental(settings: Settings, database: Database, repository: Repository) -> Result:
-    """Make an incremental copy, or a full copy if there is none to build on."""
-    return summary(copy_continuing(settings, database, repository, INCREMENTAL))
+    """Make an incremental copy, or a full copy if there is no earlier copy to build on."""
+    return summarize_backup(copy_or_start_history(settings, database, repository, INCREMENTAL))
 
 
-def copy_continuing(settings: Settings, database: Database, repository: Repository, kind: str) -> Backup:
+def copy_or_start_history(settings: Settings, database: Database, repository: Repository, kind: str) -> Backup:
     """Make a copy of the given kind.
 
     If the database was replaced by a new one, begin a new history, make a full copy, and then raise RefusedError
     so that the replacement is reported.
     """
     try:
-        return copy(settings, database, repository, kind)
+        return make_copy(settings, database, repository, kind)
     except ReplacedError as error:
         new_history.begin(database, repository, str(error), replaced=True)
-        backup = copy(settings, database, repository, FULL)
-        how = replacement_choices(repository, database)
-        raise RefusedError(f"{error}. Therefore, a new full copy was made: {backup.id}. {how}") from error
+        backup = make_copy(settings, database, repository, FULL)
+        instructions = replacement_instructions(repository, database)
+        raise RefusedError(f"{error}. A new full copy was therefore made: {backup.id}. {instructions}") from error
 
 
-def replacement_choices(repository: Repository, database: Database) -> str:
+def replacement_instructions(repository: Repository, database: Database) -> str:
     """Return instructions for restoring the data from before, or from after, the replacement of the database."""
     backups, _ = repository.snapshots()
-    return choices(backups, select(backups, database["name"], RESTORED)[-1])
+    return restore_instructions(backups, select_backups(backups, database["name"], RESTORED)[-1])
 
 
 def fetch_binlogs(settings: Settings, database: Database, repository: Repository) -> Result:
     """Download binary logs. Make a full copy instead if there is no copy yet, or if changes were lost."""
     backups, _ = repository.snapshots()
     if latest_copy(backups, database["name"]) is None:
-        return summary(copy(settings, database, repository, FULL))
+        return summarize_backup(make_copy(settings, database, repository, FULL))
     try:
         backup = binlogs.fetch(settings, database, repository)
     except binlogs.GapError as error:
-        nodes, _ = states(settings, database)
-        new = is_replaced(nodes, backups, database["name"])
-        new_history.begin(database, repository, f"a gap: {error}"[:MAX_REASON], replaced=new)
-        backup = copy(settings, database, repository, FULL)
-        what = (
-            f"a full copy was made: {backup.id}; moments between the last fetch and this copy cannot be restored"
+        nodes, _ = query_states(settings, database)
+        was_replaced = is_replaced(nodes, backups, database["name"])
+        new_history.begin(database, repository, f"a gap: {error}"[:MAX_REASON_LENGTH], replaced=was_replaced)
+        backup = make_copy(settings, database, repository, FULL)
+        consequence = (
+            f"a full copy was made: {backup.id}. "
+            "You cannot restore to a time between the last download and this copy"
         )
-        how = f". {replacement_choices(repository, database)}" if new else ""
-        raise RefusedError(f"{error}. Therefore, {what}{how}") from error
-    return summary(backup) if backup else {"nothing": True}
+        instructions = f". {replacement_instructions(repository, database)}" if was_replaced else ""
+        raise RefusedError(f"{error}. Therefore, {consequence}{instructions}") from error
+    return summarize_backup(backup) if backup else {"nothing": True}
 
 
 def verify(_settings: Settings, database: Database, repository: Repository) -> Result:
@@ -88,18 +89,18 @@ def verify(_settings: Settings, database: Database, repository: Repository) -> R
     repository.check()
     backups, _ = repository.snapshots()
     name = database["name"]
-    own = select(backups, name)
-    for each in select(own, name, *COPIES):
-        copy_chain(own, each)
-    last = latest_copy(own, name)
-    if last is None:
+    database_backups = select_backups(backups, name)
+    for backup in select_backups(database_backups, name, *COPY_KINDS):
+        copy_chain(database_backups, backup)
+    latest = latest_copy(database_backups, name)
+    if latest is None:
         raise RefusedError(f"there is no copy of {name}, or none since it was restored")
-    binlogs_after(own, name, replay_start(last))
-    return {"backups": len(own)}
+    binlogs_after(database_backups, name, replay_start(latest))
+    return {"backups": len(database_backups)}
 
 
-def summary(backup: Backup) -> Result:
-    """Return the result of a new backup."""
+def summarize_backup(backup: Backup) -> Result:
+    """Return the fields of a new backup that the command prints."""
     names = ("id", "kind", "node", "bytes", "stored", "seconds", "position")
     return {name: getattr(backup, name) for name in names}
 
@@ -107,7 +108,7 @@ def summary(backup: Backup) -> Result:
 def list_backups(settings: Settings) -> Result:
     """Return all backups, and the results of the last runs."""
     backups, others = Repository(settings).snapshots()
-    rows = [{name: value for name, value in asdict(each).items() if name != "snapshot"} for each in backups]
+    rows = [{name: value for name, value in asdict(backup).items() if name != "snapshot"} for backup in backups]
     return {
         "node": settings["node"],
         "store": settings["store"],
@@ -118,23 +119,25 @@ def list_backups(settings: Settings) -> Result:
 
 
 def source_states(settings: Settings) -> Result:
-    """Return, for each database, the states of its nodes and the errors of the nodes that do not answer."""
-    answers = {each["name"]: states(settings, each) for each in settings["databases"]}
+    """Return, for each database, the states of its nodes and the errors of the nodes that do not respond."""
+    replies = {database["name"]: query_states(settings, database) for database in settings["databases"]}
     return {
         name: {"nodes": {source.name: state for source, state in nodes.items()}, "silent": errors}
-        for name, (nodes, errors) in answers.items()
+        for name, (nodes, errors) in replies.items()
     }
 
 
 COMMANDS: dict[str, Command] = {
-    "full": copy_full, "incremental": copy_incremental, "binlogs": fetch_binlogs, "prove": proof.prove,
-    "verify": verify, "restore": restore.restore, "plan": restore.plan, "discard": restored_files.discard,
-    "weigh": restored_files.describe, "find": statement_search.find, "mark": new_history.mark_restored,
-    "files": snapshot_proof.fetch_and_prove, "files-verify": file_sets.verify, "files-prove": snapshot_proof.prove,
+    "full": copy_full, "incremental": copy_incremental, "binlogs": fetch_binlogs, "prove": proof.run_restore_test,
+    "verify": verify, "restore": restore.restore, "plan": restore.describe_plan,
+    "discard": restored_files.discard, "weigh": restored_files.describe, "find": statement_search.find,
+    "mark": new_history.mark_restored, "files": snapshot_proof.fetch_and_test, "files-verify": file_sets.verify,
+    "files-prove": snapshot_proof.run_restore_test,
 }  # fmt: skip
-FETCHING = ("full", "incremental", "binlogs", "prove", "files")
+# The commands that download data from nodes. They are refused while a moved repository awaits its restore.
+DOWNLOAD_COMMANDS = ("full", "incremental", "binlogs", "prove", "files")
 # For each command, the entry in the stored results (see results.py) under which its failure is recorded.
-KINDS = {
+RESULT_KINDS = {
     "full": "copies", "incremental": "copies", "binlogs": "binlogs", "prove": "proof", "files": "files",
     "files-prove": "proof",
 }  # fmt: skip

@@ -1,4 +1,4 @@
-"""The interface that backups need from a database engine. mariadb.py and mysql.py implement it."""
+"""Define the interface that backups need from a database engine. mariadb.py and mysql.py implement it."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -9,18 +9,18 @@ from cluster_node.backup.statements import Statement
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 
-FULL_COPY = "0"  # directory of the unpacked full copy; 1, 2, ... have the incremental copies after it
+FULL_COPY_DIR = "0"  # directory of the unpacked full copy; its incremental copies are in the directories 1, 2, ...
 Query = Callable[[str], list[list[str]]]  # executes statements and returns the rows
 
 
 class Engine(ABC):
-    """Commands of one engine."""
+    """The commands and SQL that differ between database engines."""
 
-    incremental: ClassVar[bool]  # whether the engine supports incremental copies
-    server: ClassVar[str]
-    log_printer: ClassVar[tuple[str, ...]]  # the command that prints binary logs as text
-    session: ClassVar[str]  # SQL that prepares a session for reading all tables
-    not_restored: ClassVar[tuple[str, ...]]  # a restore skips the files whose names start with these prefixes
+    supports_incremental: ClassVar[bool]  # whether the engine supports incremental copies
+    server: ClassVar[str]  # the name of the server's executable
+    binlog_command: ClassVar[tuple[str, ...]]  # the command that prints binary logs as text
+    session_sql: ClassVar[str]  # SQL that prepares a session for reading all tables
+    skipped_prefixes: ClassVar[tuple[str, ...]]  # a restore skips the files whose names start with these prefixes
 
     @abstractmethod
     def unpack_command(self, folder: str) -> list[str]:
@@ -43,7 +43,7 @@ class Engine(ABC):
 
     @abstractmethod
     def position(self, query: Query, expected: str) -> str:
-        """Return the GTID position of a server started on a copy. `expected` is the copy's recorded position."""
+        """Return the GTID position of a server that runs on a copy. `expected` is the copy's recorded position."""
 
     @abstractmethod
     def replay_command(
@@ -65,7 +65,7 @@ class Engine(ABC):
         """Yield the statements in printed binary logs. `before` is the GTID position at which the logs begin."""
 
 
-def prepare_step(copy: Backup, *command: str) -> None:
+def run_prepare_command(copy: Backup, *command: str) -> None:
     """Run a command that prepares a copy. If it fails, raise RefusedError with its last messages."""
     try:
         run(*command)

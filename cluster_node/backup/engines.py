@@ -8,6 +8,6 @@ from cluster_node.backup.settings import Database
 ENGINES: dict[str, Engine] = {"mariadb": MariaDB(), "mysql": MySQL()}
 
 
-def engine_of(database: Database) -> Engine:
+def get_engine(database: Database) -> Engine:
     """Return the engine of a database."""
     return ENGINES[database["engine"]]

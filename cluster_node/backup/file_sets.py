@@ -1,4 +1,4 @@
-"""Back up file sets: either files of nodes, copied from each node separately, or snapshots of a service."""
+"""Back up file sets. A file set is either a list of paths, copied from each node, or a snapshot of a service."""
 
 import secrets
 import tarfile
@@ -8,40 +8,40 @@ from dataclasses import replace
 from typing import IO, Any
 
 from cluster_node.backup import results
-from cluster_node.backup.backup import FILES, Backup, time_in_id
+from cluster_node.backup.backup import FILES, Backup, format_id_time
 from cluster_node.backup.cleanup import last_proven_copy
-from cluster_node.backup.histories import select
+from cluster_node.backup.histories import select_backups
 from cluster_node.backup.repository import Repository
-from cluster_node.backup.settings import FileSet, Settings, held
-from cluster_node.base.copy_source import COPY_SECONDS, STREAM_SECONDS, CopySource, SourceError
+from cluster_node.backup.settings import FileSet, Settings, hold_lock
+from cluster_node.base.copy_source import COPY_TIMEOUT, STREAM_TIMEOUT, CopySource, SourceError
 from cluster_node.base.errors import RefusedError
 
 
-def fetch(settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Copy the files of every node, or a snapshot. Raises RefusedError if a node fails."""
-    name = files["name"]
-    with held(f"files-{name}", wait=False):
+def fetch(settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
+    """Copy the files of every node, or a service's snapshot. Raises RefusedError if the copy fails."""
+    name = file_set["name"]
+    with hold_lock(f"files-{name}", wait=False):
         _, others = repository.snapshots()
         repository.forget([snapshot for snapshot, tags in others if f"files:{name}" in tags])
-        copies = (copy_snapshot if is_snapshot(files) else copy_all)(settings, files, repository)
-        expired = delete_expired(settings, files, repository)
-        sums = {key: sum(getattr(each, key) for each in copies) for key in ("bytes", "stored", "seconds")}
-        slowest = results.summary(max(copies, key=lambda each: each.seconds))
-        results.update(name, FILES, good={**slowest, **sums}, bad=None)
-        return {"ids": [each.id for each in copies], **sums, "gone": expired}
+        copies = (copy_snapshot if is_snapshot(file_set) else copy_all)(settings, file_set, repository)
+        expired = delete_expired(settings, file_set, repository)
+        totals = {key: sum(getattr(copy, key) for copy in copies) for key in ("bytes", "stored", "seconds")}
+        slowest = results.summarize_backup(max(copies, key=lambda copy: copy.seconds))
+        results.update(name, FILES, good={**slowest, **totals}, bad=None)
+        return {"ids": [copy.id for copy in copies], **totals, "gone": expired}
 
 
-def is_snapshot(files: FileSet) -> bool:
+def is_snapshot(file_set: FileSet) -> bool:
     """Return whether the file set consists of snapshots of a service. One snapshot has the data of all nodes."""
-    return "program" in files
+    return "program" in file_set
 
 
-def copy_all(settings: Settings, files: FileSet, repository: Repository) -> list[Backup]:
+def copy_all(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
     """Copy the files of every node. If some nodes fail, keep the successful copies and raise RefusedError."""
     copies, errors = [], []
-    for node in files["nodes"]:
+    for node in file_set["nodes"]:
         try:
-            copies.append(copy_from(settings, files, repository, node))
+            copies.append(copy_from(settings, file_set, repository, node))
         except RefusedError as error:
             errors.append(str(error))
     if errors:
@@ -49,94 +49,94 @@ def copy_all(settings: Settings, files: FileSet, repository: Repository) -> list
     return copies
 
 
-def copy_snapshot(settings: Settings, files: FileSet, repository: Repository) -> list[Backup]:
-    """Copy a snapshot from the first node that can write one. Raises RefusedError with the errors of all nodes."""
+def copy_snapshot(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
+    """Copy a snapshot from the first node that can write one. If all nodes fail, raise RefusedError."""
     errors = []
-    for node in files["nodes"]:
+    for node in file_set["nodes"]:
         try:
-            return [copy_from(settings, files, repository, node)]
+            return [copy_from(settings, file_set, repository, node)]
         except RefusedError as error:
             errors.append(str(error))
     raise RefusedError("; ".join(errors))
 
 
-def copy_from(settings: Settings, files: FileSet, repository: Repository, node: dict[str, str]) -> Backup:
-    """Copy the files of one node. An interrupted copy is repeated once."""
-    name, run, began = files["name"], secrets.token_hex(8), time.time()
+def copy_from(settings: Settings, file_set: FileSet, repository: Repository, node: dict[str, str]) -> Backup:
+    """Copy the files of one node. An interrupted copy is retried once."""
+    name, run_id, started = file_set["name"], secrets.token_hex(8), time.time()
     backup = Backup(
-        id=f"{name}-{time_in_id(began)}-{node['name']}", database="", kind=FILES, at=round(began, 3),
+        id=f"{name}-{format_id_time(started)}-{node['name']}", database="", kind=FILES, at=round(started, 3),
         node=node["name"], engine="", files=name,
     )  # fmt: skip
     source = CopySource({**settings, "port": settings["files_port"]}, node)
-    seconds = COPY_SECONDS if is_snapshot(files) else STREAM_SECONDS  # the node first writes the whole snapshot
-    stream = source.stream("/files", seconds, set=name)
+    timeout = COPY_TIMEOUT if is_snapshot(file_set) else STREAM_TIMEOUT  # the node must write a snapshot first
+    stream = source.stream("/files", timeout, set=name)
     try:
-        backup = repository.put(backup, stream or (), run)
+        backup = repository.put(backup, stream or (), run_id)
     except SourceError:
-        backup = repository.put(backup, source.stream("/files", seconds, set=name) or (), run)
-    backup = replace(backup, seconds=round(time.time() - began, 3))
+        backup = repository.put(backup, source.stream("/files", timeout, set=name) or (), run_id)
+    backup = replace(backup, seconds=round(time.time() - started, 3))
     repository.commit(backup)
     return backup
 
 
-def delete_expired(settings: Settings, files: FileSet, repository: Repository) -> list[str]:
+def delete_expired(settings: Settings, file_set: FileSet, repository: Repository) -> list[str]:
     """Delete the copies that the retention policy does not keep, and return their ids.
 
-    For files of nodes, the policy applies to each node separately. The snapshot that last passed a restore test is
-    kept until another one passes.
+    If the files are copied from each node, the policy applies to each node separately. The snapshot that last
+    passed a restore test is kept until another snapshot passes.
     """
     backups, _ = repository.snapshots()
-    name, expired = files["name"], list[Backup]()
-    for node in {"" if is_snapshot(files) else each.node for each in copies_of(backups, name)}:
+    name, expired = file_set["name"], list[Backup]()
+    for node in {"" if is_snapshot(file_set) else copy.node for copy in list_copies(backups, name)}:
         tags = [f"files:{name}", *([f"node:{node}"] if node else []), f"kind:{FILES}"]
-        kept = repository.kept(tags, settings["keep"])
-        expired += [each for each in copies_of(backups, name, node) if each.snapshot not in kept]
-    proven = last_proven_copy(name)
-    expired = [each for each in expired if each.id not in proven]
+        kept_snapshots = repository.snapshots_to_keep(tags, settings["keep"])
+        expired += [copy for copy in list_copies(backups, name, node) if copy.snapshot not in kept_snapshots]
+    proven_ids = last_proven_copy(name)
+    expired = [copy for copy in expired if copy.id not in proven_ids]
     if expired:
-        repository.forget([each.snapshot for each in expired])
+        repository.forget([copy.snapshot for copy in expired])
         repository.prune()
-    return [each.id for each in expired]
+    return [copy.id for copy in expired]
 
 
-def copies_of(backups: Iterable[Backup], name: str, node: str = "") -> list[Backup]:
-    """Return the copies of a file set, or only those of one node, from old to new."""
-    return [each for each in select(backups, "", FILES) if each.files == name and node in ("", each.node)]
+def list_copies(backups: Iterable[Backup], name: str, node: str = "") -> list[Backup]:
+    """Return a file set's copies, oldest first. If `node` is given, return only the copies from that node."""
+    return [copy for copy in select_backups(backups, "", FILES) if copy.files == name and node in ("", copy.node)]
 
 
-def find_copy(backups: Iterable[Backup], name: str, wanted: str) -> Backup:
+def find_copy(backups: Iterable[Backup], name: str, id_or_node: str) -> Backup:
     """Return a copy by its id, or a node's last copy by the node's name. Raises RefusedError if there is none."""
-    copies = [each for each in copies_of(backups, name) if wanted in (each.id, each.node)]
+    copies = [copy for copy in list_copies(backups, name) if id_or_node in (copy.id, copy.node)]
     if not copies:
-        raise RefusedError(f"there is no copy of {name} with the id {wanted}, nor of a node with that name")
+        raise RefusedError(f"there is no copy of `{name}` whose id or node is `{id_or_node}`")
     return copies[-1]
 
 
-def send(repository: Repository, name: str, wanted: str, target: IO[bytes]) -> None:
-    """Write a copy as a tar archive to `target`. `wanted` is the id of the copy or the name of a node."""
+def send(repository: Repository, name: str, id_or_node: str, target: IO[bytes]) -> None:
+    """Write a copy as a tar archive to `target`. `id_or_node` is the copy's id or a node's name."""
     backups, _ = repository.snapshots()
-    with repository.opened(find_copy(backups, name, wanted)) as stream:
+    with repository.open_backup(find_copy(backups, name, id_or_node)) as stream:
         while chunk := stream.read():
             target.write(chunk)
     target.flush()
 
 
-def last_copies(backups: Iterable[Backup], files: FileSet) -> list[Backup]:
-    """Return the last copy of every node, or the last snapshot. Raises RefusedError if there is none."""
-    if is_snapshot(files):
-        if copies := copies_of(backups, files["name"]):
+def last_copies(backups: Iterable[Backup], file_set: FileSet) -> list[Backup]:
+    """Return the last copy of every node, or the last snapshot. Raises RefusedError if one is missing."""
+    if is_snapshot(file_set):
+        if copies := list_copies(backups, file_set["name"]):
             return copies[-1:]
-        raise RefusedError(f"there is no copy of {files['name']}")
-    return [find_copy(backups, files["name"], node["name"]) for node in files["nodes"]]
+        raise RefusedError(f"there is no copy of `{file_set['name']}`")
+    return [find_copy(backups, file_set["name"], node["name"]) for node in file_set["nodes"]]
 
 
-def verify(_settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
+def verify(_settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
     """Read the last copy of every node, and count the files in each. Raise RefusedError if a copy is damaged."""
     backups, _ = repository.snapshots()
     counts = {}
-    for copy in last_copies(backups, files):
+    for copy in last_copies(backups, file_set):
         try:
-            with repository.opened(copy) as stream, stream.tar() as tar:
+            with repository.open_backup(copy) as stream, stream.tar() as tar:
                 counts[copy.node] = sum(1 for _ in tar)
         except tarfile.TarError as error:
             raise RefusedError(f"{copy.id} cannot be unpacked: {error}") from error

@@ -1,8 +1,8 @@
 """Read and set Galera's sequence numbers in binary logs and in restored files.
 
 Every change in a Galera group has a sequence number (seqno). In binary logs, the seqno is the Xid of a
-transaction; DDL statements have none. InnoDB stores the seqno of the last commit, and a joining node requests the
-changes after that seqno from its group. Replaying binary logs does not update the stored seqno. This module
+transaction; DDL statements have none. InnoDB stores the seqno of the last commit, and a joining node asks its
+group for the changes after that seqno. Replaying binary logs does not update the stored seqno. This module
 therefore sets it by committing an XA transaction whose id has Galera's format (wsrep_xid_init in MariaDB's
 sql/wsrep_xid.cc).
 """
@@ -22,13 +22,13 @@ POSITION = re.compile(r"Recovered position:\s*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0
 NO_GROUP = uuid.UUID(int=0)
 GTID, XID = re.compile(r"\sGTID (\d+-\d+-\d+)"), re.compile(r"\sXid = (\d+)\s*$")
 # With these options, the server prints its position and exits, without loading Galera or contacting other nodes.
-# Prepared transactions are kept, because a Galera node that is asked to roll them back exits before it prints the
+# The options keep prepared transactions. If a Galera node is told to roll them back, it exits before it prints the
 # position.
-PRINT_POSITION = (
+RECOVER_OPTIONS = (
     "--wsrep-on=ON", "--wsrep-recover", "--wsrep-provider=/nowhere", "--wsrep-cluster-address=gcomm://",
     "--binlog-format=ROW", "--disable-log-error", "--tc-heuristic-recover=OFF",
 )  # fmt: skip
-SET_POSITION = """CREATE OR REPLACE TABLE mysql.cluster_seat (id INT PRIMARY KEY) ENGINE=InnoDB;
+SET_POSITION_SQL = """CREATE OR REPLACE TABLE mysql.cluster_seat (id INT PRIMARY KEY) ENGINE=InnoDB;
 XA START {0};
 INSERT INTO mysql.cluster_seat VALUES (1);
 XA END {0};
@@ -36,12 +36,12 @@ XA PREPARE {0};
 XA COMMIT {0};
 DROP TABLE mysql.cluster_seat;
 """
-# A server refuses to join a new group while it knows members of another one ("bogus GTID" in wsrep-lib,
-# server_state::sst_received).
-FORGET_MEMBERS = "DELETE FROM mysql.wsrep_cluster_members; DELETE FROM mysql.wsrep_cluster;"
+# A server refuses to join a new group while these tables list the members of another group ("bogus GTID" in
+# wsrep-lib, server_state::sst_received).
+DELETE_MEMBERS_SQL = "DELETE FROM mysql.wsrep_cluster_members; DELETE FROM mysql.wsrep_cluster;"
 
 
-def last_numbered(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
+def find_last_seqno(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
     """Search printed binary logs for a domain's last transaction that has a seqno. Return its GTID and seqno."""
     last, gtid = None, ""
     for line in lines:
@@ -52,31 +52,31 @@ def last_numbered(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
     return last
 
 
-def last_numbered_in(paths: Sequence[str], domain: int) -> tuple[str, int] | None:
+def find_last_seqno_in_logs(paths: Sequence[str], domain: int) -> tuple[str, int] | None:
     """Search these binary logs for a domain's last transaction that has a seqno. Return its GTID and seqno."""
     process = subprocess.Popen(
-        [*MariaDB.log_printer, *paths], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, encoding="utf-8",
+        [*MariaDB.binlog_command, *paths], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, encoding="utf-8",
         errors="replace",
     )  # fmt: skip
     assert process.stdout
-    last = last_numbered(process.stdout, domain)
+    last = find_last_seqno(process.stdout, domain)
     if process.wait() != 0:
         raise RefusedError(f"{', '.join(paths)} cannot be read")
     return last
 
 
-def position(data: str) -> tuple[str, int]:
-    """Return the group and the seqno in the files of a stopped server. Raises RefusedError if they have none."""
-    command = [*MariaDB().server_command(data, f"{data}.sock"), *PRINT_POSITION]
-    done = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
-    match = POSITION.search(done.stderr)
+def read_position(data_dir: str) -> tuple[str, int]:
+    """Return the group UUID and the seqno in a stopped server's files. Raises RefusedError if there are none."""
+    command = [*MariaDB().server_command(data_dir, f"{data_dir}.sock"), *RECOVER_OPTIONS]
+    result = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    match = POSITION.search(result.stderr)
     if match is None or uuid.UUID(match[1]) == NO_GROUP:
-        messages = " / ".join(done.stderr.strip().splitlines()[-2:])[-300:]
+        messages = " / ".join(result.stderr.strip().splitlines()[-2:])[-300:]
         raise RefusedError(f"the restored files have no position in a Galera group: {messages}")
     return match[1], int(match[2])
 
 
-def xid(group: str, seqno: int, gtid: str) -> str:
+def format_xid(group: str, seqno: int, gtid: str) -> str:
     """Return a transaction id in Galera's format, written as XA statements expect it."""
     domain, server, sequence = parse_one(gtid)
     packed = b"WSREPXif" + uuid.UUID(group).bytes + struct.pack("<q", seqno)
@@ -84,11 +84,11 @@ def xid(group: str, seqno: int, gtid: str) -> str:
 
 
 def set_position(server: TemporaryServer, group: str, seqno: int, gtid: str) -> None:
-    """Store a position in the files of a server."""
-    server.query(SET_POSITION.format(xid(group, seqno, gtid)))
+    """Store a Galera position in a server's data files."""
+    server.query(SET_POSITION_SQL.format(format_xid(group, seqno, gtid)))
 
 
 def set_new_group(server: TemporaryServer, group: str, seqno: int, gtid: str) -> None:
-    """Store the first position of a new group in the files of a server."""
-    server.query(FORGET_MEMBERS)
+    """Store the first position of a new group in a server's data files."""
+    server.query(DELETE_MEMBERS_SQL)
     set_position(server, group, seqno, gtid)

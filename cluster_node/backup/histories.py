@@ -1,32 +1,41 @@
-"""The histories of a database in a repository.
+"""Group a database's backups into histories.
 
-When a database is restored to an earlier state, or loses transactions, its GTIDs can be assigned again to other
-transactions. A new history begins then, and the repository gets a mark: an entry of the kind `restored` that
-records the time. Each copy and each backup of binary logs belongs to one history, and stores the id of the mark
-that begins that history. Binary logs of one history cannot be applied to a copy of another history.
+When a database is restored to an earlier state, or loses transactions, its GTIDs can be reused for other
+transactions. A new history therefore begins, and the repository gets a "mark": an entry of the kind `restored`
+that records the time. Each copy and each backup of binary logs belongs to one history, and stores the id of the
+mark that begins that history. Binary logs of one history cannot be applied to a copy of another history.
 """
 
 from collections.abc import Iterable
 
-from cluster_node.backup.backup import BINLOGS, COPIES, RESTORED, Backup
+from cluster_node.backup.backup import BINLOGS, COPY_KINDS, RESTORED, Backup
 
 
-def select(backups: Iterable[Backup], database: str, *kinds: str) -> list[Backup]:
+def select_backups(backups: Iterable[Backup], database: str, *kinds: str) -> list[Backup]:
     """Return a database's backups of the given kinds, or all its backups if no kind is given."""
-    return [each for each in backups if each.database == database and (not kinds or each.kind in kinds)]
+    return [backup for backup in backups if backup.database == database and (not kinds or backup.kind in kinds)]
 
 
-def history_at(backups: Iterable[Backup], database: str, moment: float | None = None) -> str:
-    """Return the history that was current at a moment (default: now): its mark's id, or "" for the first one."""
-    marks = [each.id for each in select(backups, database, RESTORED) if moment is None or each.at <= moment]
+def history_at(backups: Iterable[Backup], database: str, timestamp: float | None = None) -> str:
+    """Return the id of the history that was current at `timestamp` (default: now).
+
+    A history has the id of the mark that begins it. The id of the first history is "".
+    """
+    marks = [
+        mark.id
+        for mark in select_backups(backups, database, RESTORED)
+        if timestamp is None or mark.at <= timestamp
+    ]
     return marks[-1] if marks else ""
 
 
-def in_history(backups: Iterable[Backup], database: str, history: str) -> list[Backup]:
-    """Return the copies and binary logs of a history, from old to new."""
-    return [each for each in select(backups, database, *COPIES, BINLOGS) if each.history == history]
+def backups_in_history(backups: Iterable[Backup], database: str, history: str) -> list[Backup]:
+    """Return the copies and binary logs of a history, oldest first."""
+    return [
+        backup for backup in select_backups(backups, database, *COPY_KINDS, BINLOGS) if backup.history == history
+    ]
 
 
-def end_of(backups: Iterable[Backup], database: str, history: str) -> Backup | None:
-    """Return the mark with which a history ended; None for the current one."""
-    return next((each for each in select(backups, database, RESTORED) if each.history == history), None)
+def ending_mark(backups: Iterable[Backup], database: str, history: str) -> Backup | None:
+    """Return the mark that ended a history, or None for the current history."""
+    return next((mark for mark in select_backups(backups, database, RESTORED) if mark.history == history), None)

@@ -1,4 +1,4 @@
-"""The location of the repository: a directory, or a bucket of an S3 store."""
+"""Describe where the repository is stored: in a directory, or in an S3 bucket."""
 
 import os
 from collections.abc import Mapping, Sequence
@@ -9,12 +9,12 @@ from cluster_node.backup.settings import Settings
 
 
 class Location(Protocol):
-    """What the repository needs from its location.
+    """The interface that the repository needs from its location.
 
     Attributes:
         options: Command-line options for restic.
         environment: Environment variables for restic.
-        if_missing: A hint that tells the user what to check if the repository has disappeared.
+        missing_hint: A hint that tells the user what to check if the repository has disappeared.
     """
 
     @property
@@ -24,21 +24,21 @@ class Location(Protocol):
     def environment(self) -> Mapping[str, str]: ...
 
     @property
-    def if_missing(self) -> str: ...
+    def missing_hint(self) -> str: ...
 
     def has_repository(self) -> bool:
-        """Return whether there is a repository. Raises RefusedError if the store does not answer."""
+        """Return whether there is a repository. Raises RefusedError if the store does not respond."""
 
     def check_writable(self) -> None:
-        """Raise RefusedError if the store does not accept data."""
+        """Raise RefusedError if the store does not accept writes."""
 
 
-class Folder:
-    """A directory of this node. It can be a mount point."""
+class LocalDirectory:
+    """A repository location in a directory on this node. The directory can be a mount point."""
 
     options: Sequence[str] = ()
     environment: Mapping[str, str] = {}
-    if_missing = "is it mounted?"
+    missing_hint = "is it mounted?"
 
     def __init__(self, path: str) -> None:
         self.path = path
@@ -51,6 +51,6 @@ class Folder:
         """Do nothing: restic's own error message is clear enough if a directory is not writable."""
 
 
-def location(settings: Settings) -> Location:
-    """Return the location in the settings."""
-    return Bucket(settings["store"], settings["s3"]) if settings.get("s3") else Folder(settings["store"])
+def get_location(settings: Settings) -> Location:
+    """Return the location that the settings specify."""
+    return Bucket(settings["store"], settings["s3"]) if settings.get("s3") else LocalDirectory(settings["store"])

@@ -8,14 +8,14 @@
   plan DATABASE < REQUEST         report what a restore would do
   serve DATABASE                  run a server on the restored files
   weigh DATABASE                  report the size of the restored files
-  give DATABASE                   write the restored files as a tar
+  give DATABASE                   write the restored files to standard output as a tar archive
   discard DATABASE                delete the restored files
   find DATABASE                   search binary logs for statements, as specified in requests/DATABASE-find.json
   mark DATABASE < RESTORE         begin a new history after the database was restored
-  files SET                       copy files of nodes, or copy and test a snapshot of a service
+  files SET                       copy the nodes' files, or copy and test a service's snapshot
   files-verify SET                read the last copy of every node
   files-prove SET                 test the last snapshot of a service
-  files-give SET NODE|ID          write a copy as a tar: the last one of a node, or the one with this id
+  files-give SET NODE|ID          write a node's last copy, or the copy with this id, as a tar archive
   own < FILES                     store the encrypted files of the control machine, if they changed
   own-give [ID]                   print a stored version of the control machine's files
   list                            report all backups
@@ -41,44 +41,44 @@ from collections.abc import Callable
 from typing import Any
 
 from cluster_node.backup import cluster_files, file_sets, moved_repository, restored_files, results, settings
-from cluster_node.backup.commands import COMMANDS, FETCHING, KINDS, list_backups, source_states
+from cluster_node.backup.commands import COMMANDS, DOWNLOAD_COMMANDS, RESULT_KINDS, list_backups, source_states
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import Settings
-from cluster_node.backup.snapshot_proof import ProofError
+from cluster_node.backup.snapshot_proof import RestoreTestError
 from cluster_node.base.errors import BusyError, RefusedError
 
 ACCOUNT = "mysql"
-SUCCESS, FAILURE, USAGE, BUSY = 0, 1, 2, 75
+EXIT_SUCCESS, EXIT_FAILURE, EXIT_USAGE, EXIT_BUSY = 0, 1, 2, 75
 
 
 def main() -> int:
     """Run a command, and print its result."""
-    words = [word for each in sys.argv[1:2] for word in each.split(":", 1)] + sys.argv[2:]
+    args = [part for arg in sys.argv[1:2] for part in arg.split(":", 1)] + sys.argv[2:]
     node_settings = settings.load()
-    if words == ["init"] and os.geteuid() == 0:
+    if args == ["init"] and os.geteuid() == 0:
         moved_repository.take_ownership(node_settings, ACCOUNT)
     drop_privileges()
-    command = select(node_settings, words)
+    command = resolve_command(node_settings, args)
     if command is None:
         print(__doc__, file=sys.stderr)
-        return USAGE
+        return EXIT_USAGE
     try:
         result = command()
     except BusyError as error:
         print(error, file=sys.stderr)
-        return BUSY
+        return EXIT_BUSY
     except Exception as error:
         if not isinstance(error, RefusedError):
             traceback.print_exc()
-        print(f"error: {message(error)}", file=sys.stderr)
-        return FAILURE
+        print(f"error: {format_error(error)}", file=sys.stderr)
+        return EXIT_FAILURE
     if result is not None:
         print(json.dumps(result))
-    return SUCCESS
+    return EXIT_SUCCESS
 
 
 def drop_privileges() -> None:
-    """Continue as the account that owns the repository."""
+    """If this process runs as root, switch to the account that owns the repository."""
     if os.geteuid() == 0:
         account = pwd.getpwnam(ACCOUNT)
         os.setgroups([])
@@ -87,9 +87,9 @@ def drop_privileges() -> None:
         os.umask(0o077)
 
 
-def select(node_settings: Settings, words: list[str]) -> Callable[[], Any] | None:
+def resolve_command(node_settings: Settings, args: list[str]) -> Callable[[], Any] | None:
     """Return the function that executes a command line, or None if the command line is invalid."""
-    match words:
+    match args:
         case ["init"]:
             return lambda: initialize(node_settings)
         case ["list"]:
@@ -98,48 +98,48 @@ def select(node_settings: Settings, words: list[str]) -> Callable[[], Any] | Non
             return lambda: source_states(node_settings)
         case ["own"]:
             return lambda: cluster_files.store(node_settings, Repository(node_settings))
-        case ["own-give", *chosen] if len(chosen) < 2:
-            return lambda: cluster_files.read(Repository(node_settings), *chosen)
+        case ["own-give", *version_ids] if len(version_ids) < 2:
+            return lambda: cluster_files.read(Repository(node_settings), *version_ids)
         case ["serve", name]:
-            return lambda: restored_files.serve(settings.database(node_settings, name))
+            return lambda: restored_files.serve(settings.get_database(node_settings, name))
         case ["give", name]:
-            return lambda: restored_files.send(settings.database(node_settings, name))
-        case ["files-give", name, wanted]:
-            return lambda: file_sets.send(Repository(node_settings), name, wanted, sys.stdout.buffer)
+            return lambda: restored_files.send(settings.get_database(node_settings, name))
+        case ["files-give", name, id_or_node]:
+            return lambda: file_sets.send(Repository(node_settings), name, id_or_node, sys.stdout.buffer)
         case [command, name] if command in COMMANDS:
-            return lambda: run(node_settings, command, name)
+            return lambda: run_command(node_settings, command, name)
     return None
 
 
 def initialize(node_settings: Settings) -> dict[str, bool]:
     """Create the repository, or check its key."""
-    with settings.held("repository"):
+    with settings.hold_lock("repository"):
         return {"begun": Repository(node_settings).open()}
 
 
-def run(node_settings: Settings, command: str, name: str) -> dict[str, Any]:
-    """Run a command for a database or a file set. Record a failure in the stored results."""
-    chosen = (
-        settings.file_set(node_settings, name)
+def run_command(node_settings: Settings, command: str, name: str) -> dict[str, Any]:
+    """Run a command for a database or a file set. If it fails, record the failure in the stored results."""
+    target = (
+        settings.get_file_set(node_settings, name)
         if command.startswith("files")
-        else settings.database(node_settings, name)
+        else settings.get_database(node_settings, name)
     )
-    began = time.monotonic()
-    if command in FETCHING:
-        moved_repository.refuse_waiting(name)
+    started = time.monotonic()
+    if command in DOWNLOAD_COMMANDS:
+        moved_repository.refuse_if_awaiting_restore(name)
     try:
-        result = COMMANDS[command](node_settings, chosen, Repository(node_settings))
+        result = COMMANDS[command](node_settings, target, Repository(node_settings))
     except BusyError:
         raise
     except Exception as error:
-        if command in KINDS:
-            kind = "proof" if isinstance(error, ProofError) else KINDS[command]
-            results.record_failure(name, kind, message(error))
+        if command in RESULT_KINDS:
+            kind = "proof" if isinstance(error, RestoreTestError) else RESULT_KINDS[command]
+            results.record_failure(name, kind, format_error(error))
         raise
-    return {"verb": command, "database": name, "took": round(time.monotonic() - began, 2), **result}
+    return {"verb": command, "database": name, "took": round(time.monotonic() - started, 2), **result}
 
 
-def message(error: Exception) -> str:
+def format_error(error: Exception) -> str:
     """Return the message of an error on one line. Errors other than RefusedError are marked as unexpected."""
     text = " ".join(str(error).split())
     return text if isinstance(error, RefusedError) else f"unexpected error: {type(error).__name__}: {text}"

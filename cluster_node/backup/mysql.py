@@ -1,11 +1,11 @@
-"""Backups of MySQL."""
+"""Implement the engine interface (engine.py) for MySQL."""
 
 import os
 from collections.abc import Iterable, Iterator, Sequence
 
 from cluster_node.backup import mysql_statements
 from cluster_node.backup.backup import Backup
-from cluster_node.backup.engine import FULL_COPY, Engine, Query
+from cluster_node.backup.engine import FULL_COPY_DIR, Engine, Query
 from cluster_node.backup.statements import Statement
 
 SERVER_OPTIONS = (
@@ -15,21 +15,21 @@ SERVER_OPTIONS = (
     "--skip-name-resolve",
 )  # fmt: skip
 INIT_FILE = "rights.sql"
-# The backup program logs in as this account. The copy gives it only read privileges, so grant it all. Without
-# GRANT OPTION, it could not replay the statements that grant privileges.
-PRIVILEGES = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
+# The backup program logs in with this account. In the copy, the account has only read privileges, so grant it all
+# privileges. It needs GRANT OPTION to replay GRANT statements.
+GRANT_ALL_SQL = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
 GRANT ALL ON *.* TO 'mysql'@'localhost' WITH GRANT OPTION;
 """
 
 
 class MySQL(Engine):
-    """See the base class."""
+    """The commands and SQL for MySQL."""
 
-    incremental = False
+    supports_incremental = False
     server = "mysqld"
-    log_printer = ("mysqlbinlog", "--no-defaults", "--base64-output=DECODE-ROWS", "-vv")
-    session = "SET SESSION time_zone = '+00:00', max_execution_time = 0;\n"
-    not_restored = (  # the copy's settings file, and the UUID, certificates and keys that each server creates
+    binlog_command = ("mysqlbinlog", "--no-defaults", "--base64-output=DECODE-ROWS", "-vv")
+    session_sql = "SET SESSION time_zone = '+00:00', max_execution_time = 0;\n"
+    skipped_prefixes = (  # the copy's settings file, and the UUID, certificates and keys that each server creates
         "cluster-backup.cnf", "auto.cnf", "ca.pem", "ca-key.pem", "server-cert.pem", "server-key.pem",
         "client-cert.pem", "client-key.pem", "private_key.pem", "public_key.pem",
     )  # fmt: skip
@@ -39,10 +39,10 @@ class MySQL(Engine):
         return ["tar", "--extract", "--file=-", f"--directory={folder}"]
 
     def prepare(self, _copies: Sequence[Backup], folder: str) -> str:
-        """See the base class. A copy is already consistent."""
+        """See the base class. A MySQL copy is already consistent, so only the init file is written."""
         with open(os.path.join(folder, INIT_FILE), "w", encoding="utf-8") as file:
-            file.write(PRIVILEGES)
-        return os.path.join(folder, FULL_COPY)
+            file.write(GRANT_ALL_SQL)
+        return os.path.join(folder, FULL_COPY_DIR)
 
     def server_command(self, data: str, socket: str) -> list[str]:
         """See the base class. cluster-backup.cnf in the copy has the server settings that the data files need."""
@@ -57,7 +57,7 @@ class MySQL(Engine):
         return ["mysql", "--no-defaults", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
 
     def position(self, query: Query, _expected: str) -> str:
-        """See the base class. Only the server knows a copy's position. It prints one line per UUID."""
+        """See the base class. Only the server knows a copy's position. The result has one line per UUID."""
         return "".join("".join(row) for row in query("SELECT @@GLOBAL.gtid_executed"))
 
     def replay_command(
@@ -70,12 +70,12 @@ class MySQL(Engine):
         *,
         last: bool,  # noqa: ARG002
     ) -> list[str]:
-        """See the base class. Nodes of a group commit in different orders, so GTIDs select the transactions."""
-        words = ["mysqlbinlog", "--no-defaults"]
-        words += [f"--exclude-gtids={position}"] if position else []
-        words += [f"--include-gtids={goal}"] if goal else []
-        return words + ([f"--stop-datetime={stop}"] if stop else [])
+        """See the base class. Group members commit in different orders, so select transactions by GTID."""
+        args = ["mysqlbinlog", "--no-defaults"]
+        args += [f"--exclude-gtids={position}"] if position else []
+        args += [f"--include-gtids={goal}"] if goal else []
+        return args + ([f"--stop-datetime={stop}"] if stop else [])
 
     def statements(self, lines: Iterable[str], _domain: int, before: str) -> Iterator[Statement]:
         """See the base class."""
-        return mysql_statements.read(lines, before)
+        return mysql_statements.parse_statements(lines, before)

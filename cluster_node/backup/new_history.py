@@ -1,4 +1,4 @@
-"""Begin a new history of a database (see histories.py). Earlier backups stay."""
+"""Begin a new history of a database (see histories.py). Earlier backups are kept."""
 
 import json
 import secrets
@@ -7,16 +7,16 @@ import time
 from typing import Any
 
 from cluster_node.backup import moved_repository, results
-from cluster_node.backup.backup import RESTORED, Backup, time_in_id
+from cluster_node.backup.backup import RESTORED, Backup, format_id_time
 from cluster_node.backup.histories import history_at
 from cluster_node.backup.repository import Repository
-from cluster_node.backup.settings import Database, Settings, held
+from cluster_node.backup.settings import Database, Settings, hold_lock
 
 
 def mark_restored(_settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
     """Begin a new history after a restore, while all servers of the database are stopped.
 
-    Standard input is a JSON object with `to` (the point that was restored) and `node`.
+    Standard input is a JSON object with `to` (the point to which the database was restored) and `node`.
     """
     restore = json.loads(sys.stdin.read())
     return begin(database, repository, f"put back to {restore['to']}", restore["node"])
@@ -25,17 +25,18 @@ def mark_restored(_settings: Settings, database: Database, repository: Repositor
 def begin(
     database: Database, repository: Repository, reason: str, node: str = "", *, replaced: bool = False
 ) -> dict[str, Any]:
-    """Wait for running backups of the database to end, then begin a new history. Return the id of its mark."""
+    """Wait for the database's running backups to finish, then begin a new history. Return the id of its mark."""
     name = database["name"]
-    with held(f"copy-{name}"), held(f"binlogs-{name}"):
+    with hold_lock(f"copy-{name}"), hold_lock(f"binlogs-{name}"):
         backups, _ = repository.snapshots()
-        run, now = secrets.token_hex(8), time.time()
+        run_id, now = secrets.token_hex(8), time.time()
         mark = Backup(
-            id=f"{name}-{time_in_id(now)}-{RESTORED}-{run[:4]}", database=name, kind=RESTORED, at=round(now, 3),
-            node=node, engine=database["engine"], position=reason, history=history_at(backups, name),
-            until=results.fetched_until(name), replaced=replaced, topology=database["topology"],
+            id=f"{name}-{format_id_time(now)}-{RESTORED}-{run_id[:4]}", database=name, kind=RESTORED,
+            at=round(now, 3), node=node, engine=database["engine"], position=reason,
+            history=history_at(backups, name), until=results.fetched_until(name), replaced=replaced,
+            topology=database["topology"],
         )  # fmt: skip
-        repository.commit(repository.put(mark, [reason.encode()], run))
+        repository.commit(repository.put(mark, [reason.encode()], run_id))
         moved_repository.allow_backups(name)
         results.record_failure(name, "copies", f"there is no copy of {name} since a new history began: {reason}")
         return {"id": mark.id}

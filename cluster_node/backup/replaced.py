@@ -7,22 +7,22 @@ import time
 from collections.abc import Mapping, Sequence
 from functools import reduce
 
-from cluster_node.backup.backup import BINLOGS, COPIES, RESTORED, Backup
+from cluster_node.backup.backup import BINLOGS, COPY_KINDS, RESTORED, Backup
 from cluster_node.backup.catalogue import copy_before, replay_start
-from cluster_node.backup.histories import history_at, in_history, select
+from cluster_node.backup.histories import backups_in_history, history_at, select_backups
 from cluster_node.base.copy_source import CopySource
 from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
-from cluster_node.mysql.source_selection import State, usable
+from cluster_node.mysql.source_selection import State, usable_sources
 
-MAX_LAG = 600  # seconds; an upper limit for the lag of a usable node
+MAX_LAG_SECONDS = 600  # a usable node never lags by more than this
 
 
 class ReplacedError(RefusedError):
     """The database does not have the data of its earlier backups."""
 
 
-def refuse_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], name: str) -> None:
+def refuse_if_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], name: str) -> None:
     """Raise ReplacedError if the database was replaced (see is_replaced)."""
     if is_replaced(nodes, backups, name):
         raise ReplacedError(f"{name} does not have the data of its earlier backups")
@@ -30,53 +30,59 @@ def refuse_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup]
 
 def is_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], name: str) -> bool:
     """Return whether even the up-to-date nodes lack the transactions of the current history."""
-    goal = settled_position(backups, name, time.time() - MAX_LAG)
-    reached = [state["position"] for state in nodes.values()]
-    return bool(goal and usable(nodes)) and not any(positions.reaches(each, goal) for each in reached)
+    goal = settled_position(backups, name, time.time() - MAX_LAG_SECONDS)
+    node_positions = [state["position"] for state in nodes.values()]
+    return bool(goal and usable_sources(nodes)) and not any(
+        positions.reaches(position, goal) for position in node_positions
+    )
 
 
 def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
     """Return the position that the backups of the current history had reached at the time `until`.
 
-    The result is empty if there was no copy yet. For MySQL, only copies count, not binary logs: a failover can
-    lose transactions that were already downloaded, and the database never uses their GTIDs again.
+    The result is empty if there was no copy yet. For MySQL, binary logs are ignored, because a failover can lose
+    transactions that were already downloaded. Their GTIDs are never reused, so no node would reach the position.
     """
     current = [
-        each for each in in_history(backups, name, history_at(backups, name)) if each.at + each.seconds <= until
+        backup
+        for backup in backups_in_history(backups, name, history_at(backups, name))
+        if backup.at + backup.seconds <= until
     ]
-    copies = [replay_start(each) for each in select(current, name, *COPIES)]
-    if not copies or positions.is_set(*copies):
-        return copies[-1] if copies else ""
-    return reduce(positions.merged, [*copies, *(each.position for each in select(current, name, BINLOGS))])
+    copy_positions = [replay_start(backup) for backup in select_backups(current, name, *COPY_KINDS)]
+    if not copy_positions or positions.is_gtid_set(*copy_positions):
+        return copy_positions[-1] if copy_positions else ""
+    return reduce(
+        positions.merge, [*copy_positions, *(backup.position for backup in select_backups(current, name, BINLOGS))]
+    )
 
 
-def refuse_unclear(backups: Sequence[Backup], name: str, since: float) -> None:
+def refuse_if_ambiguous(backups: Sequence[Backup], name: str, since: float) -> None:
     """Raise RefusedError if "the latest state" could mean either the new database or the one it replaced.
 
     A replacement before `since` (in seconds since 1970) is ignored.
     """
-    marks = select(backups, name, RESTORED)
+    marks = select_backups(backups, name, RESTORED)
     if marks and marks[-1].replaced and marks[-1].at >= since:
-        raise RefusedError(f"{name} was replaced by a new database. {choices(backups, marks[-1])}")
+        raise RefusedError(f"{name} was replaced by a new database. {restore_instructions(backups, marks[-1])}")
 
 
-def choices(backups: Sequence[Backup], mark: Backup) -> str:
+def restore_instructions(backups: Sequence[Backup], mark: Backup) -> str:
     """Return instructions for restoring the data from before a mark, or from after it."""
-    end = end_before(backups, mark)
+    end = last_point_before(backups, mark)
     return (
         f"To restore the earlier data: cluster restore {mark.database} --to cluster --at {end}. "
         "To restore the new database, use --at with the current time"
     )
 
 
-def end_before(backups: Sequence[Backup], mark: Backup) -> str:
-    """Return the last point of the history that precedes a mark, for `cluster restore --at`.
+def last_point_before(backups: Sequence[Backup], mark: Backup) -> str:
+    """Return the last point in the history that a mark ends, as a value for `cluster restore --at`.
 
     The result is a GTID position, or a time if the new database has reused the same GTIDs.
     """
     name = mark.database
-    earlier = in_history(backups, name, mark.history)
-    last = (select(earlier, name, BINLOGS) or earlier)[-1:]
+    earlier = backups_in_history(backups, name, mark.history)
+    last = (select_backups(earlier, name, BINLOGS) or earlier)[-1:]
     if last and copy_before(backups, name, position=last[0].position).history == mark.history:
         return last[0].position
     return time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(mark.until))

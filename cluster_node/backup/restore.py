@@ -11,66 +11,66 @@ from typing import Any
 
 from cluster_node.backup import binlogs, moved_repository, results, shared_position
 from cluster_node.backup.catalogue import fetched_position
-from cluster_node.backup.engines import engine_of
-from cluster_node.backup.replaced import refuse_unclear
+from cluster_node.backup.engines import get_engine
+from cluster_node.backup.replaced import refuse_if_ambiguous
 from cluster_node.backup.repository import Repository
-from cluster_node.backup.restore_plan import UTC, Plan, Request, choose, later_logs
+from cluster_node.backup.restore_plan import TIME_FORMAT, Plan, Request, choose_plan, count_later_logs
 from cluster_node.backup.restore_steps import replay, unpack_copies, unpack_logs
-from cluster_node.backup.restored_files import directory_of
-from cluster_node.backup.settings import PROGRAM_DATA, REQUESTS, Database, Settings, held
-from cluster_node.backup.shared_position import Finish
+from cluster_node.backup.restored_files import restore_directory
+from cluster_node.backup.settings import DATA_DIR, REQUESTS_DIR, Database, Settings, hold_lock
+from cluster_node.backup.shared_position import FinishCallback
 from cluster_node.backup.stopwatch import Stopwatch
 from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.mysql import positions
 
-FETCH_TRIES = 20  # attempts to download binary logs, a second apart, while another process is downloading
+FETCH_ATTEMPTS = 20  # download attempts; while another process downloads binary logs, they are a second apart
 SPACE_FACTOR = 2  # required free space, as a multiple of the size of the copies
 
 
-def requested(name: str) -> Request:
+def read_request(name: str) -> Request:
     """Return the operator's restore request for a database, or an empty request if there is none."""
     try:
-        request: Request = read_json(os.path.join(REQUESTS, f"{name}.json"))
+        request: Request = read_json(os.path.join(REQUESTS_DIR, f"{name}.json"))
         return request
     except FileNotFoundError:
         return {}
 
 
-def plan(settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
+def describe_plan(settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
     """Return what the restore request on standard input would do."""
-    return describe(settings, database, repository, json.loads(sys.stdin.read() or "{}"))[0]
+    return prepare_plan(settings, database, repository, json.loads(sys.stdin.read() or "{}"))[0]
 
 
 def restore(settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Restore a database, and return a description."""
-    name, engine = database["name"], engine_of(database)
-    request = requested(name)
-    with held(f"look-{name}", wait=False):
+    """Restore a database, and return a description of the restore."""
+    name, engine = database["name"], get_engine(database)
+    request = read_request(name)
+    with hold_lock(f"look-{name}", wait=False):
         stopwatch = Stopwatch()
-        description, chosen = describe(settings, database, repository, request)
-        folder = directory_of(name)
+        description, plan = prepare_plan(settings, database, repository, request)
+        folder = restore_directory(name)
         shutil.rmtree(folder, ignore_errors=True)
         os.makedirs(folder, mode=0o700)
         stopwatch.finish("decide")
-        unpack_copies(repository, engine, chosen.copies, folder)
-        logs = unpack_logs(repository, chosen.logs, folder)
+        unpack_copies(repository, engine, plan.copies, folder)
+        logs = unpack_logs(repository, plan.logs, folder)
         stopwatch.finish("fetch")
-        data = engine.prepare(chosen.copies, folder)
+        data_dir = engine.prepare(plan.copies, folder)
         stopwatch.finish("prepare")
-        start = chosen.copies[-1].position
+        start = plan.copies[-1].position
         if request.get("group"):
             description["seat"] = {"group": request["group"], "sequence": request["sequence"]}
         with (
-            position_writer(database, data, description, start) as finish,
-            TemporaryServer(engine, data) as server,
+            position_writer(database, data_dir, description, start) as finish,
+            TemporaryServer(engine, data_dir) as server,
         ):
-            replay(server, database, logs, start, goal=chosen.goal, stop=chosen.stop)
+            replay(server, database, logs, start, goal=plan.goal, stop=plan.stop)
             finish(server)
         stopwatch.finish("replay")
-        for each in logs:
-            shutil.rmtree(each.folder)
+        for unpacked in logs:
+            shutil.rmtree(unpacked.folder)
         return {
             **description, "socket": server.socket, "stages": stopwatch.stages, "seconds": stopwatch.total(),
             "request": request,
@@ -78,67 +78,71 @@ def restore(settings: Settings, database: Database, repository: Repository) -> d
 
 
 def position_writer(
-    database: Database, data: str, description: dict[str, Any], start: str
-) -> AbstractContextManager[Finish]:
+    database: Database, data_dir: str, description: dict[str, Any], start: str
+) -> AbstractContextManager[FinishCallback]:
     """Return the context manager that stores the position in the restored files and adds it to `description`."""
     position = description.get("seat")
     if position and "sequence" in position:
-        return shared_position.new_group(data, position, start)
-    return shared_position.stored_position(database, data, position)
+        return shared_position.storing_new_group(data_dir, position, start)
+    return shared_position.storing_position(database, data_dir, position)
 
 
-def describe(
+def prepare_plan(
     settings: Settings, database: Database, repository: Repository, request: Request
 ) -> tuple[dict[str, Any], Plan]:
     """Return a description of the restore, and its plan. Raises RefusedError if disk space is too low."""
-    fetch_for(settings, database, repository, request)
+    fetch_needed_binlogs(settings, database, repository, request)
     backups, _ = repository.snapshots()
     if not any(request.get(key) for key in ("at", "gtid", "backup", "seat")):
-        refuse_unclear(backups, database["name"], time.time() - settings["keep"]["binlogs_seconds"])
-    chosen, more = choose(database, backups, request), {}
+        refuse_if_ambiguous(backups, database["name"], time.time() - settings["keep"]["binlogs_seconds"])
+    plan, extra_fields = choose_plan(database, backups, request), {}
     if request.get("seat"):
-        start = chosen.copies[-1].position
-        logs, position = shared_position.last_position(database, repository, chosen.logs, start)
-        chosen, more = Plan(chosen.copies, logs, position["gtid"], chosen.stop), {"seat": position}
-    count = sum(each.bytes for each in chosen.copies)
-    free = shutil.disk_usage(PROGRAM_DATA).free
-    if free < SPACE_FACTOR * count:
+        start = plan.copies[-1].position
+        logs, position = shared_position.last_position(database, repository, plan.logs, start)
+        plan, extra_fields = Plan(plan.copies, logs, position["gtid"], plan.stop), {"seat": position}
+    size = sum(backup.bytes for backup in plan.copies)
+    free = shutil.disk_usage(DATA_DIR).free
+    if free < SPACE_FACTOR * size:
         raise RefusedError(
-            f"{PROGRAM_DATA} has {free >> 20} MB free, and {SPACE_FACTOR * count >> 20} MB are needed"
+            f"{DATA_DIR} has {free >> 20} MB free, but the restore needs {SPACE_FACTOR * size >> 20} MB"
         )
-    last = (chosen.logs or chosen.copies)[-1].position
+    last_position = (plan.logs or plan.copies)[-1].position
     description = {
-        "copies": [each.id for each in chosen.copies], "binlogs": [each.id for each in chosen.logs],
-        "bytes": count, "later": later_logs(backups, chosen, request),
-        "from": chosen.copies[-1].position, "to": chosen.goal or (f"{chosen.stop} UTC" if chosen.stop else last),
-        **more,
+        "copies": [backup.id for backup in plan.copies], "binlogs": [backup.id for backup in plan.logs],
+        "bytes": size, "later": count_later_logs(backups, plan, request),
+        "from": plan.copies[-1].position, "to": plan.goal or (f"{plan.stop} UTC" if plan.stop else last_position),
+        **extra_fields,
     }  # fmt: skip
-    return description, chosen
+    return description, plan
 
 
-def fetch_for(settings: Settings, database: Database, repository: Repository, request: Request) -> None:
+def fetch_needed_binlogs(settings: Settings, database: Database, repository: Repository, request: Request) -> None:
     """Download binary logs if the request needs later ones than the repository has.
 
-    If only one node is restored, all changes up to now are downloaded, so that this node has little to catch up on
-    from the other nodes.
+    If only one node is restored, all changes up to now are downloaded. The restored node then has only a few
+    changes left to fetch from the other nodes.
     """
     name = database["name"]
-    if moved_repository.is_waiting(name):
+    if moved_repository.awaits_restore(name):
         return
-    began = time.time()
-    for _ in range(FETCH_TRIES):
+    started = time.time()
+    for _ in range(FETCH_ATTEMPTS):
         backups, _ = repository.snapshots()
         reached = fetched_position(backups, name)
         until = (
-            timegm(time.strptime(request["at"], UTC)) if request.get("at") else began if request.get("seat") else 0
+            timegm(time.strptime(request["at"], TIME_FORMAT))
+            if request.get("at")
+            else started
+            if request.get("seat")
+            else 0
         )
-        late = until > results.fetched_until(name)
-        if not reached or (not late and positions.reaches(reached, request.get("gtid", ""))):
+        is_behind = until > results.fetched_until(name)
+        if not reached or (not is_behind and positions.reaches(reached, request.get("gtid", ""))):
             return
         try:
             binlogs.fetch(settings, database, repository)
         except BusyError:
             time.sleep(1)
         except RefusedError as error:  # the existing logs may be enough
-            print(f"no more binary logs are fetched: {error}", file=sys.stderr)
+            print(f"cannot download more binary logs: {error}", file=sys.stderr)
             return

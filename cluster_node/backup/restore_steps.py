@@ -1,4 +1,4 @@
-"""Steps that restore a database to files: unpack copies, make them consistent, and apply binary logs."""
+"""Provide the steps of a restore: unpack copies and binary logs, and apply the logs to a temporary server."""
 
 import json
 import os
@@ -16,7 +16,7 @@ from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
 
-ABOUT = "about.json"
+ABOUT_FILE = "about.json"
 
 
 @dataclass(frozen=True)
@@ -31,17 +31,17 @@ class UnpackedLogs:
 
 def unpack_copies(repository: Repository, engine: Engine, copies: Sequence[Backup], folder: str) -> int:
     """Unpack copies to folder/0, folder/1, ... Return the number of bytes that were read."""
-    count = 0
+    size = 0
     for number, backup in enumerate(copies):
         target = os.path.join(folder, str(number))
         os.makedirs(target, mode=0o700)
-        count += unpack(repository, backup, engine.unpack_command(target))
-    return count
+        size += unpack(repository, backup, engine.unpack_command(target))
+    return size
 
 
 def unpack(repository: Repository, backup: Backup, command: Sequence[str]) -> int:
     """Send a backup to a command that unpacks it. Return the number of bytes that were read."""
-    with repository.opened(backup) as stream:
+    with repository.open_backup(backup) as stream:
         process = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
         )
@@ -65,15 +65,15 @@ def unpack_logs(repository: Repository, logs: Sequence[Backup], folder: str) -> 
     for number, backup in enumerate(logs):
         target = os.path.join(folder, f"binlogs-{number}")
         os.makedirs(target, mode=0o700)
-        with repository.opened(backup) as stream, stream.tar() as tar:
-            names = [name for name in extract(tar, target) if name != ABOUT]
-        with open(os.path.join(target, ABOUT), encoding="utf-8") as file:
+        with repository.open_backup(backup) as stream, stream.tar() as tar:
+            names = [name for name in extract_files(tar, target) if name != ABOUT_FILE]
+        with open(os.path.join(target, ABOUT_FILE), encoding="utf-8") as file:
             start = json.load(file)["start"]
         unpacked.append(UnpackedLogs(backup, target, [os.path.join(target, name) for name in names], start))
     return unpacked
 
 
-def extract(tar: tarfile.TarFile, folder: str) -> Iterator[str]:
+def extract_files(tar: tarfile.TarFile, folder: str) -> Iterator[str]:
     """Extract regular files, and yield their names. Raises RefusedError for anything else."""
     for info in tar:
         if not info.isfile() or "/" in info.name:
@@ -98,28 +98,32 @@ def replay(
         stop: The time in UTC at which to stop, or "" for no limit.
     """
     position = server.engine.position(server.query, start)
-    for number, each in enumerate(logs, 1):
-        last = number == len(logs)
-        command = server.engine.replay_command(position, each.start, database["domain"], goal, stop, last=last)
-        apply([*command, *each.paths], server.client(), each.backup)
-        position = positions.merged(position, each.backup.position)
+    for number, unpacked in enumerate(logs, 1):
+        is_last = number == len(logs)
+        command = server.engine.replay_command(
+            position, unpacked.start, database["domain"], goal, stop, last=is_last
+        )
+        pipe_to_client([*command, *unpacked.paths], server.client_command(), unpacked.backup)
+        position = positions.merge(position, unpacked.backup.position)
 
 
-def apply(reader: Sequence[str], client: Sequence[str], backup: Backup) -> None:
+def pipe_to_client(reader: Sequence[str], client: Sequence[str], backup: Backup) -> None:
     """Pipe the output of the command `reader` into `client`. Raises RefusedError if either fails."""
-    read = subprocess.Popen(reader, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=utc_environment())
-    assert read.stdout
-    assert read.stderr
-    done = subprocess.run(client, stdin=read.stdout, capture_output=True, text=True, check=False)
-    read.stdout.close()
-    errors = read.stderr.read().decode(errors="replace").strip()
-    code = read.wait()
-    if done.returncode != 0:
-        raise RefusedError(f"{backup.id} cannot be applied: {done.stderr.strip()[-300:]}")
-    if code != 0 or "ERROR" in errors:
+    reader_process = subprocess.Popen(
+        reader, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=utc_environment()
+    )
+    assert reader_process.stdout
+    assert reader_process.stderr
+    result = subprocess.run(client, stdin=reader_process.stdout, capture_output=True, text=True, check=False)
+    reader_process.stdout.close()
+    errors = reader_process.stderr.read().decode(errors="replace").strip()
+    exit_code = reader_process.wait()
+    if result.returncode != 0:
+        raise RefusedError(f"{backup.id} cannot be applied: {result.stderr.strip()[-300:]}")
+    if exit_code != 0 or "ERROR" in errors:
         raise RefusedError(f"{backup.id} cannot be read: {errors[-300:]}")
 
 
 def utc_environment() -> dict[str, str]:
-    """Return environment variables with which binary logs are printed in UTC."""
+    """Return environment variables that make the binlog tools use UTC."""
     return {"PATH": os.environ.get("PATH", "/usr/bin:/bin"), "TZ": "UTC"}

@@ -6,65 +6,68 @@ import sys
 import tarfile
 from typing import Any
 
-from cluster_node.backup.engine import FULL_COPY
-from cluster_node.backup.engines import engine_of
+from cluster_node.backup.engine import FULL_COPY_DIR
+from cluster_node.backup.engines import get_engine
 from cluster_node.backup.repository import Repository
-from cluster_node.backup.settings import SCRATCH, Database, Settings
+from cluster_node.backup.settings import SCRATCH_DIR, Database, Settings
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 
 
-def directory_of(name: str) -> str:
+def restore_directory(name: str) -> str:
     """Return the directory for a restored database. It ends in "-look" because older versions used that name."""
-    return os.path.join(SCRATCH, f"{name}-look")
+    return os.path.join(SCRATCH_DIR, f"{name}-look")
 
 
 def data_directory(name: str) -> str:
     """Return the data directory of a restored database. Raises RefusedError if there is none."""
-    data = os.path.join(directory_of(name), FULL_COPY)
-    if not os.path.isdir(data):
+    data_dir = os.path.join(restore_directory(name), FULL_COPY_DIR)
+    if not os.path.isdir(data_dir):
         raise RefusedError(f"there are no restored files of {name}: they were deleted, or not restored yet")
-    return data
+    return data_dir
 
 
 def serve(database: Database) -> None:
-    """Replace this process by a server on the restored files."""
-    data = data_directory(database["name"])
-    command = engine_of(database).server_command(data, f"{data}.sock")
+    """Replace this process with a database server that runs on the restored files."""
+    data_dir = data_directory(database["name"])
+    command = get_engine(database).server_command(data_dir, f"{data_dir}.sock")
     os.execvp(command[0], command)
 
 
 def server_files(database: Database) -> list[str]:
     """Return the names of the restored files and directories to send to a database node."""
     names = os.listdir(data_directory(database["name"]))
-    return sorted(name for name in names if not name.startswith(engine_of(database).not_restored))
+    return sorted(name for name in names if not name.startswith(get_engine(database).skipped_prefixes))
 
 
 def describe(_settings: Settings, database: Database, _repository: Repository) -> dict[str, Any]:
-    """Return the size of the files in bytes, and the version of the server that wrote them."""
-    data = data_directory(database["name"])
-    version = run(engine_of(database).server, "--version").split()[2]
-    return {"bytes": sum(size(os.path.join(data, name)) for name in server_files(database)), "version": version}
+    """Return the size of the restored files in bytes, and the version of the server that wrote them."""
+    data_dir = data_directory(database["name"])
+    version = run(get_engine(database).server, "--version").split()[2]
+    return {
+        "bytes": sum(total_size(os.path.join(data_dir, name)) for name in server_files(database)),
+        "version": version,
+    }
 
 
-def size(path: str) -> int:
-    """Return the bytes of a file, or of all files below a directory."""
+def total_size(path: str) -> int:
+    """Return the size in bytes of a file, or of all files below a directory."""
     if os.path.isfile(path):
         return os.path.getsize(path)
     return sum(os.path.getsize(os.path.join(parent, name)) for parent, _, names in os.walk(path) for name in names)
 
 
 def send(database: Database) -> None:
-    """Write the files as a tar to standard output."""
-    data = data_directory(database["name"])
+    """Write the restored files to standard output as a tar archive."""
+    data_dir = data_directory(database["name"])
     with tarfile.open(fileobj=sys.stdout.buffer, mode="w|", bufsize=1 << 20) as tar:
         for name in server_files(database):
-            tar.add(os.path.join(data, name), name)
+            tar.add(os.path.join(data_dir, name), name)
 
 
 def discard(_settings: Settings, database: Database, _repository: Repository) -> dict[str, Any]:
-    """Delete the files. Raises RefusedError if some remain."""
-    directory = directory_of(database["name"])
+    """Delete the restored files. Raises RefusedError if some remain."""
+    directory = restore_directory(database["name"])
     shutil.rmtree(directory, ignore_errors=True)
     if os.path.exists(directory):
         try:

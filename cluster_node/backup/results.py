@@ -1,4 +1,4 @@
-"""The results of the last runs: a document for `cluster status`, and metrics for Prometheus."""
+"""Store the results of the last runs, as a document for `cluster status` and as metrics for Prometheus."""
 
 import json
 import os
@@ -6,14 +6,14 @@ import time
 from typing import Any
 
 from cluster_node.backup.backup import BINLOGS, Backup
-from cluster_node.backup.settings import PROGRAM_DATA, held
+from cluster_node.backup.settings import DATA_DIR, hold_lock
 from cluster_node.base.files import read_json, write_atomically
 
-STATE, METRICS = f"{PROGRAM_DATA}/state.json", f"{PROGRAM_DATA}/metrics/cluster_backup.prom"
+STATE_FILE, METRICS_FILE = f"{DATA_DIR}/state.json", f"{DATA_DIR}/metrics/cluster_backup.prom"
 HELP = {
     "last_success_timestamp_seconds": "Start of the last successful run.",
     "failed": "Whether the last run failed.",
-    "bytes": "Bytes that the last backup read from a node, or the last restore test from the repository.",
+    "bytes": "Bytes read by the last backup (from a node) or the last restore test (from the repository).",
     "stored_bytes": "Bytes that the last backup added to the repository.",
     "duration_seconds": "Duration of the last successful run that had something to do.",
 }
@@ -28,10 +28,10 @@ def read() -> Document:
         NAME: A database, a file set, or `cluster` for the files of the control machine.
         KIND: `copies`, `binlogs`, `proof` (restore tests), `files` or `own` (the files of the control machine).
         good: The last successful run.
-        bad: The time and reason of the last run if that failed, otherwise null.
+        bad: If the last run failed, its time and the reason. Otherwise null.
     """
     try:
-        document: Document = read_json(STATE)
+        document: Document = read_json(STATE_FILE)
         return document
     except FileNotFoundError:
         return {"since": round(time.time(), 3), "databases": {}}
@@ -44,16 +44,16 @@ def last_fetch(database: str) -> Document:
 
 def fetched_until(database: str) -> float:
     """Return when binary logs were last downloaded or found to be unchanged, or 0 if that never happened."""
-    moment: float = last_fetch(database).get("at", 0)
-    return moment
+    timestamp: float = last_fetch(database).get("at", 0)
+    return timestamp
 
 
 def update(name: str, kind: str, **result: Any) -> None:
-    """Change the result of a database or a file set."""
-    with held("state"):
+    """Update the stored result for a database or a file set, and rewrite the metrics."""
+    with hold_lock("state"):
         document = read()
         document["databases"].setdefault(name, {}).setdefault(kind, {}).update(result)
-        for path, text in ((STATE, json.dumps(document, indent=1)), (METRICS, metrics(document))):
+        for path, text in ((STATE_FILE, json.dumps(document, indent=1)), (METRICS_FILE, format_metrics(document))):
             os.makedirs(os.path.dirname(path), exist_ok=True)
             write_atomically(path, text)
 
@@ -61,18 +61,18 @@ def update(name: str, kind: str, **result: Any) -> None:
 def record_backup(backup: Backup) -> None:
     """Record a new copy, or new binary logs."""
     kind = "binlogs" if backup.kind == BINLOGS else "copies"
-    update(backup.database, kind, good={**summary(backup), "position": backup.position}, bad=None)
+    update(backup.database, kind, good={**summarize_backup(backup), "position": backup.position}, bad=None)
 
 
-def summary(backup: Backup) -> Document:
+def summarize_backup(backup: Backup) -> Document:
     """Return the fields of a backup that are stored in the results."""
     return {name: getattr(backup, name) for name in ("id", "kind", "at", "node", "bytes", "stored", "seconds")}
 
 
 def record_no_changes(database: str, position: str) -> None:
     """Record that there were no changes since the last download of binary logs."""
-    good = {**last_fetch(database), "at": round(time.time(), 3), "position": position}
-    update(database, "binlogs", good=good, bad=None)
+    last_success = {**last_fetch(database), "at": round(time.time(), 3), "position": position}
+    update(database, "binlogs", good=last_success, bad=None)
 
 
 def record_failure(name: str, kind: str, reason: str) -> None:
@@ -80,20 +80,20 @@ def record_failure(name: str, kind: str, reason: str) -> None:
     update(name, kind, bad={"at": round(time.time(), 3), "why": reason})
 
 
-def metrics(document: Document) -> str:
+def format_metrics(document: Document) -> str:
     """Return the metrics in the Prometheus text format."""
     rows: dict[str, list[str]] = {name: [] for name in HELP}
     for database, kinds in sorted(document["databases"].items()):
         for kind, result in sorted(kinds.items()):
-            labels, good = f'{{database="{database}",kind="{kind}"}}', result.get("good")
+            labels, success = f'{{database="{database}",kind="{kind}"}}', result.get("good")
             rows["failed"].append(f"cluster_backup_failed{labels} {int(bool(result.get('bad')))}")
-            if good:
+            if success:
                 rows["last_success_timestamp_seconds"].append(
-                    f"cluster_backup_last_success_timestamp_seconds{labels} {good['at']:.0f}"
+                    f"cluster_backup_last_success_timestamp_seconds{labels} {success['at']:.0f}"
                 )
                 for name, key in (("bytes", "bytes"), ("stored_bytes", "stored"), ("duration_seconds", "seconds")):
-                    if key in good:
-                        rows[name].append(f"cluster_backup_{name}{labels} {good[key]}")
+                    if key in success:
+                        rows[name].append(f"cluster_backup_{name}{labels} {success[key]}")
     lines = []
     for name, samples in rows.items():
         if samples:

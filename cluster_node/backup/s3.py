@@ -1,6 +1,6 @@
 """Check the S3 bucket of a repository before restic uses it.
 
-If a store refuses requests, restic retries for a minute and then does not explain the reason.
+If a store refuses requests, restic retries for a minute and then fails without giving the reason.
 """
 
 import base64
@@ -14,12 +14,12 @@ from functools import cached_property
 from http import HTTPStatus
 from urllib.parse import quote, urlsplit
 
-from cluster_node.backup.s3_errors import TIMEOUT, Answer, StoreError, explain_answer, explain_exception
+from cluster_node.backup.s3_errors import TIMEOUT, Response, StoreError, explain_exception, explain_response
 from cluster_node.backup.s3_signature import signed_headers
 
-PROBE = "probe"  # name of the object that tests write access; it is stored next to restic's objects
+PROBE_OBJECT = "probe"  # name of the object that tests write access; it is stored next to restic's objects
 DEFAULT_REGION = "us-east-1"  # used to sign requests if the settings name no region
-MISSING = {"NoSuchKey", ""}  # error codes of a missing object; some stores send none
+NOT_FOUND_CODES = {"NoSuchKey", ""}  # error codes for a missing object; some stores send no code
 
 
 class Bucket:
@@ -30,7 +30,7 @@ class Bucket:
         s3: The settings of the S3 store.
     """
 
-    if_missing = "was it removed? If the topology names another store now, copy the repository there first"
+    missing_hint = "was it removed? If you changed the store in the topology, copy the repository there first"
 
     def __init__(self, store: str, s3: Mapping[str, str]) -> None:
         self.s3, self.writable = s3, False
@@ -43,34 +43,36 @@ class Bucket:
 
     def has_repository(self) -> bool:
         """Return whether there is a repository. Raises StoreError if the store refuses the request."""
-        answer = self.request("GET", "config")
-        if answer.status == HTTPStatus.NOT_FOUND and answer.code in MISSING:
+        response = self.request("GET", "config")
+        if response.status == HTTPStatus.NOT_FOUND and response.code in NOT_FOUND_CODES:
             return False
-        if answer.status != HTTPStatus.OK:
-            raise self.refusal(answer, "read")
+        if response.status != HTTPStatus.OK:
+            raise self.request_error(response, "read")
         return True
 
     def check_writable(self) -> None:
-        """Write a small object, once. Raises StoreError if the store refuses it."""
+        """On the first call, write a small test object. Raises StoreError if the store refuses the write."""
         if not self.writable:
-            answer = self.request("PUT", PROBE, b"Written by cluster to check whether the bucket is writable.\n")
-            if answer.status != HTTPStatus.OK:
-                raise self.refusal(answer, "write")
+            response = self.request(
+                "PUT", PROBE_OBJECT, b"Written by cluster to check whether the bucket is writable.\n"
+            )
+            if response.status != HTTPStatus.OK:
+                raise self.request_error(response, "write")
             self.writable = True
 
-    def request(self, method: str, name: str, body: bytes = b"") -> Answer:
-        """Send a request for an object. If no region is configured, retry with the region in the error."""
-        answer = self.send(method, name, body)
-        if answer.code == "AuthorizationHeaderMalformed" and answer.region and not self.s3["region"]:
-            self.region = answer.region
-            answer = self.send(method, name, body)
-        return answer
+    def request(self, method: str, name: str, body: bytes = b"") -> Response:
+        """Send a request for an object. If no region is configured, retry with the one that the error names."""
+        response = self.send(method, name, body)
+        if response.code == "AuthorizationHeaderMalformed" and response.region and not self.s3["region"]:
+            self.region = response.region
+            response = self.send(method, name, body)
+        return response
 
-    def send(self, method: str, name: str, body: bytes) -> Answer:
-        """Send one signed request. Raises StoreError if the store does not answer."""
-        url, dns = urlsplit(self.s3["endpoint"]), self.s3["bucket_lookup"] == "dns"
-        host = f"{self.s3['bucket']}.{url.hostname}" if dns else str(url.hostname)
-        path = quote(f"{'' if dns else '/' + self.s3['bucket']}{self.prefix}/{name}")
+    def send(self, method: str, name: str, body: bytes) -> Response:
+        """Send one signed request. Raises StoreError if the store does not respond."""
+        url, uses_dns_lookup = urlsplit(self.s3["endpoint"]), self.s3["bucket_lookup"] == "dns"
+        host = f"{self.s3['bucket']}.{url.hostname}" if uses_dns_lookup else str(url.hostname)
+        path = quote(f"{'' if uses_dns_lookup else '/' + self.s3['bucket']}{self.prefix}/{name}")
         port = f":{url.port}" if url.port else ""
         headers = signed_headers(method, host + port, path, body, self.keys, self.region, time.time())
         if body:  # required by buckets with a default retention (Object Lock)
@@ -78,18 +80,18 @@ class Bucket:
         try:
             connection = http.client.HTTPSConnection(host, url.port, timeout=TIMEOUT, context=self.tls_context)
             connection.request(method, path, body or None, headers)
-            answer = connection.getresponse()
-            text = answer.read(1 << 16).decode(errors="replace")
-            return Answer(answer.status, text, answer.getheader("Date", ""))
+            response = connection.getresponse()
+            text = response.read(1 << 16).decode(errors="replace")
+            return Response(response.status, text, response.getheader("Date", ""))
         except (OSError, http.client.HTTPException) as error:
             raise StoreError(f"S3 store {self.s3['endpoint']}: {explain_exception(error, host)}") from error
 
     @cached_property
     def tls_context(self) -> ssl.SSLContext:
-        """The TLS settings. As in restic, a configured certificate authority replaces those of the system.
+        """The TLS settings. As in restic, a configured CA replaces the system's CAs.
 
-        Strict verification is turned off for a configured authority. restic accepts a private authority that has
-        no key usage extension, but Python 3.13 would reject it.
+        Strict verification is turned off for a configured CA. restic accepts a private CA that has no key usage
+        extension, but Python 3.13 would reject it.
         """
         context = ssl.create_default_context(cafile=self.s3["authority"] or None)
         if self.s3["authority"]:
@@ -99,11 +101,11 @@ class Bucket:
     @cached_property
     def keys(self) -> tuple[str, str]:
         """The access key id and the secret access key."""
-        file = configparser.RawConfigParser()
-        file.read(self.s3["access"], encoding="utf-8")
-        return file["default"]["aws_access_key_id"], file["default"]["aws_secret_access_key"]
+        parser = configparser.RawConfigParser()
+        parser.read(self.s3["access"], encoding="utf-8")
+        return parser["default"]["aws_access_key_id"], parser["default"]["aws_secret_access_key"]
 
-    def refusal(self, answer: Answer, verb: str) -> StoreError:
+    def request_error(self, response: Response, verb: str) -> StoreError:
         """Return the error for a refused request."""
-        reason = explain_answer(answer, verb, self.s3["bucket"])
-        return StoreError(f"S3 store {self.s3['endpoint']}: {reason}{answer.message}")
+        reason = explain_response(response, verb, self.s3["bucket"])
+        return StoreError(f"S3 store {self.s3['endpoint']}: {reason}{response.message}")

@@ -1,4 +1,4 @@
-"""Explanations for errors of S3 stores."""
+"""Explain the errors of S3 stores."""
 
 import re
 import socket
@@ -9,21 +9,22 @@ from http import HTTPStatus
 
 from cluster_node.base.errors import RefusedError
 
-TIMEOUT = 20.0  # seconds to wait for an answer
-CLOCK_TOLERANCE = 15 * 60  # seconds (Amazon S3, "RequestTimeTooSkewed")
-QUOTA = "bucket {bucket} is full: it has a quota"
-# Codes in the answer (Amazon S3 API reference, "Error responses"; XMinio...: MinIO; QuotaExceeded: Ceph).
-CODES = {
+TIMEOUT = 20.0  # how long to wait for a response
+CLOCK_TOLERANCE = 15 * 60  # the limit of Amazon S3 ("RequestTimeTooSkewed")
+QUOTA_EXCEEDED = "bucket {bucket} is full: its quota is used up"
+# Maps an error code to its explanation. The XMinio... codes come from MinIO, and QuotaExceeded comes from Ceph.
+# For the other codes, see "Error responses" in the Amazon S3 API reference.
+EXPLANATIONS = {
     "InvalidAccessKeyId": "it does not know the access key id",
     "SignatureDoesNotMatch": "the secret access key does not belong to the access key id",
-    "AccessDenied": "the access key may not {verb} in bucket {bucket}",
-    "AllAccessDisabled": "the access key may not {verb} in bucket {bucket}",
+    "AccessDenied": "the access key has no {verb} permission for bucket {bucket}",
+    "AllAccessDisabled": "the access key has no {verb} permission for bucket {bucket}",
     "NoSuchBucket": "there is no bucket {bucket}: create it first",
     "PermanentRedirect": "bucket {bucket} is at another endpoint{where}",
     "AuthorizationHeaderMalformed": "bucket {bucket} is in another region{where}",
-    "EntityTooLarge": QUOTA,
-    "QuotaExceeded": QUOTA,
-    "XMinioAdminBucketQuotaExceeded": QUOTA,
+    "EntityTooLarge": QUOTA_EXCEEDED,
+    "QuotaExceeded": QUOTA_EXCEEDED,
+    "XMinioAdminBucketQuotaExceeded": QUOTA_EXCEEDED,
     "XMinioStorageFull": "the store is full",
     "MethodNotAllowed": "the store is read-only",
 }
@@ -33,7 +34,7 @@ class StoreError(RefusedError):
     """A failed request to the store."""
 
 
-class Answer:
+class Response:
     """An HTTP response of an S3 store.
 
     Args:
@@ -70,28 +71,32 @@ class Answer:
         return f" ({text})" if text else ""
 
 
-def explain_answer(answer: Answer, verb: str, bucket: str) -> str:
+def explain_response(response: Response, verb: str, bucket: str) -> str:
     """Return why a store refused a request. `verb` is "read" or "write"."""
-    difference = time.time() - answer.time if answer.time else 0
-    if answer.code == "RequestTimeTooSkewed" or abs(difference) > CLOCK_TOLERANCE:
-        direction = "ahead of" if difference > 0 else "behind"
-        return f"the clock of this node is {abs(difference) / 60:.0f} minutes {direction} the store's"
-    where = answer.element("Endpoint") or answer.region
-    if answer.code in CODES:
-        return CODES[answer.code].format(bucket=bucket, verb=verb, where=f", {where}" if where else "")
-    if answer.status in (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.INSUFFICIENT_STORAGE):
+    clock_skew = time.time() - response.time if response.time else 0
+    if response.code == "RequestTimeTooSkewed" or abs(clock_skew) > CLOCK_TOLERANCE:
+        direction = "ahead of" if clock_skew > 0 else "behind"
+        return f"the clock of this node is {abs(clock_skew) / 60:.0f} minutes {direction} the store's"
+    location = response.element("Endpoint") or response.region
+    if response.code in EXPLANATIONS:
+        return EXPLANATIONS[response.code].format(
+            bucket=bucket, verb=verb, where=f", {location}" if location else ""
+        )
+    if response.status in (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.INSUFFICIENT_STORAGE):
         return f"bucket {bucket} is full"
-    if answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-        return f"the store has an internal error ({answer.status})"
-    return f"the store refuses to {verb} ({answer.status})"
+    if response.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+        return f"the store has an internal error ({response.status})"
+    return f"the store refuses the {verb} request ({response.status})"
 
 
 def explain_exception(error: Exception, host: str) -> str:
-    """Return why a store did not answer."""
+    """Return why a store did not respond."""
     if isinstance(error, ssl.SSLCertVerificationError):
         reason = error.verify_message
-        clock = ": is the clock of this node right?" if "expired" in reason or "not yet valid" in reason else ""
-        return f"its certificate is not trusted ({reason}{clock})"
+        clock_hint = (
+            ": is the clock of this node right?" if "expired" in reason or "not yet valid" in reason else ""
+        )
+        return f"its certificate is not trusted ({reason}{clock_hint})"
     if isinstance(error, ssl.SSLError):
         return f"it does not use TLS ({error.reason or error})"
     if isinstance(error, socket.gaierror):

@@ -1,4 +1,4 @@
-"""The settings of this backup node, and the directories of the program."""
+"""Load this backup node's settings, and define the program's directories and locks."""
 
 import os
 from collections.abc import Mapping
@@ -10,8 +10,8 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 
 SETTINGS_FILE = "/etc/cluster/backup.json"
-PROGRAM_DATA = "/var/lib/cluster-backup"
-SCRATCH, LOCKS, REQUESTS = f"{PROGRAM_DATA}/scratch", f"{PROGRAM_DATA}/locks", f"{PROGRAM_DATA}/requests"
+DATA_DIR = "/var/lib/cluster-backup"
+SCRATCH_DIR, LOCKS_DIR, REQUESTS_DIR = f"{DATA_DIR}/scratch", f"{DATA_DIR}/locks", f"{DATA_DIR}/requests"
 
 Settings = Mapping[str, Any]
 Database = Mapping[str, Any]  # the settings of one database
@@ -24,17 +24,17 @@ def load() -> Settings:
     return settings
 
 
-def database(settings: Settings, name: str) -> Database:
+def get_database(settings: Settings, name: str) -> Database:
     """Return the settings of a database. Raises RefusedError if this node does not back it up."""
-    return named(settings["databases"], name, "database")
+    return find_by_name(settings["databases"], name, "database")
 
 
-def file_set(settings: Settings, name: str) -> FileSet:
+def get_file_set(settings: Settings, name: str) -> FileSet:
     """Return the settings of a file set. Raises RefusedError if this node does not back it up."""
-    return named(settings["sets"], name, "file set")
+    return find_by_name(settings["sets"], name, "file set")
 
 
-def named(rows: list[Mapping[str, Any]], name: str, kind: str) -> Mapping[str, Any]:
+def find_by_name(rows: list[Mapping[str, Any]], name: str, kind: str) -> Mapping[str, Any]:
     """Return the row with this name. Raises RefusedError if there is none."""
     by_name = {row["name"]: row for row in rows}
     if name not in by_name:
@@ -44,6 +44,6 @@ def named(rows: list[Mapping[str, Any]], name: str, kind: str) -> Mapping[str, A
     return by_name[name]
 
 
-def held(name: str, *, shared: bool = False, wait: bool = True) -> AbstractContextManager[None]:
-    """Hold a lock of this program. Raises BusyError if another process has it and `wait` is false."""
-    return locks.held(os.path.join(LOCKS, name), shared=shared, wait=wait)
+def hold_lock(name: str, *, shared: bool = False, wait: bool = True) -> AbstractContextManager[None]:
+    """Hold one of this program's locks. Raises BusyError if another process holds it and `wait` is false."""
+    return locks.hold_lock(os.path.join(LOCKS_DIR, name), shared=shared, wait=wait)

@@ -13,11 +13,11 @@ from typing import Any
 from cluster_node.backup import galera
 from cluster_node.backup.backup import Backup
 from cluster_node.backup.catalogue import Backups
-from cluster_node.backup.engines import engine_of
-from cluster_node.backup.histories import end_of, history_at
+from cluster_node.backup.engines import get_engine
+from cluster_node.backup.histories import ending_mark, history_at
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.restore_steps import unpack_logs
-from cluster_node.backup.settings import Database, held
+from cluster_node.backup.settings import Database, hold_lock
 from cluster_node.backup.temporary_folder import temporary_folder
 from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import RefusedError
@@ -29,7 +29,7 @@ GALERA = "galera"
 # from the restored files. The position of a new Galera group has `sequence` instead of `gtid`: the GTID sequence
 # number after which the group continues.
 Position = dict[str, Any]
-Finish = Callable[[TemporaryServer], None]
+FinishCallback = Callable[[TemporaryServer], None]
 
 
 def refuse_earlier_history(backups: Backups, copy: Backup) -> None:
@@ -37,11 +37,11 @@ def refuse_earlier_history(backups: Backups, copy: Backup) -> None:
     name = copy.database
     if copy.history == history_at(backups, name):
         return
-    end = end_of(backups, name, copy.history)
+    end = ending_mark(backups, name, copy.history)
     when = f" on {time.strftime('%Y-%m-%d %H:%M:%S', time.gmtime(end.at))} UTC ({end.position})" if end else ""
     raise RefusedError(
         f"after {copy.id}, a new history of {name} began{when}, so this copy may have transactions that the other "
-        f"nodes do not have. Next: choose a later copy, or make one: cluster backup run {name}"
+        f"nodes lack. Next: choose a later copy, or make one with `cluster backup run {name}`"
     )
 
 
@@ -56,80 +56,80 @@ def last_position(
     """
     if database["mode"] != GALERA:
         return [*logs], {"gtid": logs[-1].position if logs else start, "seqno": 0}
-    last = last_numbered(database, repository, logs)
+    last = find_last_seqno(database, repository, logs)
     if last is None or positions.reaches(start, last[0]):
         return [], {"gtid": start, "seqno": 0}
     gtid, seqno, count = last
     return [*logs[:count]], {"gtid": gtid, "seqno": seqno}
 
 
-def last_numbered(
+def find_last_seqno(
     database: Database, repository: Repository, logs: Sequence[Backup]
 ) -> tuple[str, int, int] | None:
-    """Return the GTID and seqno of the last transaction with a seqno, and how many logs it takes to reach it."""
+    """Find the last transaction with a seqno. Return its GTID, its seqno, and the number of logs up to it."""
     name = database["name"]
-    with held(f"seat-{name}"), temporary_folder(f"{name}-seat") as folder:
+    with hold_lock(f"seat-{name}"), temporary_folder(f"{name}-seat") as folder:
         for count in range(len(logs), 0, -1):
-            for each in unpack_logs(repository, [logs[count - 1]], folder):
-                if last := galera.last_numbered_in(each.paths, database["domain"]):
+            for unpacked in unpack_logs(repository, [logs[count - 1]], folder):
+                if last := galera.find_last_seqno_in_logs(unpacked.paths, database["domain"]):
                     return *last, count
     return None
 
 
 @contextmanager
-def stored_position(database: Database, data: str, position: Position | None) -> Iterator[Finish]:
+def storing_position(database: Database, data_dir: str, position: Position | None) -> Iterator[FinishCallback]:
     """Provide a function that the caller runs after it has applied the binary logs.
 
     For Galera, the function stores the position in the files. For MySQL, it reads the exact GTID set from the
     server. In both cases, `position` is updated in place.
 
     Args:
-        data: The restored data directory.
+        data_dir: The restored data directory.
         position: The result of `last_position`, or None if no node will rejoin with these files.
 
     Raises:
-        RefusedError: At the end of the block, the files of a Galera node have a different position.
+        RefusedError: At the end of the block, the restored Galera files do not have the expected position.
     """
-    if position and positions.is_set(position["gtid"]):
+    if position and positions.is_gtid_set(position["gtid"]):
 
-        def read_set(server: TemporaryServer) -> None:
-            position["gtid"] = positions.in_domain(engine_of(database).position(server.query, ""), 0)
+        def read_gtid_set(server: TemporaryServer) -> None:
+            position["gtid"] = positions.in_domain(get_engine(database).position(server.query, ""), 0)
 
-        yield read_set
+        yield read_gtid_set
     elif position is None or database["mode"] != GALERA:
         yield lambda _server: None
     else:
-        group, seqno = galera.position(data)
+        group, seqno = galera.read_position(data_dir)
         position.update(group=group, seqno=position["seqno"] or seqno)
 
-        def store(server: TemporaryServer) -> None:
+        def store_seqno(server: TemporaryServer) -> None:
             if position["seqno"] > seqno:
                 galera.set_position(server, group, position["seqno"], position["gtid"])
 
-        yield store
-        check(data, group, position["seqno"])
+        yield store_seqno
+        check_position(data_dir, group, position["seqno"])
 
 
 @contextmanager
-def new_group(data: str, position: Position, start: str) -> Iterator[Finish]:
+def storing_new_group(data_dir: str, position: Position, start: str) -> Iterator[FinishCallback]:
     """Provide a function that stores the first position of a new Galera group in restored files.
 
-    Nodes with such files form a group without copying data from each other. The new seqno is higher than that of
-    the previous group, because InnoDB uses the highest seqno of all groups (trx_rseg_read_wsrep_checkpoint).
+    Nodes with such files form a group without copying data from each other. The new seqno must be higher than the
+    previous group's, because InnoDB uses the highest seqno of all groups (trx_rseg_read_wsrep_checkpoint).
 
     Args:
-        data: The restored data directory.
+        data_dir: The restored data directory.
         position: The `group` and `sequence` of the new group. This function adds `seqno` to it.
         start: The GTID of the restored copy.
     """
-    group, seqno = position["group"], galera.position(data)[1] + 1
+    group, seqno = position["group"], galera.read_position(data_dir)[1] + 1
     position["seqno"] = seqno
     gtid = str(parse_one(start)._replace(sequence=position["sequence"]))
     yield lambda server: galera.set_new_group(server, group, seqno, gtid)
-    check(data, group, seqno)
+    check_position(data_dir, group, seqno)
 
 
-def check(data: str, group: str, seqno: int) -> None:
-    """Raise RefusedError unless the files have this position."""
-    if (stored := galera.position(data)) != (group, seqno):
+def check_position(data_dir: str, group: str, seqno: int) -> None:
+    """Raise RefusedError unless the restored files have this Galera position."""
+    if (stored := galera.read_position(data_dir)) != (group, seqno):
         raise RefusedError(f"the restored files have the position {stored[0]}:{stored[1]}, not {group}:{seqno}")

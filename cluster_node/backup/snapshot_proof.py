@@ -6,41 +6,45 @@ from typing import Any
 from cluster_node.backup import file_sets, results
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.restore_steps import unpack
-from cluster_node.backup.settings import FileSet, Settings, held
+from cluster_node.backup.settings import FileSet, Settings, hold_lock
 from cluster_node.backup.stopwatch import Stopwatch
 from cluster_node.backup.temporary_folder import temporary_folder
 from cluster_node.base import snapshots
 from cluster_node.base.errors import RefusedError
 
-UNPACK = ("tar", "--extract", "--no-same-owner", "--directory")
+UNPACK_COMMAND = ("tar", "--extract", "--no-same-owner", "--directory")
 
 
-class ProofError(RefusedError):
-    """A failed restore test. The backup itself was made."""
+class RestoreTestError(RefusedError):
+    """A restore test failed, although the backup itself succeeded."""
 
 
-def fetch_and_prove(settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Back up a file set. If it is a snapshot of a service, test it at once, before the keys in it expire."""
-    copied = file_sets.fetch(settings, files, repository)
-    return {**copied, "proof": prove(settings, files, repository)} if file_sets.is_snapshot(files) else copied
+def fetch_and_test(settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
+    """Back up a file set. If it is a snapshot of a service, test it at once, before entries in it expire."""
+    result = file_sets.fetch(settings, file_set, repository)
+    return (
+        {**result, "proof": run_restore_test(settings, file_set, repository)}
+        if file_sets.is_snapshot(file_set)
+        else result
+    )
 
 
-def prove(_settings: Settings, files: FileSet, repository: Repository) -> dict[str, Any]:
-    """Run a restore test of the last snapshot. Store and return the result, or raise ProofError on failure."""
-    name = files["name"]
-    with held(f"prove-{name}", wait=False), temporary_folder(f"{name}-proof") as folder:
+def run_restore_test(_settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
+    """Run a restore test of the last snapshot. Store and return the result, or raise RestoreTestError."""
+    name = file_set["name"]
+    with hold_lock(f"prove-{name}", wait=False), temporary_folder(f"{name}-proof") as folder:
         stopwatch = Stopwatch()
         backups, _ = repository.snapshots()
-        [copy] = file_sets.last_copies(backups, files)
+        [copy] = file_sets.last_copies(backups, file_set)
         try:
-            size = unpack(repository, copy, [*UNPACK, folder])
+            size = unpack(repository, copy, [*UNPACK_COMMAND, folder])
             stopwatch.finish("fetch")
-            found = json.loads(snapshots.run(files["program"], "prove", folder))
+            report = json.loads(snapshots.run(file_set["program"], "prove", folder))
             stopwatch.finish("compare")
         except RefusedError as error:
-            raise ProofError(f"the restore test of {copy.id} failed: {error}") from error
+            raise RestoreTestError(f"the restore test of {copy.id} failed: {error}") from error
         result = {
-            "at": stopwatch.at, "id": copy.id, "chain": [copy.id], **found, "bytes": size,
+            "at": stopwatch.start_time, "id": copy.id, "chain": [copy.id], **report, "bytes": size,
             "seconds": stopwatch.total(), "stages": stopwatch.stages,
         }  # fmt: skip
         if not copy.proven:

@@ -1,4 +1,4 @@
-"""Shared parts of parsing the output of mariadb-binlog and mysqlbinlog."""
+"""Provide the code that the parsers for mariadb-binlog and mysqlbinlog share."""
 
 import re
 from dataclasses import dataclass
@@ -6,8 +6,10 @@ from datetime import datetime
 
 EVENT = re.compile(r"^#(\d{6}) +(\d+:\d\d:\d\d) server id \d+ +end_log_pos \d+(?: CRC32 \S+)?\s+(\S.*)$")
 DELIMITER = "/*!*/;"
-# Lines that the tool adds without DELIMITER at their end.
-ADDED = re.compile(r"#.*|DELIMITER \S+|/\*!\d+ SET .*\*/;|START TRANSACTION|BEGIN|COMMIT|ROLLBACK( /\*.*\*/;)?")
+# Lines that the binlog tool adds and that do not end with DELIMITER.
+GENERATED_LINE = re.compile(
+    r"#.*|DELIMITER \S+|/\*!\d+ SET .*\*/;|START TRANSACTION|BEGIN|COMMIT|ROLLBACK( /\*.*\*/;)?"
+)
 
 
 @dataclass(frozen=True)
@@ -28,12 +30,13 @@ class Statement:
 def statement_text(line: str) -> str:
     """Return the SQL in a line, or "" for the comments and session commands that the binlog tool adds.
 
-    The tool ends its own commands with DELIMITER. After a client's statement, DELIMITER has a line of its own.
+    The tool ends its own commands with DELIMITER. After a client's statement, it prints DELIMITER on a separate
+    line. Lines that end with DELIMITER can therefore be dropped.
     """
     line = line.strip()
-    return "" if line.endswith(DELIMITER) or ADDED.fullmatch(line) else line
+    return "" if line.endswith(DELIMITER) or GENERATED_LINE.fullmatch(line) else line
 
 
 def iso_time(day: str, time: str) -> str:
-    """Return a printed date and time in the format of ISO 8601."""
+    """Convert a date and time that the binlog tool printed to ISO 8601."""
     return datetime.strptime(f"{day} {time}", "%y%m%d %H:%M:%S").isoformat()

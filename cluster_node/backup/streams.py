@@ -8,17 +8,17 @@ from typing import IO, cast
 
 from cluster_node.backup.restic_errors import is_stack_trace
 
-CHUNK = 1 << 20
-LAST_LINES = 20
+CHUNK_SIZE = 1 << 20
+MAX_KEPT_LINES = 20
 
 
-class HashedReader:
+class HashingReader:
     """A stream that counts and hashes its bytes while they are read."""
 
     def __init__(self, stream: IO[bytes]) -> None:
         self.stream, self.hash, self.count = stream, hashlib.sha256(), 0
 
-    def read(self, size: int = CHUNK) -> bytes:
+    def read(self, size: int = CHUNK_SIZE) -> bytes:
         """Return the next bytes."""
         chunk = self.stream.read(size)
         self.hash.update(chunk)
@@ -26,11 +26,11 @@ class HashedReader:
         return chunk
 
     def tar(self) -> tarfile.TarFile:
-        """Return the stream as a tar."""
+        """Open the stream as a tar archive."""
         return tarfile.open(fileobj=cast("IO[bytes]", self), mode="r|")
 
     def read_rest(self) -> None:
-        """Read to the end."""
+        """Read the rest of the stream, so that the hash covers all of it."""
         while self.read():
             pass
 
@@ -52,10 +52,10 @@ class OutputReader:
         """Keep the last lines of a stream. Drop stack traces, which would push out the preceding error message."""
         for line in (raw.decode(errors="replace") for raw in stream):
             if name == "stdout" or not is_stack_trace(line):
-                self.lines[name] = [*self.lines[name][-LAST_LINES:], line]
+                self.lines[name] = [*self.lines[name][-MAX_KEPT_LINES:], line]
 
     def text(self, name: str) -> str:
-        """Return the last lines of `stdout` or `stderr`, after the process ended."""
+        """Return the last lines of `stdout` or `stderr`, after the process has exited."""
         for thread in self.threads:
             thread.join(10)
         return "".join(self.lines[name])

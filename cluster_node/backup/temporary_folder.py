@@ -1,17 +1,17 @@
-"""Directories for temporary data."""
+"""Provide directories for temporary data."""
 
 import os
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from cluster_node.backup.settings import SCRATCH
+from cluster_node.backup.settings import SCRATCH_DIR
 
 
 @contextmanager
 def temporary_folder(name: str) -> Iterator[str]:
     """Create a directory that is deleted at the end of the block. A leftover of the same name is deleted first."""
-    folder = os.path.join(SCRATCH, name)
+    folder = os.path.join(SCRATCH_DIR, name)
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder, mode=0o700)
     try:

@@ -1,1 +1,1 @@
-"""Send files of this node to backup nodes, and restore them from a backup (role backup_files)."""
+"""Send this node's files to backup nodes, and restore them from a backup (role backup_files)."""

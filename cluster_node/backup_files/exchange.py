@@ -1,16 +1,16 @@
-"""Replace files of this node with files from a backup. The previous files are moved aside.
+"""Replace files on this node with files from a backup. The previous files are moved aside.
 
   look SET            report files that were moved aside, and whether a replacement was interrupted
   receive SET < TAR   unpack files into a separate directory
-  put SET             move the new files next to the current ones, then exchange them by renaming
-  undo SET            return to the previous files; the restored ones are moved aside
+  put SET             move the new files next to the current ones, then swap them by renaming
+  undo SET            put the previous files back, and move the restored ones aside
   forget SET          delete all files that were moved aside
-  count SET           report how many entries (for example keys) the service of a snapshot set holds
+  count SET           for a service's snapshot, report how many entries (for example keys) the service holds
 
 `receive SET absent` and `put SET absent` restore only missing paths. Each step can be repeated after an
 interruption. A Prometheus database is not replaced while Prometheus uses it.
 
-The result is JSON. Exit code 1: failed, with the reason on stderr.
+The result is printed as JSON. If a step fails, the exit code is 1 and the reason is on stderr.
 """
 
 import contextlib
@@ -28,59 +28,72 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.mounts import is_mount_point
 
-SETTINGS, STAGING = "/etc/cluster/backup-files.json", "/var/lib/cluster/files-restore"
+SETTINGS_FILE, STAGING_DIR = "/etc/cluster/backup-files.json", "/var/lib/cluster/files-restore"
 INCOMING, PREVIOUS, UNDONE = ".restored-coming", ".before-restore", ".restored-undone"
 DELETED = ".deleted"  # added to the name of files that are being deleted
 SNAPSHOT = ".snapshot"  # subdirectory that holds a received snapshot until it is converted to data files
-UNPACK = ["tar", "--extract", "--numeric-owner", "--same-owner", "--same-permissions", "--xattrs", "--acls"]
+UNPACK_COMMAND = [
+    "tar",
+    "--extract",
+    "--numeric-owner",
+    "--same-owner",
+    "--same-permissions",
+    "--xattrs",
+    "--acls",
+]
 State = dict[str, list[str]]
 
 
 def kept_files(_name: str, paths: Sequence[str]) -> State:
     """Return the previous files, the files of an undone restore, and the files that are not in place yet."""
-    names = {"aside": PREVIOUS, "undone": UNDONE, "coming": INCOMING}
-    return {key: [path + end for path in paths if os.path.lexists(path + end)] for key, end in names.items()}
+    suffixes = {"aside": PREVIOUS, "undone": UNDONE, "coming": INCOMING}
+    return {
+        key: [path + suffix for path in paths if os.path.lexists(path + suffix)]
+        for key, suffix in suffixes.items()
+    }
 
 
 def receive(name: str, paths: Sequence[str]) -> State:
-    """Unpack the tar on stdin, completely or not at all. Raises RefusedError if previous files are still kept."""
+    """Unpack the tar archive on stdin atomically. Raises RefusedError if files are still kept aside."""
     kept = kept_files(name, paths)
     if kept["aside"] or kept["undone"]:
         raise RefusedError(
-            f"{(kept['aside'] + kept['undone'])[0]} is kept aside: first use --undo, or else --delete-previous"
+            f"{(kept['aside'] + kept['undone'])[0]} is still kept aside; first use --undo or --delete-previous"
         )
-    refuse_used_databases(paths)
+    refuse_if_database_in_use(paths)
     for path in paths:
         if is_mount_point(path):
             raise RefusedError(f"{path} is a mount point, which cannot be replaced; copy the files with --into")
-    folder, incomplete = os.path.join(STAGING, name), os.path.join(STAGING, f"{name}.half")
+    folder, incomplete = os.path.join(STAGING_DIR, name), os.path.join(STAGING_DIR, f"{name}.half")
     remove(incomplete)
     remove(folder)
     unpack(name, incomplete)
     for path in paths:
         if not os.path.lexists(incomplete + path):
-            raise RefusedError(f"{path} is missing in the received files")
+            raise RefusedError(f"{path} is missing from the received files")
     os.rename(incomplete, folder)
     return {}
 
 
 def unpack(name: str, folder: str) -> None:
-    """Unpack the tar on stdin to a new directory. A snapshot is converted to the data files of its service."""
-    program = programs().get(name)
+    """Unpack the tar archive on stdin to a new directory. Convert a snapshot to its service's data files."""
+    program = snapshot_programs().get(name)
     target = os.path.join(folder, SNAPSHOT) if program else folder
     os.makedirs(target, mode=0o700)
-    done = subprocess.run([*UNPACK, f"--directory={target}"], stderr=subprocess.PIPE, text=True, check=False)
-    if done.returncode != 0:
-        raise RefusedError(f"the received files cannot be unpacked: {done.stderr.strip()[-300:]}")
+    result = subprocess.run(
+        [*UNPACK_COMMAND, f"--directory={target}"], stderr=subprocess.PIPE, text=True, check=False
+    )
+    if result.returncode != 0:
+        raise RefusedError(f"the received files cannot be unpacked: {result.stderr.strip()[-300:]}")
     if program:
         snapshots.run(program, "put", target, folder)
         remove(target)
 
 
-def put(name: str, paths: Sequence[str]) -> State:
-    """Replace the files. Everything that needs disk space is done before the first renaming."""
-    refuse_used_databases(paths)
-    folder = os.path.join(STAGING, name)
+def replace_files(name: str, paths: Sequence[str]) -> State:
+    """Replace the files. Everything that needs disk space is done before the first rename."""
+    refuse_if_database_in_use(paths)
+    folder = os.path.join(STAGING_DIR, name)
     for path in paths:
         if os.path.lexists(folder + path):
             remove(path + INCOMING)
@@ -88,7 +101,7 @@ def put(name: str, paths: Sequence[str]) -> State:
             subprocess.run(["mv", "--no-target-directory", folder + path, path + INCOMING], check=True)
     for path in paths:
         if not os.path.lexists(path + INCOMING):
-            continue  # replaced before an interruption
+            continue  # an earlier, interrupted run has already replaced this path
         if os.path.lexists(path) and not os.path.lexists(path + PREVIOUS):
             os.rename(path, path + PREVIOUS)
         os.rename(path + INCOMING, path)
@@ -98,7 +111,7 @@ def put(name: str, paths: Sequence[str]) -> State:
 
 def undo(name: str, paths: Sequence[str]) -> State:
     """Put the previous files back. A restored path that did not exist before the restore is left in place."""
-    refuse_used_databases(paths)
+    refuse_if_database_in_use(paths)
     for path in paths:
         if os.path.lexists(path + PREVIOUS):
             if os.path.lexists(path):
@@ -108,26 +121,26 @@ def undo(name: str, paths: Sequence[str]) -> State:
     return kept_files(name, paths)
 
 
-def forget(name: str, paths: Sequence[str]) -> State:
+def delete_kept_files(name: str, paths: Sequence[str]) -> State:
     """Delete all files that were moved aside. Rename them first, so that `undo` never finds half-deleted ones."""
-    for kept in (path + end for path in paths for end in (PREVIOUS, UNDONE)):
-        remove(kept + DELETED)
-        if os.path.lexists(kept):
-            os.rename(kept, kept + DELETED)
-            remove(kept + DELETED)
-    remove(os.path.join(STAGING, name))
+    for kept_path in (path + suffix for path in paths for suffix in (PREVIOUS, UNDONE)):
+        remove(kept_path + DELETED)
+        if os.path.lexists(kept_path):
+            os.rename(kept_path, kept_path + DELETED)
+            remove(kept_path + DELETED)
+    remove(os.path.join(STAGING_DIR, name))
     return kept_files(name, paths)
 
 
-def count(name: str, _paths: Sequence[str]) -> dict[str, int]:
-    """Return how many entries, for example keys, the service of a snapshot set holds."""
-    return {"entries": int(snapshots.run(programs()[name], "count"))}
+def count_entries(name: str, _paths: Sequence[str]) -> dict[str, int]:
+    """For a file set that is a service's snapshot, return how many entries (such as keys) the service holds."""
+    return {"entries": int(snapshots.run(snapshot_programs()[name], "count"))}
 
 
-def programs() -> dict[str, str]:
+def snapshot_programs() -> dict[str, str]:
     """Return the snapshot program of each service, by the name of its file set."""
-    found: dict[str, str] = read_json(SETTINGS).get("programs", {})
-    return found
+    by_name: dict[str, str] = read_json(SETTINGS_FILE).get("programs", {})
+    return by_name
 
 
 def remove(path: str) -> None:
@@ -138,14 +151,15 @@ def remove(path: str) -> None:
         os.unlink(path)
 
 
-def refuse_used_databases(paths: Sequence[str]) -> None:
-    """Raise RefusedError if Prometheus uses a database in these paths: it would keep writing to the old files."""
-    if databases := list(prometheus.databases(paths)):
-        opened = list(open_files())
-        used = [folder for folder in databases if any(name.startswith(f"{folder}/") for name in opened)]
-        if used:
+def refuse_if_database_in_use(paths: Sequence[str]) -> None:
+    """Raise RefusedError if Prometheus uses a database in these paths, as it would keep writing to the old one."""
+    if databases := list(prometheus.find_databases(paths)):
+        open_paths = list(open_files())
+        in_use = [folder for folder in databases if any(name.startswith(f"{folder}/") for name in open_paths)]
+        if in_use:
             raise RefusedError(
-                f"Prometheus uses {used[0]}: systemctl stop prometheus, repeat this command, then start it"
+                f"Prometheus uses {in_use[0]}: run `systemctl stop prometheus`, repeat this command, "
+                "then start Prometheus"
             )
 
 
@@ -157,7 +171,8 @@ def open_files() -> Iterator[str]:
 
 
 STEPS: dict[str, Callable[[str, Sequence[str]], State | dict[str, int]]] = {
-    "look": kept_files, "receive": receive, "put": put, "undo": undo, "forget": forget, "count": count,
+    "look": kept_files, "receive": receive, "put": replace_files, "undo": undo, "forget": delete_kept_files,
+    "count": count_entries,
 }  # fmt: skip
 
 
@@ -168,9 +183,9 @@ def main() -> int:
         return 1
     step, name, *absent = sys.argv[1:]
     try:
-        sets = read_json(SETTINGS)["sets"]
+        sets = read_json(SETTINGS_FILE)["sets"]
         if name not in sets:
-            raise RefusedError(f"this node has no files with the name {name}")
+            raise RefusedError(f"this node has no file set named `{name}`")
         paths = [path for path in sets[name] if not absent or not os.path.lexists(path)]
         print(json.dumps(STEPS[step](name, paths)))
     except (OSError, RefusedError, subprocess.CalledProcessError) as error:

@@ -1,9 +1,9 @@
 """Detect whether a Prometheus database was compacted while its files were copied.
 
-Data that a compaction moves during the copy can be missing from the copy. Apart from that, copying a running
-database is safe. Blocks never change. The write-ahead log and the chunks of the last hours only grow, and
-Prometheus repairs their truncated ends when it starts (Prometheus documentation, "Storage", and tsdb/docs/format
-in its source).
+If a compaction moves data during the copy, that data can be missing from the copy. Otherwise, copying a running
+database is safe. Blocks never change. The write-ahead log and the head chunks (the data of the last few hours)
+are append-only, and Prometheus repairs their truncated ends when it starts. See "Storage" in the Prometheus
+documentation, and tsdb/docs/format in its source code.
 """
 
 import glob
@@ -11,7 +11,7 @@ import os
 from collections.abc import Iterable, Iterator
 
 
-def databases(paths: Iterable[str]) -> Iterator[str]:
+def find_databases(paths: Iterable[str]) -> Iterator[str]:
     """Yield each Prometheus database that is at one of these paths, or directly below one."""
     for path in paths:
         for folder in (path, *glob.glob(f"{glob.escape(path)}/*")):
@@ -20,9 +20,9 @@ def databases(paths: Iterable[str]) -> Iterator[str]:
 
 
 def compaction_state(paths: Iterable[str]) -> set[str]:
-    """Return the files that a compaction changes: blocks, checkpoints, and the oldest parts of the logs."""
+    """Return the files that a compaction changes: blocks, checkpoints, and each log's oldest segment."""
     state: set[str] = set()
-    for folder in map(glob.escape, databases(paths)):
+    for folder in map(glob.escape, find_databases(paths)):
         state.update(glob.glob(f"{folder}/*/meta.json"), glob.glob(f"{folder}/wal/checkpoint.*"))
         for log in ("chunks_head", "wal"):
             state.update(sorted(glob.glob(f"{folder}/{log}/[0-9]*"))[:1])

@@ -12,21 +12,21 @@ import pymysql
 
 from cluster_node.backup_source.engine import Engine
 from cluster_node.backup_source.errors import RequestError
-from cluster_node.backup_source.state import lineage
+from cluster_node.backup_source.state import data_files_id
 
 RUN = "/run/cluster-backup-source"
-CHUNK = 1 << 20
+CHUNK_SIZE = 1 << 20
 RETRY_SECONDS = 5.0
-COPYING = threading.Lock()
-RESULTS: dict[str, dict[str, Any]] = {}  # results of the last copies, by run id
+COPY_LOCK = threading.Lock()
+RESULTS: dict[str, dict[str, Any]] = {}  # results of the most recent copies, by run id
 MAX_RESULTS = 8
 
 
-def result(run: str) -> dict[str, Any]:
+def get_result(run_id: str) -> dict[str, Any]:
     """Return the result of a copy: whether it is complete, its LSNs and its position."""
-    if run not in RESULTS:
-        raise RequestError(f"there is no copy with the id {run}", 404)
-    return RESULTS[run]
+    if run_id not in RESULTS:
+        raise RequestError(f"there is no copy with the id {run_id}", 404)
+    return RESULTS[run_id]
 
 
 def remove_leftovers(engine: Engine) -> None:
@@ -41,35 +41,35 @@ def remove_leftovers(engine: Engine) -> None:
 
 
 def remove_leftovers_if_idle(engine: Engine) -> None:
-    """Remove the leftovers of interrupted copies, unless a copy is running. That copy removes them at its end."""
-    if COPYING.acquire(blocking=False):
+    """Remove the leftovers of interrupted copies, unless a copy is running and will remove them when it ends."""
+    if COPY_LOCK.acquire(blocking=False):
         try:
             remove_leftovers(engine)
         finally:
-            COPYING.release()
+            COPY_LOCK.release()
 
 
 class Copy:
-    """A copy in progress. Only one can run at a time.
+    """A copy in progress. Only one copy can run at a time.
 
     Args:
-        run: The id that the client chose for this copy.
-        since: The LSN at which an incremental copy begins, or 0 for a full copy.
+        run_id: The id that the client chose for this copy.
+        since_lsn: The LSN at which an incremental copy begins, or 0 for a full copy.
         rate: The speed limit in MB per second, or 0 for no limit.
     """
 
-    def __init__(self, engine: Engine, run: str, since: int, rate: float) -> None:
-        self.engine, self.run, self.since, self.rate, self.complete = engine, run, since, rate, False
+    def __init__(self, engine: Engine, run_id: str, since_lsn: int, rate: float) -> None:
+        self.engine, self.run_id, self.since_lsn, self.rate, self.complete = engine, run_id, since_lsn, rate, False
         self.folder = os.path.join(RUN, "copy")
 
     def __enter__(self) -> "Copy":
-        if not COPYING.acquire(blocking=False):
+        if not COPY_LOCK.acquire(blocking=False):
             raise RequestError("this node is already sending a copy")
         try:
             self.log = open(os.path.join(RUN, "copy.log"), "w+", encoding="utf-8", errors="replace")  # noqa: SIM115
             self.start()
         except BaseException:
-            COPYING.release()
+            COPY_LOCK.release()
             raise
         return self
 
@@ -80,8 +80,8 @@ class Copy:
         self.engine.remove_leftovers()
         shutil.rmtree(self.folder, ignore_errors=True)
         os.makedirs(self.folder)
-        self.lineage = lineage()
-        self.process = self.engine.start_copy(self.folder, self.since, self.log)
+        self.lineage = data_files_id()
+        self.process = self.engine.start_copy(self.folder, self.since_lsn, self.log)
         assert self.process.stdout
         self.output = self.process.stdout
 
@@ -92,28 +92,36 @@ class Copy:
         self.output.close()
         self.log.close()
         remove_leftovers(self.engine)
-        COPYING.release()
+        COPY_LOCK.release()
 
     def chunks(self) -> Iterator[memoryview]:
-        """Yield the stream. Each chunk overwrites the previous one. Afterwards, `complete` is set."""
-        count, began, buffer = 0, time.monotonic(), memoryview(bytearray(CHUNK))
+        """Yield the copy in chunks, then set `complete`. Each chunk overwrites the previous one in memory."""
+        sent, started, buffer = 0, time.monotonic(), memoryview(bytearray(CHUNK_SIZE))
         while size := self.output.readinto(buffer):  # type: ignore[attr-defined]
             yield buffer[:size]
-            count += size
-            ahead = count / (self.rate * 1e6) - (time.monotonic() - began) if self.rate else 0
-            if ahead > 0:
-                time.sleep(ahead)
-        code = self.process.wait()
-        RESULTS[self.run] = {"run": self.run, "bytes": count, "lineage": self.lineage, **self.outcome(code)}
-        self.complete = RESULTS[self.run]["whole"]
+            sent += size
+            delay = sent / (self.rate * 1e6) - (time.monotonic() - started) if self.rate else 0
+            if delay > 0:
+                time.sleep(delay)
+        exit_code = self.process.wait()
+        RESULTS[self.run_id] = {
+            "run": self.run_id,
+            "bytes": sent,
+            "lineage": self.lineage,
+            **self.outcome(exit_code),
+        }
+        self.complete = RESULTS[self.run_id]["whole"]
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def outcome(self, code: int) -> dict[str, Any]:
-        """Return whether the copy is complete, with its LSNs and position, or the reason why it is not."""
-        if code != 0:
-            return {"whole": False, "why": f"{self.engine.copier} ended with code {code}: {self.last_messages()}"}
+    def outcome(self, exit_code: int) -> dict[str, Any]:
+        """Return the LSNs and the position of a complete copy, or the reason why the copy is incomplete."""
+        if exit_code != 0:
+            return {
+                "whole": False,
+                "why": f"{self.engine.copy_program} exited with code {exit_code}: {self.last_messages()}",
+            }
         try:
-            if lineage() != self.lineage:
+            if data_files_id() != self.lineage:
                 return {"whole": False, "why": "the data files were replaced during the copy"}
             return {"whole": True, **self.engine.describe_copy(self.folder)}
         except RequestError as error:

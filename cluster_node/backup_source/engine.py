@@ -6,24 +6,24 @@ from typing import IO, Any, ClassVar
 
 from cluster_node.base.mysql import Server
 
-PIPE = 1 << 20  # size of the pipe in bytes, so that the copier can read ahead while data is being sent
+PIPE_SIZE = 1 << 20  # a large pipe lets the copy program read ahead while data is being sent
 
 
 class Engine(ABC):
-    """Statements and commands of one engine."""
+    """The SQL statements and commands that are specific to one database engine."""
 
-    copier: ClassVar[str]  # name of the program that makes a copy, for error messages
-    is_primary: ClassVar[str]  # a query that returns 1 on the primary
-    position: ClassVar[str]  # a query that returns the GTID position
-    history: ClassVar[str]  # a query that returns the GTID state, which also covers earlier primaries
-    semi_sync: ClassVar[str]  # prefix of the status variables of semisynchronous replication
-    session: ClassVar[str]  # SQL that prepares a session for reading all tables
-    hash: ClassVar[str]  # an SQL expression that hashes the value in its placeholder {}
-    columns: ClassVar[str]  # a query that returns the names and types of a table's stored columns
+    copy_program: ClassVar[str]  # name of the program that makes a copy, for error messages
+    is_primary_query: ClassVar[str]  # a query that returns 1 on the primary
+    position_query: ClassVar[str]  # a query that returns the GTID position
+    history_query: ClassVar[str]  # a query that returns the GTID state, which also covers earlier primaries
+    semi_sync_prefix: ClassVar[str]  # prefix of the status variables for semi-synchronous replication
+    session_sql: ClassVar[str]  # SQL that prepares a session for reading all tables
+    hash_expression: ClassVar[str]  # an SQL expression that hashes the value in its placeholder {}
+    columns_query: ClassVar[str]  # a query that returns the names and types of a table's stored columns
 
     @abstractmethod
     def begin_snapshot(self, server: Server) -> str:
-        """Begin a transaction that sees all tables at one position, and return the position."""
+        """Begin a transaction with a consistent snapshot of all tables, and return the snapshot's position."""
 
     @abstractmethod
     def start_copy(self, folder: str, since: int, log: IO[str]) -> subprocess.Popen[bytes]:
@@ -32,12 +32,12 @@ class Engine(ABC):
         Args:
             folder: The directory for the files that describe the copy.
             since: The LSN from which an incremental copy begins, or 0 for a full copy.
-            log: The file for the messages of the process.
+            log: The file that receives the process's messages.
         """
 
     @abstractmethod
     def remove_leftovers(self) -> None:
-        """Remove what a killed copy left outside its directory. Raises pymysql.MySQLError."""
+        """Remove the files that a killed copy left outside its directory. Raises pymysql.MySQLError."""
 
     @abstractmethod
     def describe_copy(self, folder: str) -> dict[str, Any]:
@@ -48,7 +48,7 @@ class Engine(ABC):
         """Return whether the server has changes after a position."""
 
     def knows_position(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
-        """Return whether the binary logs record the data's position. If not, a copy would get a wrong position."""
+        """Return whether the binary logs record the data's position. If not, a copy's position would be wrong."""
         return True
 
     def uses_wrong_domain(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server

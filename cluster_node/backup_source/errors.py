@@ -1,10 +1,10 @@
-"""The error that a client of the service gets."""
+"""The error that the backup source reports to its clients."""
 
 from cluster_node.base.errors import RefusedError
 
 
 class RequestError(RefusedError):
-    """A request cannot be answered. `code` is the HTTP status of the response."""
+    """Raised if a request cannot be served. `code` is the HTTP status of the response."""
 
     def __init__(self, reason: str, code: int = 409) -> None:
         super().__init__(reason)

@@ -5,10 +5,10 @@
   GET /copy?run=ID          a copy, in the engine's stream format; with since=LSN, only the changes since that LSN;
                             with rate=NUMBER, at most that many MB per second
   GET /made?run=ID          the result of the copy with that id: whether it is complete, and its position
-  GET /binlogs?after=GTID   a tar of the binary logs since a position
-  GET /digests              the digest of every table at one position
+  GET /binlogs?after=GTID   a tar archive of the binary logs after a position
+  GET /digests              the digest of every table, all taken at the same position
 
-The program cannot read or write the repository of the backups.
+The program cannot read or write the backup repository.
 """
 
 import sys
@@ -20,15 +20,15 @@ from cluster_node.backup_source import binlogs, copies, mysql_clone, table_diges
 from cluster_node.backup_source.engine import Engine
 from cluster_node.backup_source.engines import ENGINES
 from cluster_node.backup_source.errors import RequestError
-from cluster_node.backup_source.state import state
-from cluster_node.base.copy_server import Request, serve
+from cluster_node.backup_source.state import node_state
+from cluster_node.base.copy_server import RequestHandler, serve
 from cluster_node.base.files import read_json
 
-SETTINGS = "/etc/cluster/backup-source.json"
+SETTINGS_FILE = "/etc/cluster/backup-source.json"
 
 
-class DatabaseRequest(Request):
-    """A request for data of the database."""
+class DatabaseHandler(RequestHandler):
+    """The handler of a request for the database's state or data."""
 
     server_version = "backup-source"
 
@@ -37,8 +37,8 @@ class DatabaseRequest(Request):
         """The engine of this node's database."""
         return ENGINES[self.settings["engine"]]
 
-    def answer(self, path: str, parameters: Mapping[str, str]) -> None:
-        """Answer a backup node."""
+    def respond(self, path: str, parameters: Mapping[str, str]) -> None:
+        """Respond to a backup node's request."""
         routes = {"/state": self.send_state, "/copy": self.send_copy, "/made": self.send_copy_result,
                   "/binlogs": self.send_binlogs, "/digests": self.send_digests}  # fmt: skip
         try:
@@ -53,9 +53,9 @@ class DatabaseRequest(Request):
 
     def send_state(self, parameters: Mapping[str, str]) -> None:
         """Send the state of this node."""
-        report = state(self.engine, self.settings)
+        report = node_state(self.engine, self.settings)
         if after := parameters.get("after"):
-            report["reaches_back"] = binlogs.have_all_after(self.engine, after)
+            report["reaches_back"] = binlogs.has_all_changes_after(self.engine, after)
         self.send_json(200, report)
 
     def send_copy(self, parameters: Mapping[str, str]) -> None:
@@ -63,25 +63,25 @@ class DatabaseRequest(Request):
         try:
             since, rate = int(parameters.get("since", 0)), float(parameters.get("rate", 0))
         except ValueError as error:
-            raise RequestError(f"since and rate must be numbers: {error}", 400) from None
+            raise RequestError(f"`since` and `rate` must be numbers: {error}", 400) from None
         with copies.Copy(self.engine, parameters.get("run", ""), since, rate) as copy:
             self.send_stream(copy.chunks(), lambda: copy.complete)
 
     def send_copy_result(self, parameters: Mapping[str, str]) -> None:
         """Send the result of an earlier copy."""
-        self.send_json(200, copies.result(parameters.get("run", "")))
+        self.send_json(200, copies.get_result(parameters.get("run", "")))
 
     def send_binlogs(self, parameters: Mapping[str, str]) -> None:
         """Send binary logs, or {"nothing": true} if there are no changes."""
-        logs = binlogs.after(self.engine, parameters.get("after", ""))
+        logs = binlogs.logs_after(self.engine, parameters.get("after", ""))
         if logs is None:
             self.send_json(200, {"nothing": True})
         else:
-            self.send_stream(binlogs.tar(logs), lambda: True)
+            self.send_stream(binlogs.stream_tar(logs), lambda: True)
 
     def send_digests(self, _parameters: Mapping[str, str]) -> None:
         """Send the digests of all tables."""
-        self.send_json(200, table_digests.digests(self.engine))
+        self.send_json(200, table_digests.compute_digests(self.engine))
 
     def log_request(self, code: int | str = "-", size: int | str = "-") -> None:
         """Log a request, except for /state, which is requested every minute."""
@@ -90,9 +90,13 @@ class DatabaseRequest(Request):
 
 
 def main() -> None:
-    """Answer requests until the service stops. A child process makes one copy of the MySQL data instead."""
+    """Serve requests until the service stops.
+
+    The service also starts this program as a child process with the argument `clone`. That process only makes one
+    copy of the MySQL data.
+    """
     if sys.argv[1:2] == [mysql_clone.COMMAND]:
         mysql_clone.copy(sys.argv[2])
     else:
-        copies.remove_leftovers(ENGINES[read_json(SETTINGS)["engine"]])
-        serve(SETTINGS, DatabaseRequest)
+        copies.remove_leftovers(ENGINES[read_json(SETTINGS_FILE)["engine"]])
+        serve(SETTINGS_FILE, DatabaseHandler)

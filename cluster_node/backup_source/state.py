@@ -1,4 +1,4 @@
-"""The state of this node. Backup nodes use it to select the source of a copy."""
+"""Report this node's state, which backup nodes use to select the source of a copy."""
 
 import http.client
 import os
@@ -6,21 +6,21 @@ import subprocess
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_node.backup_source.database import DATA, connect, text
+from cluster_node.backup_source.database import DATA_DIR, connect, query_text
 from cluster_node.backup_source.engine import Engine
 from cluster_node.backup_source.errors import RequestError
 
-CLIENTS = """SELECT COUNT(*) FROM information_schema.processlist
+CLIENT_COUNT_QUERY = """SELECT COUNT(*) FROM information_schema.processlist
     WHERE user NOT IN ('', 'system user', 'event_scheduler', 'root', 'mysql') AND user NOT LIKE 'cluster%'"""
 
 
-def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
+def node_state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
     """Return the role, the health and the position of this node.
 
     The result has the keys:
         fit: Whether the node is up to date, so that its health check (role doorbell) allows reads.
         primary: Whether other nodes replicate from this node.
-        clients: The number of connections of applications.
+        clients: The number of application connections.
         version: The version of the server.
         position: The GTID position.
         history: The GTID state, which also covers earlier primaries.
@@ -29,19 +29,19 @@ def state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
     """
     with connect() as server:
         return {
-            "fit": is_recent(settings) and engine.knows_position(server),
-            "primary": text(server, engine.is_primary) == "1",
-            "clients": int(text(server, CLIENTS)),
-            "version": text(server, "SELECT VERSION()"),
-            "position": text(server, engine.position),
-            "history": text(server, engine.history),
+            "fit": allows_reads(settings) and engine.knows_position(server),
+            "primary": query_text(server, engine.is_primary_query) == "1",
+            "clients": int(query_text(server, CLIENT_COUNT_QUERY)),
+            "version": query_text(server, "SELECT VERSION()"),
+            "position": query_text(server, engine.position_query),
+            "history": query_text(server, engine.history_query),
             "wrong_domain": engine.uses_wrong_domain(server),
-            "lineage": lineage(),
+            "lineage": data_files_id(),
         }
 
 
-def is_recent(settings: Mapping[str, Any]) -> bool:
-    """Return whether applications may read from this node, as its health check reports."""
+def allows_reads(settings: Mapping[str, Any]) -> bool:
+    """Return whether this node's health check allows applications to read from it."""
     connection = http.client.HTTPConnection(settings["address"], settings["doorbell"], timeout=3)
     try:
         connection.request("GET", "/read")
@@ -52,13 +52,14 @@ def is_recent(settings: Mapping[str, Any]) -> bool:
         connection.close()
 
 
-def lineage() -> str:
+def data_files_id() -> str:
     """Return the creation time and the inode of the system tablespace.
 
-    They change when the data files are replaced. An incremental copy needs the files from which its base was made.
+    Both change when the data files are replaced. An incremental copy is only valid if it is made from the same
+    data files as its base copy.
     """
-    path = os.path.join(DATA, "ibdata1")
-    done = subprocess.run(["stat", "--format=%W:%i", path], capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise RequestError(f"the data files cannot be read: {done.stderr.strip()}", 503)
-    return done.stdout.strip()
+    path = os.path.join(DATA_DIR, "ibdata1")
+    result = subprocess.run(["stat", "--format=%W:%i", path], capture_output=True, text=True, check=False)
+    if result.returncode != 0:
+        raise RequestError(f"the data files cannot be read: {result.stderr.strip()}", 503)
+    return result.stdout.strip()

@@ -5,35 +5,35 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-SHOWN = 300  # characters of the error output that are reported
+MAX_ERROR_CHARS = 300  # only this many characters at the end of the error output are reported
 
 
-def run(*words: str, stdin: str = "") -> str:
+def run(*args: str, stdin: str = "") -> str:
     """Run a program and return its standard output. If it fails, raise RefusedError with its last messages."""
-    done = subprocess.run(words, input=stdin, capture_output=True, text=True, errors="replace", check=False)
-    if done.returncode != 0:
-        raise RefusedError(f"{words[0]} failed: {(done.stderr or done.stdout).strip()[-SHOWN:]}")
-    return done.stdout
+    result = subprocess.run(args, input=stdin, capture_output=True, text=True, errors="replace", check=False)
+    if result.returncode != 0:
+        raise RefusedError(f"{args[0]} failed: {(result.stderr or result.stdout).strip()[-MAX_ERROR_CHARS:]}")
+    return result.stdout
 
 
-def systemctl(*words: str) -> subprocess.CompletedProcess[str]:
+def systemctl(*args: str) -> subprocess.CompletedProcess[str]:
     """Run systemctl and return its exit code and output. A non-zero code, as from `is-active`, is not an error."""
-    return subprocess.run(["systemctl", *words], capture_output=True, text=True, errors="replace", check=False)
+    return subprocess.run(["systemctl", *args], capture_output=True, text=True, errors="replace", check=False)
 
 
-def output(*words: str, seconds: float | None = None) -> str:
+def command_output(*args: str, seconds: float | None = None) -> str:
     """Return the standard output of a program, or "" if the program is missing or runs longer than `seconds`."""
     try:
-        done = subprocess.run(
-            words, capture_output=True, text=True, errors="replace", timeout=seconds, check=False
+        result = subprocess.run(
+            args, capture_output=True, text=True, errors="replace", timeout=seconds, check=False
         )
     except (OSError, subprocess.TimeoutExpired):
         return ""
-    return done.stdout
+    return result.stdout
 
 
-def stop(process: subprocess.Popen[Any], seconds: float) -> None:
-    """End a program, and wait for it. Kill it if that takes too long."""
+def stop_process(process: subprocess.Popen[Any], seconds: float) -> None:
+    """Terminate a process, and wait for it to exit. Kill it if it is still running after `seconds`."""
     process.terminate()
     try:
         process.wait(seconds)

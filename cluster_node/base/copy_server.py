@@ -1,4 +1,4 @@
-"""An HTTPS server that sends data only to backup nodes. Both sides present certificates of the cluster."""
+"""An HTTPS server that sends data only to backup nodes. Both sides present cluster certificates."""
 
 import json
 import ssl
@@ -10,35 +10,35 @@ from typing import Any
 
 from cluster_node.base.files import read_json
 
-HANDSHAKE_SECONDS = 10
+HANDSHAKE_TIMEOUT = 10
 
 
-class Request(BaseHTTPRequestHandler):
-    """The handler of one request. Subclasses implement `answer`. `settings` holds the program's settings file."""
+class RequestHandler(BaseHTTPRequestHandler):
+    """The handler of one request. Subclasses implement `respond`. `settings` holds the program's settings."""
 
     protocol_version, sys_version = "HTTP/1.1", ""
     timeout = 300  # seconds without data from or to the client
     disable_nagle_algorithm = True  # otherwise the small write with the length of each chunk would be delayed
     settings: Mapping[str, Any] = {}
-    refusal = "this certificate does not belong to a backup node"
+    forbidden_message = "this certificate does not belong to a backup node"
 
-    def answer(self, path: str, parameters: Mapping[str, str]) -> None:
-        """Answer a backup node."""
+    def respond(self, path: str, parameters: Mapping[str, str]) -> None:
+        """Respond to a backup node's request."""
         raise NotImplementedError
 
     def setup(self) -> None:
-        """Complete the TLS handshake in the thread of this request, so that a slow client delays no other."""
-        self.request.settimeout(HANDSHAKE_SECONDS)
+        """Complete the TLS handshake in the thread of this request, so that a slow client blocks no others."""
+        self.request.settimeout(HANDSHAKE_TIMEOUT)
         self.request.do_handshake()
         super().setup()
 
     def do_GET(self) -> None:
-        """Answer the request if the client is a backup node."""
+        """Serve the request if the client is a backup node."""
         url = urllib.parse.urlsplit(self.path)
-        if not set(names(self.connection.getpeercert())) & set(self.settings["askers"]):
-            self.send_json(403, {"why": self.refusal})
+        if not set(dns_names(self.connection.getpeercert())) & set(self.settings["askers"]):
+            self.send_json(403, {"why": self.forbidden_message})
         else:
-            self.answer(url.path, dict(urllib.parse.parse_qsl(url.query)))
+            self.respond(url.path, dict(urllib.parse.parse_qsl(url.query)))
 
     def send_stream(self, chunks: Iterable[bytes | memoryview], is_complete: Callable[[], bool]) -> None:
         """Send a chunked response. If the data is incomplete, omit the final chunk, so that the client notices."""
@@ -66,22 +66,22 @@ class Request(BaseHTTPRequestHandler):
 
 
 class CopyServer(ThreadingHTTPServer):
-    """The server. It reports a failed handshake in one line."""
+    """An HTTP server that logs each error, such as a failed handshake, in one line."""
 
     daemon_threads = True
 
     def handle_error(self, _request: object, client_address: Any) -> None:
-        """Report an error of a request."""
+        """Log the error that a request caused."""
         print(f"{client_address[0]}: {sys.exc_info()[1]}", file=sys.stderr)
 
 
-def names(certificate: Any) -> list[str]:
+def dns_names(certificate: Any) -> list[str]:
     """Return the DNS names in a certificate."""
     return [value for kind, value in (certificate or {}).get("subjectAltName", ()) if kind == "DNS"]
 
 
 def tls_context(settings: Mapping[str, Any]) -> ssl.SSLContext:
-    """Return TLS settings that require a client certificate of the cluster's authority."""
+    """Return TLS settings that require a client certificate from the cluster's CA."""
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=settings["authority"])
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     context.verify_mode = ssl.CERT_REQUIRED
@@ -89,8 +89,8 @@ def tls_context(settings: Mapping[str, Any]) -> ssl.SSLContext:
     return context
 
 
-def serve(settings_path: str, handler: type[Request]) -> None:
-    """Answer requests with the class `handler` until the process ends."""
+def serve(settings_path: str, handler: type[RequestHandler]) -> None:
+    """Serve requests with the class `handler` until the process exits."""
     settings = handler.settings = read_json(settings_path)
     server = CopyServer((settings["address"], settings["port"]), handler)
     server.socket = tls_context(settings).wrap_socket(

@@ -11,13 +11,13 @@ from typing import Any
 from cluster_node.base.errors import RefusedError
 
 # The time limits are long because a copy only gets the CPU time that the node's other services do not use.
-ANSWER_SECONDS, STREAM_SECONDS, COPY_SECONDS = 30.0, 600.0, 6 * 3600.0
-CHUNK = 1 << 20
-BUSY, RETRY_SECONDS = 409, 3.0  # with this HTTP status, a node is busy sending a copy to another client
+RESPONSE_TIMEOUT, STREAM_TIMEOUT, COPY_TIMEOUT = 30.0, 600.0, 6 * 3600.0
+CHUNK_SIZE = 1 << 20
+STATUS_BUSY, RETRY_SECONDS = 409, 3.0  # HTTP status 409 means that the node is sending a copy to another client
 
 
 class SourceError(RefusedError):
-    """A request failed. `code` is the HTTP status, or 0 if the node did not answer."""
+    """Raised if a request fails. `code` is the HTTP status, or 0 if the node did not respond."""
 
     def __init__(self, reason: str, code: int = 0) -> None:
         super().__init__(reason)
@@ -28,77 +28,77 @@ class CopySource:
     """A client for one node.
 
     Args:
-        settings: The `port` of the service, the directory with this client's `certificate`, and the file with the
-            certificate `authority`.
+        settings: A mapping with the keys `port` (the service's port), `certificate` (the directory with this
+            client's certificate) and `authority` (the CA certificate file).
         node: The `name` and `address` of the node.
     """
 
     def __init__(self, settings: Mapping[str, Any], node: Mapping[str, str]) -> None:
         self.settings, self.name, self.address = settings, node["name"], node["address"]
 
-    def ask(self, path: str, seconds: float = ANSWER_SECONDS, **parameters: object) -> Any:
-        """Return a JSON document. Raises SourceError."""
-        answer = self.request(path, seconds, parameters)
+    def get_json(self, path: str, seconds: float = RESPONSE_TIMEOUT, **parameters: object) -> Any:
+        """Request a JSON document, and return it. Raises SourceError."""
+        response = self.request(path, seconds, parameters)
         try:
-            return json.loads(answer.read())
+            return json.loads(response.read())
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise SourceError(f"{self.name}: {error}") from error
 
     def stream(
-        self, path: str, seconds: float = STREAM_SECONDS, **parameters: object
+        self, path: str, seconds: float = STREAM_TIMEOUT, **parameters: object
     ) -> Iterator[memoryview] | None:
         """Return the chunks of a stream, or None if the node has nothing to send.
 
         `seconds` is how long to wait for data. Raises SourceError, either now or while the stream is read.
         """
-        answer = self.request(path, seconds, parameters)
-        return None if answer.getheader("Content-Type") == "application/json" else self.chunks(answer)
+        response = self.request(path, seconds, parameters)
+        return None if response.getheader("Content-Type") == "application/json" else self.chunks(response)
 
     def copy(self, **parameters: object) -> Iterator[memoryview]:
-        """Return the chunks of a copy of the database. Waits while the node sends one to another client."""
-        deadline = time.monotonic() + COPY_SECONDS
+        """Return the chunks of a copy of the database. If the node is busy with another copy, wait for it."""
+        deadline = time.monotonic() + COPY_TIMEOUT
         while True:
             try:
-                return self.stream("/copy", STREAM_SECONDS, **parameters) or iter(())
+                return self.stream("/copy", STREAM_TIMEOUT, **parameters) or iter(())
             except SourceError as error:
-                if error.code != BUSY or time.monotonic() > deadline:
+                if error.code != STATUS_BUSY or time.monotonic() > deadline:
                     raise
                 time.sleep(RETRY_SECONDS)
 
-    def copy_error(self, run: str) -> str:
-        """Return what the node reports about an interrupted copy, to be appended to an error."""
+    def copy_error(self, run_id: str) -> str:
+        """Return the node's explanation of an interrupted copy, as a suffix for an error message."""
         try:
-            return f"; the node reports: {self.ask('/made', run=run).get('why', 'no error')}"
+            return f"; the node reports: {self.get_json('/made', run=run_id).get('why', 'no error')}"
         except SourceError:
             return ""
 
-    def chunks(self, answer: http.client.HTTPResponse) -> Iterator[memoryview]:
+    def chunks(self, response: http.client.HTTPResponse) -> Iterator[memoryview]:
         """Yield the chunks of a response. They share one buffer, so each chunk overwrites the previous one."""
-        buffer = memoryview(bytearray(CHUNK))
+        buffer = memoryview(bytearray(CHUNK_SIZE))
         try:
-            while count := answer.readinto(buffer):
+            while count := response.readinto(buffer):
                 yield buffer[:count]
         except (OSError, http.client.HTTPException) as error:
             raise SourceError(f"the stream from {self.name} was interrupted: {error}") from error
 
     def request(self, path: str, seconds: float, parameters: Mapping[str, object]) -> http.client.HTTPResponse:
-        """Return a successful answer. Raises SourceError."""
+        """Send a GET request, and return the response. Raises SourceError unless the request succeeds."""
         connection = http.client.HTTPSConnection(
             self.address, self.settings["port"], timeout=seconds, context=tls_context(self.settings)
         )
         try:
             connection.request("GET", f"{path}?{urllib.parse.urlencode(parameters)}")
-            answer = connection.getresponse()
-            if answer.status != http.HTTPStatus.OK:
-                reason = json.loads(answer.read() or b"{}").get("why", answer.reason)
-                raise SourceError(f"{self.name}: {reason}", answer.status)
+            response = connection.getresponse()
+            if response.status != http.HTTPStatus.OK:
+                reason = json.loads(response.read() or b"{}").get("why", response.reason)
+                raise SourceError(f"{self.name}: {reason}", response.status)
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise SourceError(f"{self.name} does not answer: {error}") from error
-        return answer
+        return response
 
 
 def tls_context(settings: Mapping[str, Any]) -> ssl.SSLContext:
-    """Return TLS settings that trust the cluster's authority and present this node's certificate."""
+    """Return TLS settings that trust the cluster's CA and present this node's certificate."""
     context = ssl.create_default_context(cafile=settings["authority"])
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     context.load_cert_chain(f"{settings['certificate']}/cert.pem", f"{settings['certificate']}/key.pem")

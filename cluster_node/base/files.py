@@ -1,4 +1,4 @@
-"""Files that are read and written as a whole."""
+"""Read and write whole files."""
 
 import json
 import os
@@ -19,11 +19,11 @@ def write_atomically(path: str | Path, text: str, mode: int = 0o644, *, durable:
         mode: The permissions of the new file. The umask does not apply.
         durable: Whether to flush the content to disk, so that it survives a crash.
     """
-    draft = f"{path}.new"
-    with open(draft, "w", encoding="utf-8") as file:
+    temp_path = f"{path}.new"
+    with open(temp_path, "w", encoding="utf-8") as file:
         os.fchmod(file.fileno(), mode)
         file.write(text)
         if durable:
             file.flush()
             os.fsync(file.fileno())
-    os.replace(draft, path)
+    os.replace(temp_path, path)

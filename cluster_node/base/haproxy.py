@@ -1,14 +1,14 @@
-"""The admin socket of haproxy on the same node (its management guide, section 9.3)."""
+"""Send commands to the admin socket of HAProxy on this node (see section 9.3 of its management guide)."""
 
 import socket
 
-SOCKET, SECONDS = "/run/haproxy/admin.sock", 5
+SOCKET, TIMEOUT = "/run/haproxy/admin.sock", 5
 
 
-def ask(command: str) -> str:
-    """Return the answer to a command. Raise OSError if haproxy does not answer."""
+def send_command(command: str) -> str:
+    """Send a command, and return the response. Raises OSError if HAProxy does not respond."""
     with socket.socket(socket.AF_UNIX) as connection:
-        connection.settimeout(SECONDS)
+        connection.settimeout(TIMEOUT)
         connection.connect(SOCKET)
         connection.sendall(f"{command}\n".encode())
         with connection.makefile(encoding="utf-8", errors="replace") as file:

@@ -1,4 +1,4 @@
-"""Locks between processes of one node."""
+"""File locks that coordinate the processes on one node."""
 
 import os
 from collections.abc import Iterator
@@ -10,7 +10,7 @@ from cluster_node.base.errors import BusyError
 
 
 @contextmanager
-def held(path: str | Path, *, shared: bool = False, wait: bool = True) -> Iterator[None]:
+def hold_lock(path: str | Path, *, shared: bool = False, wait: bool = True) -> Iterator[None]:
     """Hold a lock on a file, which is created if it is missing. The lock is also released if the process dies.
 
     Args:

@@ -1,4 +1,4 @@
-"""The size of a majority, for all services that decide by vote."""
+"""Compute the size of a majority. All services that decide by vote use this module."""
 
 
 def majority_of(size: int) -> int:

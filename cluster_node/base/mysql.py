@@ -1,4 +1,4 @@
-"""The connection of programs to a MySQL or MariaDB server on the same node."""
+"""Connect to the MySQL or MariaDB server on this node."""
 
 from types import TracebackType
 from typing import Any
@@ -7,14 +7,14 @@ import pymysql
 import pymysql.cursors
 
 SOCKET = "/run/mysqld/mysqld.sock"
-CONNECT_SECONDS = 3
+CONNECT_TIMEOUT = 3
 TOO_MANY_CONNECTIONS = 1040
 
 
-def reason(error: pymysql.MySQLError) -> str:
-    """Return the message of an error. Old versions of PyMySQL shorten the one about too many connections.
+def error_message(error: pymysql.MySQLError) -> str:
+    """Return the message of an error. Old versions of PyMySQL truncate the message "Too many connections".
 
-    >>> reason(pymysql.OperationalError(1040, "ny connections"))
+    >>> error_message(pymysql.OperationalError(1040, "ny connections"))
     'Too many connections'
     """
     return "Too many connections" if error.args[0] == TOO_MANY_CONNECTIONS else str(error.args[-1])
@@ -33,7 +33,7 @@ class Server:
             unix_socket=socket,
             user=account,
             autocommit=True,
-            connect_timeout=CONNECT_SECONDS,
+            connect_timeout=CONNECT_TIMEOUT,
             read_timeout=seconds,
             cursorclass=pymysql.cursors.DictCursor,
         )
@@ -49,17 +49,17 @@ class Server:
     def rows(self, sql: str, *values: object) -> list[dict[str, Any]]:
         """Return the rows of a statement, each as a dictionary by column name.
 
-        `values` fill the placeholders %s.
+        The `values` replace the %s placeholders.
         """
         with self.connection.cursor() as cursor:
             cursor.execute(sql, values or None)
             return list(cursor.fetchall())
 
     def execute(self, sql: str, *values: object) -> None:
-        """Execute a statement without a result."""
+        """Execute a statement that returns no rows."""
         self.rows(sql, *values)
 
     def value(self, sql: str, *values: object) -> Any:
-        """Return the first column of the first row; None if there is no row."""
+        """Return the first column of the first row, or None if there is no row."""
         rows = self.rows(sql, *values)
         return next(iter(rows[0].values())) if rows else None

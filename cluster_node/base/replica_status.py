@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class ReplicaStatus:
-    """The source of a replica, and its replication threads.
+    """A replica's source, and the state of its replication threads.
 
     Attributes:
         delay: The configured replication delay in seconds.

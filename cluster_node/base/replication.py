@@ -1,3 +1,4 @@
-"""A file that keeps a database server from replicating after its start."""
+"""The path of a marker file that keeps a database server from replicating after it starts."""
 
-NO_REPLICATION = "/run/cluster-follows-nobody"  # while this file exists, role replication starts no replication
+# While this file exists, the programs of the role `replication` do not start replication.
+NO_REPLICATION_FILE = "/run/cluster-follows-nobody"

@@ -6,8 +6,8 @@ from collections.abc import Callable
 from cluster_node.base.files import write_atomically
 
 
-def report(path: str, seconds: int, text: Callable[[], str]) -> None:
-    """Write the result of `text` (metrics in Prometheus's text format) to a file at an interval of `seconds`."""
+def report_periodically(path: str, interval: int, render: Callable[[], str]) -> None:
+    """Write metrics to a file every `interval` seconds. `render` returns them in Prometheus's text format."""
     while True:
-        write_atomically(path, text(), durable=False)
-        time.sleep(seconds)
+        write_atomically(path, render(), durable=False)
+        time.sleep(interval)

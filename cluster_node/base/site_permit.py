@@ -1,4 +1,4 @@
-"""The permit file, which says until when this node may serve clients.
+"""Read and write the permit file, which holds the deadlines until which this node may serve clients.
 
 The role `sites` writes the file, and the health check reads it.
 """
@@ -10,30 +10,30 @@ from contextlib import suppress
 
 from cluster_node.base.files import read_json, write_atomically
 
-RUN = "/run/cluster-sites"
-PERMIT = f"{RUN}/permit"
+RUN_DIR = "/run/cluster-sites"
+PERMIT_FILE = f"{RUN_DIR}/permit"
 
 
-def clock() -> float:
-    """Return the seconds since boot. They include the time for which the machine was suspended."""
+def seconds_since_boot() -> float:
+    """Return the seconds since boot, including any time for which the machine was suspended."""
     return time.clock_gettime(time.CLOCK_BOOTTIME)
 
 
 def write_permit(writes: float | None, reads: float | None) -> None:
-    """Store until when, by `clock`, the node may serve writes and reads. None means no limit."""
-    write_atomically(PERMIT, json.dumps({"/write": writes, "/read": reads}), durable=False)
+    """Store the deadlines for serving writes and reads, in seconds since boot. None means no deadline."""
+    write_atomically(PERMIT_FILE, json.dumps({"/write": writes, "/read": reads}), durable=False)
 
 
 def remove_permit() -> None:
-    """Remove the limits."""
+    """Delete the permit file, so that the node may serve clients without a deadline."""
     with suppress(FileNotFoundError):
-        os.unlink(PERMIT)
+        os.unlink(PERMIT_FILE)
 
 
 def is_permitted(path: str) -> bool:
     """Return whether the node may serve "/write" or "/read" now. Always true for a single-site database."""
     try:
-        until = read_json(PERMIT).get(path)
+        deadline = read_json(PERMIT_FILE).get(path)
     except FileNotFoundError:
         return True
-    return until is None or bool(clock() < until)
+    return deadline is None or bool(seconds_since_boot() < deadline)

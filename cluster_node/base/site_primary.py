@@ -1,6 +1,7 @@
-"""How the primary of a site and cluster-sites.service work together, if a database has two sites.
+"""Coordinate a site's primary with cluster-sites.service, in a database that has two sites.
 
-`cluster` or the group chooses the primary of each site, but only cluster-sites.service makes a primary writable.
+The primary of each site is chosen by `cluster` or elected by the replication group, but only cluster-sites.service
+makes a primary writable. A primary "resigns" to keep the service from making it writable.
 """
 
 import os
@@ -9,51 +10,51 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from cluster_node.base.locks import held
+from cluster_node.base.locks import hold_lock
 from cluster_node.base.mysql import Server
-from cluster_node.base.site_permit import RUN, is_permitted
+from cluster_node.base.site_permit import RUN_DIR, is_permitted
 
 SERVICE_SETTINGS = "/etc/cluster/sites.json"
-CHANNEL = "site"  # the name of the replication from the other site
-HURRY = f"{RUN}/hurry"  # the service checks its server at once when this file appears
-RESIGNED, LOCK = f"{RUN}/resigned", f"{RUN}/primary.lock"
-OPEN_SECONDS = 10.0
+CHANNEL = "site"  # the name of the channel that replicates from the other site
+CHECK_REQUEST_FILE = f"{RUN_DIR}/hurry"  # the service checks its server at once when this file appears
+RESIGNED_FILE, LOCK_FILE = f"{RUN_DIR}/resigned", f"{RUN_DIR}/primary.lock"
+WRITABLE_TIMEOUT = 10.0
 
 
 def has_resigned() -> bool:
     """Return whether this primary is handing over to another node of its site, or is fenced."""
-    return os.path.exists(RESIGNED)
+    return os.path.exists(RESIGNED_FILE)
 
 
 def resign() -> None:
     """Forbid cluster-sites.service to make this server writable or to start replication on it."""
-    with held(LOCK):
-        Path(RESIGNED).touch()
+    with hold_lock(LOCK_FILE):
+        Path(RESIGNED_FILE).touch()
 
 
-def take_office() -> None:
-    """Allow cluster-sites.service again to make this server writable and to start replication on it."""
+def cancel_resignation() -> None:
+    """Undo `resign`: allow cluster-sites.service to make this server writable and to start replication on it."""
     with suppress(FileNotFoundError):
-        os.unlink(RESIGNED)
+        os.unlink(RESIGNED_FILE)
 
 
 @contextmanager
-def in_office() -> Iterator[bool]:
-    """Yield True unless this primary has resigned. It cannot resign until the block ends."""
-    with held(LOCK):
+def prevent_resignation() -> Iterator[bool]:
+    """Yield True unless this primary has resigned. The primary cannot resign until the `with` block ends."""
+    with hold_lock(LOCK_FILE):
         yield not has_resigned()
 
 
-def hurry() -> None:
+def request_check() -> None:
     """Ask cluster-sites.service to check this server now. Do nothing if the service is not installed."""
     with suppress(FileNotFoundError):
-        Path(HURRY).touch()
+        Path(CHECK_REQUEST_FILE).touch()
 
 
 def wait_for_service(server: Server) -> bool:
-    """Return whether a new primary takes writes. At the active site, wait briefly until it does."""
-    hurry()
-    deadline = time.monotonic() + OPEN_SECONDS
+    """Return whether a new primary accepts writes. At the active site, first wait briefly for it to do so."""
+    request_check()
+    deadline = time.monotonic() + WRITABLE_TIMEOUT
     while is_permitted("/write") and server.value("SELECT @@read_only") and time.monotonic() < deadline:
         time.sleep(0.05)
     return not server.value("SELECT @@read_only")

@@ -1,4 +1,4 @@
-"""Programs that execute one step, named in their first argument, and print its result as JSON."""
+"""The shared entry point of programs that run the step named in their first argument and print a JSON result."""
 
 import json
 import sys
@@ -8,7 +8,7 @@ from typing import Any
 from cluster_node.base.errors import RefusedError
 
 
-def execute(
+def run_step(
     usage: str | None, steps: Mapping[str, Callable[..., Any]], server_error: type[Exception] = RefusedError
 ) -> None:
     """Execute the step that the first command-line argument names, and pass it the remaining arguments.
@@ -18,7 +18,8 @@ def execute(
     Args:
         usage: The text to print if there is no such step.
         steps: The function of each step, by name.
-        server_error: The exception class of the database client. Its last argument is printed as the reason.
+        server_error: The database client's exception class. The exception's last argument is printed as the
+            reason.
     """
     if len(sys.argv) < 2 or sys.argv[1] not in steps:
         sys.exit(usage)

@@ -1,12 +1,12 @@
-"""Read when certificates are valid."""
+"""Read the validity periods of certificates."""
 
 import sys
 from collections.abc import Sequence
 
-from cluster_node.base.commands import output
+from cluster_node.base.commands import command_output
 
-# This script runs in a separate process, because `cryptography` loads slowly and needs much memory.
-READ = """
+# This script runs in a separate process, because `cryptography` loads slowly and needs a lot of memory.
+READ_SCRIPT = """
 import sys
 from datetime import timezone
 from cryptography import x509
@@ -18,11 +18,11 @@ for path in sys.argv[1:]:
 """
 
 
-def validity(paths: Sequence[str], seconds: float | None = None) -> dict[str, tuple[int, int]]:
-    """Return, by path, the Unix times at which a certificate becomes valid and expires.
+def validity_periods(paths: Sequence[str], seconds: float | None = None) -> dict[str, tuple[int, int]]:
+    """Return the Unix times at which each certificate becomes valid and expires, keyed by path.
 
     The result is incomplete if a file cannot be read, and empty if reading takes longer than `seconds`.
     """
-    lines = output(sys.executable, "-I", "-c", READ, *paths, seconds=seconds).splitlines()
+    lines = command_output(sys.executable, "-I", "-c", READ_SCRIPT, *paths, seconds=seconds).splitlines()
     rows = (line.split(maxsplit=2) for line in lines)
-    return {path: (int(begins), int(ends)) for begins, ends, path in rows}
+    return {path: (int(not_before), int(not_after)) for not_before, not_after, path in rows}

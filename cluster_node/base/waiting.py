@@ -5,11 +5,11 @@ import time
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from cluster_node.base.commands import stop
+from cluster_node.base.commands import stop_process
 from cluster_node.base.errors import RefusedError
 
 T = TypeVar("T")
-STOP_SECONDS = 60.0  # how long a server that failed to start gets to stop before it is killed
+STOP_TIMEOUT = 60.0  # after a failed start, a server has this long to stop before it is killed
 
 
 def wait_for(
@@ -33,18 +33,18 @@ def wait_for(
 def wait_for_start(
     process: subprocess.Popen[Any], connect: Callable[[], T | None], seconds: float, failure: Callable[[], str]
 ) -> T:
-    """Wait until a new server answers, and return the result of `connect`.
+    """Wait until a new server responds, and return the result of `connect`.
 
-    If the server exits, or does not answer within `seconds`, stop it and raise RefusedError.
+    If the server exits, or does not respond within `seconds`, stop it and raise RefusedError.
     """
 
-    def answer() -> T | None:
+    def try_connect() -> T | None:
         if not (result := connect()) and process.poll() is not None:
             raise RefusedError(failure())
         return result
 
     try:
-        return wait_for(answer, seconds, failure)
+        return wait_for(try_connect, seconds, failure)
     except RefusedError:
-        stop(process, STOP_SECONDS)
+        stop_process(process, STOP_TIMEOUT)
         raise

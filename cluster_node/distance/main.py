@@ -1,4 +1,4 @@
-"""Delay the packets of a netfilter queue. Arguments: the number of the queue, and the delay in milliseconds.
+"""Delay the packets of a netfilter queue. The arguments are the queue number and the delay in milliseconds.
 
 The packets stay in the kernel, and keep their order. This program is used instead of netem, because the kernels of
 small virtual machines often lack the queueing discipline that netem needs.
@@ -10,14 +10,14 @@ from collections import deque
 
 from cluster_node.distance.packet_queue import PacketQueue
 
-# Under load, the program handles packets in rounds, because waking up for each one costs more than the work on it.
-# A round takes this share of the delay, and at most MAX_ROUND_SECONDS. A packet can be up to two rounds late.
-ROUND_SHARE = 0.05
+# Under load, the program handles packets in rounds, because waking up for each one costs more than handling it.
+# A round lasts this fraction of the delay, but at most MAX_ROUND_SECONDS. A packet can be up to two rounds late.
+ROUND_FRACTION = 0.05
 MAX_ROUND_SECONDS = 0.001
 
 
 class Schedule:
-    """The times at which packets may continue. All times are in seconds."""
+    """The times at which the waiting packets are due for release. All times are in seconds."""
 
     def __init__(self, delay: float) -> None:
         self.delay = delay
@@ -28,29 +28,29 @@ class Schedule:
         self.waiting.append((now + self.delay, packet))
 
     def pop_due(self, now: float) -> int | None:
-        """Remove the packets that have waited long enough, and return the last ID; None if there is none."""
+        """Remove the packets that have waited long enough, and return the last ID, or None if no packet is due."""
         packet = None
         while self.waiting and self.waiting[0][0] <= now:
             _, packet = self.waiting.popleft()
         return packet
 
     def seconds_to_next(self, now: float) -> float | None:
-        """Return the time until the next packet is due; None if no packet waits."""
+        """Return the time until the next packet is due, or None if no packet is waiting."""
         return max(0.0, self.waiting[0][0] - now) if self.waiting else None
 
 
 def forward(queue: PacketQueue, delay: float) -> None:
     """Accept each packet `delay` seconds after its arrival. Does not return."""
-    schedule, round_seconds = Schedule(delay), min(delay * ROUND_SHARE, MAX_ROUND_SECONDS)
+    schedule, round_seconds = Schedule(delay), min(delay * ROUND_FRACTION, MAX_ROUND_SECONDS)
     while True:
-        arrived = queue.newest(schedule.seconds_to_next(time.monotonic()))
+        arrived = queue.receive_latest_id(schedule.seconds_to_next(time.monotonic()))
         now = time.monotonic()
         if arrived is not None:
             schedule.add(arrived, now)
         if (due := schedule.pop_due(now)) is not None:
             queue.accept_up_to(due)
-        if (rest := now + round_seconds - time.monotonic()) > 0:
-            time.sleep(rest)
+        if (remaining := now + round_seconds - time.monotonic()) > 0:
+            time.sleep(remaining)
 
 
 def main() -> int:

@@ -1,7 +1,7 @@
 """A netfilter queue, in which the kernel keeps packets until a program accepts them.
 
-The constants and the layout of messages are those of linux/netlink.h and linux/netfilter/nfnetlink_queue.h.
-Netlink headers have the byte order of the machine, and netfilter's values have that of the network.
+The constants and the message layout come from linux/netlink.h and linux/netfilter/nfnetlink_queue.h.
+Netlink headers use host byte order, and netfilter's values use network byte order.
 """
 
 import os
@@ -18,21 +18,21 @@ CMD_BIND, COPY_META, NF_ACCEPT = 1, 1, 1
 F_GSO = 4  # the kernel does not split large TCP packets before it queues them
 
 HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence number, port
-QUEUE_HEADER = struct.Struct("!BBH")  # address family, version, number of the queue
+QUEUE_HEADER = struct.Struct("!BBH")  # address family, version, queue number
 ATTRIBUTE = struct.Struct("=HH")  # length, type
 MAX_PACKETS = 65536  # the kernel drops packets that arrive at a full queue
-BUFFER_BYTES = 16 * 1024 * 1024  # buffers the kernel's packet notifications while the program is not scheduled
-NOTICE_BYTES = 512
-NOTICES_AT_ONCE = 256  # keeps each read short, because no packet is accepted while notices are read
+BUFFER_BYTES = 16 * 1024 * 1024  # holds the kernel's packet notifications while the program waits for the CPU
+NOTIFICATION_BYTES = 512
+NOTIFICATIONS_PER_READ = 256  # keeps each read short, because no packet is accepted during a read
 
 
-def attribute(kind: int, value: bytes) -> bytes:
+def pack_attribute(kind: int, value: bytes) -> bytes:
     """Return a netlink attribute, padded to a multiple of four bytes."""
     return ATTRIBUTE.pack(ATTRIBUTE.size + len(value), kind) + value + bytes(-len(value) % 4)
 
 
-def message(kind: int, queue: int, attributes: bytes, flags: int = 0) -> bytes:
-    """Return a request for a queue."""
+def pack_message(kind: int, queue: int, attributes: bytes, flags: int = 0) -> bytes:
+    """Return a netlink request that is addressed to a queue."""
     body = QUEUE_HEADER.pack(socket.AF_UNSPEC, 0, queue) + attributes
     return HEADER.pack(HEADER.size + len(body), kind, NLM_F_REQUEST | flags, 0, 0) + body
 
@@ -40,29 +40,31 @@ def message(kind: int, queue: int, attributes: bytes, flags: int = 0) -> bytes:
 def bind_request(queue: int) -> bytes:
     """Return the request that subscribes to a queue. The kernel then announces each packet, but omits its data."""
     attributes = (
-        attribute(CFG_CMD, struct.pack("!BxH", CMD_BIND, socket.AF_UNSPEC)),
-        attribute(CFG_PARAMS, struct.pack("!IB", 0, COPY_META)),
-        attribute(CFG_QUEUE_MAXLEN, struct.pack("!I", MAX_PACKETS)),
-        attribute(CFG_MASK, struct.pack("!I", F_GSO)),
-        attribute(CFG_FLAGS, struct.pack("!I", F_GSO)),
+        pack_attribute(CFG_CMD, struct.pack("!BxH", CMD_BIND, socket.AF_UNSPEC)),
+        pack_attribute(CFG_PARAMS, struct.pack("!IB", 0, COPY_META)),
+        pack_attribute(CFG_QUEUE_MAXLEN, struct.pack("!I", MAX_PACKETS)),
+        pack_attribute(CFG_MASK, struct.pack("!I", F_GSO)),
+        pack_attribute(CFG_FLAGS, struct.pack("!I", F_GSO)),
     )
-    return message(MSG_CONFIG, queue, b"".join(attributes), NLM_F_ACK)
+    return pack_message(MSG_CONFIG, queue, b"".join(attributes), NLM_F_ACK)
 
 
 def accept_request(queue: int, packet: int) -> bytes:
     """Return the request that accepts the packet with this ID and all earlier ones, in order."""
-    return message(MSG_VERDICT_BATCH, queue, attribute(VERDICT_HDR, struct.pack("!II", NF_ACCEPT, packet)))
+    return pack_message(
+        MSG_VERDICT_BATCH, queue, pack_attribute(VERDICT_HDR, struct.pack("!II", NF_ACCEPT, packet))
+    )
 
 
-def packet_id(notice: bytes) -> int | None:
-    """Return the ID of the packet that a message of the kernel announces; None for other messages."""
-    if HEADER.unpack_from(notice)[1] != MSG_PACKET:
+def packet_id(notification: bytes) -> int | None:
+    """Return the ID of the packet that a kernel message announces, or None for other messages."""
+    if HEADER.unpack_from(notification)[1] != MSG_PACKET:
         return None
     offset = HEADER.size + QUEUE_HEADER.size
-    while offset < len(notice):
-        length, kind = ATTRIBUTE.unpack_from(notice, offset)
+    while offset < len(notification):
+        length, kind = ATTRIBUTE.unpack_from(notification, offset)
         if kind == PACKET_HDR:
-            return int(struct.unpack_from("!I", notice, offset + ATTRIBUTE.size)[0])
+            return int(struct.unpack_from("!I", notification, offset + ATTRIBUTE.size)[0])
         offset += length + -length % 4
     return None
 
@@ -72,34 +74,34 @@ class PacketQueue:
 
     def __init__(self, number: int) -> None:
         self.number = number
-        self.link = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
-        self.link.setsockopt(
-            SOL_NETLINK, NETLINK_NO_ENOBUFS, 1
-        )  # a full buffer drops packets, which is not an error
+        self.sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
+        # The kernel drops packets if the buffer is full. This option keeps it from reporting that as an error.
+        self.sock.setsockopt(SOL_NETLINK, NETLINK_NO_ENOBUFS, 1)
         try:
-            self.link.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
+            self.sock.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
         except PermissionError:  # in a user namespace, net.core.rmem_max is the limit
-            self.link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, BUFFER_BYTES)
-        self.link.send(bind_request(number))
-        answer = self.link.recv(NOTICE_BYTES)  # a packet may be announced first; the next verdict includes it
-        if HEADER.unpack_from(answer)[1] == NLMSG_ERROR and (
-            code := -struct.unpack_from("=i", answer, HEADER.size)[0]
+            self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, BUFFER_BYTES)
+        self.sock.send(bind_request(number))
+        # The first message may announce a packet. It can be ignored, because the next verdict covers that packet.
+        reply = self.sock.recv(NOTIFICATION_BYTES)
+        if HEADER.unpack_from(reply)[1] == NLMSG_ERROR and (
+            code := -struct.unpack_from("=i", reply, HEADER.size)[0]
         ):
             raise OSError(code, os.strerror(code))
-        self.link.setblocking(False)
+        self.sock.setblocking(False)
 
-    def newest(self, seconds: float | None) -> int | None:
-        """Wait for new packets, and return the ID of the last one; None if there is none within the time."""
-        if not select.select([self.link], [], [], seconds)[0]:
+    def receive_latest_id(self, seconds: float | None) -> int | None:
+        """Wait up to `seconds` for new packets. Return the ID of the last one, or None if no packet arrives."""
+        if not select.select([self.sock], [], [], seconds)[0]:
             return None
-        notices = []
+        notifications = []
         try:
-            for _ in range(NOTICES_AT_ONCE):
-                notices.append(self.link.recv(NOTICE_BYTES))
+            for _ in range(NOTIFICATIONS_PER_READ):
+                notifications.append(self.sock.recv(NOTIFICATION_BYTES))
         except BlockingIOError:
             pass
-        return next((packet for packet in map(packet_id, reversed(notices)) if packet is not None), None)
+        return next((packet for packet in map(packet_id, reversed(notifications)) if packet is not None), None)
 
     def accept_up_to(self, packet: int) -> None:
-        """Let the packet with this ID and all earlier ones continue."""
-        self.link.send(accept_request(self.number, packet))
+        """Release the packet with this ID and all earlier ones."""
+        self.sock.send(accept_request(self.number, packet))

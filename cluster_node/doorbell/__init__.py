@@ -1,5 +1,5 @@
 """Programs that run next to a database server (role doorbell).
 
-The "doorbell" is an HTTP health check that reports whether the server accepts reads and writes. A second program
-handles a full disk.
+The program `doorbell` is an HTTP health check that reports whether the server accepts reads and writes. A second
+program stops the server if it hangs on a full disk.
 """

@@ -2,11 +2,12 @@
 
 Without free space, a server blocks in the middle of a commit. In Galera, that blocks all nodes, because they apply
 writes in the same order. A MySQL group keeps the blocked server as its primary. In both cases, the other nodes
-continue once the server is stopped. This program is only for modes in which the nodes elect a new primary.
+continue once the server is stopped. This program is used only in the replication modes in which the nodes elect a
+new primary themselves.
 
 Usage: room ENGINE/MODE MARK
 
-MARK is the path of a file that exists while the server is stopped because of a full disk.
+MARK is the path of a marker file that exists while the server is stopped because of a full disk.
 """
 
 import os
@@ -18,27 +19,27 @@ from typing import Any
 
 import pymysql
 
-SOCKET, DATA = "/run/mysqld/mysqld.sock", "/var/lib/mysql"
+SOCKET, DATA_DIR = "/run/mysqld/mysqld.sock", "/var/lib/mysql"
 INTERVAL = 1.0  # seconds between two checks
-FULL_BYTES = 2**20  # the disk counts as full with less free space
-START_BYTES = 64 * 2**20  # free space needed to start the server and to receive the missed writes
-MAX_STALL = 3.0  # seconds without a commit after which the server counts as blocked
+FULL_BYTES = 2**20  # the disk counts as full if less space than this is free
+MIN_START_BYTES = 64 * 2**20  # free space needed to start the server and to receive the missed writes
+MAX_STALL_SECONDS = 3.0  # seconds without a commit after which the server counts as blocked
 
-Progress = tuple[str, int]  # the last commit, and the number of writes that wait to be applied
+Progress = tuple[str, int]  # the last commit, and the number of writes waiting to be applied
 
 
 def main() -> None:
     """Check the server in an endless loop."""
-    mode, mark = sys.argv[1:]
-    server, stall = Server(*MODES[mode]), Stall()
+    mode, marker_path = sys.argv[1:]
+    server, stall = Server(*MODES[mode]), StallDetector()
     while True:
-        if message := check(server, mark, stall, time.monotonic()):
+        if message := check(server, marker_path, stall, time.monotonic()):
             print(message, flush=True)
         time.sleep(INTERVAL)
 
 
-def galera(cursor: Any) -> Progress:
-    """Return the progress of a Galera node (Galera's documentation, "Galera status variables")."""
+def galera_progress(cursor: Any) -> Progress:
+    """Return the progress of a Galera node (see "Galera status variables" in Galera's documentation)."""
     cursor.execute(
         "SHOW STATUS WHERE variable_name IN ('wsrep_last_committed', 'wsrep_local_recv_queue')",
     )
@@ -46,8 +47,8 @@ def galera(cursor: Any) -> Progress:
     return status["wsrep_last_committed"], int(status["wsrep_local_recv_queue"])
 
 
-def group_replication(cursor: Any) -> Progress:
-    """Return the progress of a member of a MySQL group (MySQL's manual, "General Thread States").
+def group_replication_progress(cursor: Any) -> Progress:
+    """Return the progress of a MySQL group member (see "General Thread States" in MySQL's manual).
 
     These statements work on a full disk, because they create no temporary table.
     """
@@ -57,20 +58,23 @@ def group_replication(cursor: Any) -> Progress:
     return position, sum(row[6] == "waiting for handler commit" for row in cursor.fetchall())
 
 
-MODES = {"mariadb/galera": ("mariadb", galera), "mysql/group_replication": ("mysql", group_replication)}
+MODES = {
+    "mariadb/galera": ("mariadb", galera_progress),
+    "mysql/group_replication": ("mysql", group_replication_progress),
+}
 
 
-class Stall:
-    """Detects a server that commits nothing although writes wait. `since` is the time of its last progress."""
+class StallDetector:
+    """Detects a server that commits nothing although writes are waiting. `since` is when it last made progress."""
 
     def __init__(self) -> None:
         self.position, self.since = "", 0.0
 
     def record_progress(self, position: str, waiting: int, now: float) -> bool:
-        """Record the progress of the server. Return whether there has been none for too long."""
+        """Record the progress of the server. Return whether it has been stalled for too long."""
         if position != self.position or not waiting:
             self.position, self.since = position, now
-        return now - self.since >= MAX_STALL
+        return now - self.since >= MAX_STALL_SECONDS
 
 
 class Server:
@@ -81,7 +85,7 @@ class Server:
         self.connection: Any = None
 
     def progress(self, *, full: bool) -> Progress | None:
-        """Return the progress if the disk is full; None if it is not, or if the server does not answer."""
+        """Return the server's progress. Return None if the disk is not full, or if the server does not respond."""
         try:
             self.connection = self.connection or connect()
             if not full:
@@ -94,9 +98,9 @@ class Server:
             return None
 
     def kill(self) -> None:
-        """Kill the server, because it cannot stop by itself. `stop` keeps systemd from starting it again."""
-        for words in (("kill", "--signal=KILL", self.unit), ("stop", self.unit)):
-            subprocess.run(["systemctl", *words], check=True, timeout=120)
+        """Kill the server, because it cannot stop by itself. Then stop its unit to prevent a restart."""
+        for args in (("kill", "--signal=KILL", self.unit), ("stop", self.unit)):
+            subprocess.run(["systemctl", *args], check=True, timeout=120)
 
     def start(self) -> None:
         """Start the server, without waiting for it."""
@@ -105,30 +109,30 @@ class Server:
 
 def connect() -> Any:
     """Return a connection with short time limits."""
-    limits = {"connect_timeout": 2, "read_timeout": 3, "write_timeout": 3}
-    return pymysql.connect(unix_socket=SOCKET, user="root", autocommit=True, **limits)
+    timeouts = {"connect_timeout": 2, "read_timeout": 3, "write_timeout": 3}
+    return pymysql.connect(unix_socket=SOCKET, user="root", autocommit=True, **timeouts)
 
 
 def free_bytes() -> int:
-    """Return the free space for the data. A missing directory counts as 0: the server cannot start without it."""
+    """Return the free space for the data directory, or 0 if it is missing, since the server then cannot start."""
     try:
-        disk = os.statvfs(DATA)
+        disk = os.statvfs(DATA_DIR)
     except FileNotFoundError:
         return 0
     return disk.f_bavail * disk.f_frsize
 
 
-def check(server: Server, mark: str, stall: Stall, now: float) -> str:
+def check(server: Server, marker_path: str, stall: StallDetector, now: float) -> str:
     """Stop or start the server if necessary. Return a message about the action, or "" if there was none."""
     free = free_bytes()
     progress = server.progress(full=free < FULL_BYTES)
-    if free >= START_BYTES and os.path.exists(mark):
-        os.unlink(mark)
+    if free >= MIN_START_BYTES and os.path.exists(marker_path):
+        os.unlink(marker_path)
         server.start()
         return "there is free space again: started the server"
     if progress is None or not stall.record_progress(*progress, now):
         return ""
-    with open(mark, "w", encoding="utf-8"):
+    with open(marker_path, "w", encoding="utf-8"):
         pass
     server.kill()
-    return f"stopped the server: {DATA} is full, and {progress[1]} writes waited for free space"
+    return f"stopped the server: {DATA_DIR} is full, and {progress[1]} writes were waiting for space"

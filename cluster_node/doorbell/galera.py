@@ -1,29 +1,29 @@
-"""Health check for nodes of a Galera cluster (Galera's documentation, "Galera status variables")."""
+"""Health check for nodes of a Galera cluster (see "Galera status variables" in Galera's documentation)."""
 
 from typing import Any
 
 from cluster_node.doorbell.mode import Mode, State
 
-STATUS = """SELECT variable_name, variable_value FROM information_schema.global_status WHERE variable_name IN
+STATUS_QUERY = """SELECT variable_name, variable_value FROM information_schema.global_status WHERE variable_name IN
     ('wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_recv_queue', 'wsrep_local_state', 'wsrep_ready')
     UNION SELECT 'read_only', @@read_only"""
-READY = {"wsrep_cluster_status": "Primary", "wsrep_ready": "ON"}
+READY_STATUS = {"wsrep_cluster_status": "Primary", "wsrep_ready": "ON"}
 DONOR, SYNCED = "2", "4"  # wsrep_local_state
 MAX_QUEUE = 100  # write sets waiting to be applied; Galera's flow control uses the same limit
 
 
 class Galera(Mode):
-    """A node in the primary component that has all data."""
+    """The health rules for Galera. A healthy node is in the primary component and has all data."""
 
     def state(self, cursor: Any) -> State:
-        cursor.execute(STATUS)
+        cursor.execute(STATUS_QUERY)
         return {str(name).lower(): str(value) for name, value in cursor.fetchall()}
 
     def accepts_writes(self, state: State) -> bool:
-        """A donor accepts writes as well, because mariabackup permits them."""
-        ready = READY.items() <= state.items() and state["wsrep_local_state"] in (SYNCED, DONOR)
+        """See the base class. A donor accepts writes too, because mariabackup permits them during a transfer."""
+        ready = READY_STATUS.items() <= state.items() and state["wsrep_local_state"] in (SYNCED, DONOR)
         return ready and state["read_only"] == "0"
 
-    def accepts_reads(self, state: State, max_lag: float) -> bool:  # noqa: ARG002 - uses the queue
-        ready = READY.items() <= state.items() and state["wsrep_local_state"] == SYNCED
+    def accepts_reads(self, state: State, max_lag: float) -> bool:  # noqa: ARG002 - checks the queue instead
+        ready = READY_STATUS.items() <= state.items() and state["wsrep_local_state"] == SYNCED
         return ready and int(state["wsrep_local_recv_queue"]) <= MAX_QUEUE

@@ -1,8 +1,8 @@
 """The health check of a database node (`doorbell`), which load balancers request over HTTP every second.
 
-/write answers 200 if the server accepts writes, according to its own view of its role. /read answers 200 if its
-data is not older than the limit. All other answers are 503. In a database with two sites, an answer of 200 also
-needs the permit from the role `sites`.
+/write returns 200 if the server accepts writes, according to its own view of its role. /read returns 200 if the
+server's data lags by at most MAX_LAG_SECONDS. In all other cases, the status is 503. In a database with two sites,
+status 200 also requires a valid permit from the role `sites` (see base/site_permit.py).
 
 Usage: doorbell ENGINE/MODE ADDRESS PORT MAX_LAG_SECONDS
 """
@@ -28,7 +28,7 @@ MIN_FREE_DISK_BYTES = 64 * 2**20  # the server needs this much free space to shu
 
 
 def main() -> None:
-    """Answer requests until the process is stopped."""
+    """Serve requests until the process is stopped."""
     mode, address, port, max_lag = sys.argv[1:]
     ThreadingHTTPServer.daemon_threads = True
     Handler.mode, Handler.max_lag = MODES[mode](), float(max_lag)
@@ -36,20 +36,20 @@ def main() -> None:
     ThreadingHTTPServer((address, int(port)), Handler).serve_forever()
 
 
-def accepts(mode: Mode, path: str, state: State, max_lag: float) -> bool:
-    """Return whether the server accepts what `path` asks about. An empty state means that it did not answer."""
+def passes_check(mode: Mode, path: str, state: State, max_lag: float) -> bool:
+    """Return whether the check at `path` passes. An empty state means that the server did not respond."""
     if not state or not is_permitted(path):
         return False
     if path == "/read":
         return mode.accepts_reads(state, max_lag)
-    # Refuse writes if the disk is almost full, so that another node takes over. Also refuse them shortly before a
-    # switchover, so that balancers queue new connections.
+    # Refuse writes if the disk is almost full, so that another node takes over. Also refuse writes just before a
+    # switchover, so that the load balancers queue new connections.
     ready = int(state["free_bytes"]) >= MIN_FREE_DISK_BYTES and state.get("leaving") != "1"
     return path == "/write" and ready and mode.accepts_writes(state)
 
 
 class Handler(BaseHTTPRequestHandler):
-    """Answers one request."""
+    """The handler of one health check request."""
 
     server_version, sys_version = "doorbell", ""
     timeout = 5
@@ -58,14 +58,14 @@ class Handler(BaseHTTPRequestHandler):
     max_lag: float
 
     def do_GET(self) -> None:
-        """Answer with the state of the server as text."""
+        """Respond with the state of the server as text."""
         state = self.database.state()
         text = "".join(f"{name} {value}\n" for name, value in sorted(state.items())) or "no answer\n"
-        with suppress(ConnectionError):  # balancers close the connection after the first line
-            self.send(accepts(self.mode, self.path, state, self.max_lag), text.encode())
+        with suppress(ConnectionError):  # load balancers close the connection after the first line
+            self.send(passes_check(self.mode, self.path, state, self.max_lag), text.encode())
 
     def send(self, accepted: bool, text: bytes) -> None:
-        """Send the answer."""
+        """Send the response: status 200 if `accepted` is true, otherwise 503."""
         self.send_response(200 if accepted else 503)
         self.send_header("Content-Type", "text/plain")
         self.send_header("Content-Length", str(len(text)))
@@ -73,4 +73,4 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(text)
 
     def log_message(self, *_: object) -> None:
-        """Log nothing, since each balancer asks every second."""
+        """Log nothing, because each load balancer sends a request every second."""

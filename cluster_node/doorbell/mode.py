@@ -3,7 +3,7 @@
 from abc import ABC, abstractmethod
 from typing import Any
 
-State = dict[str, str]  # what a server reports, by lower-case names
+State = dict[str, str]  # the values that a server reports, keyed by lower-case name
 
 
 class Mode(ABC):

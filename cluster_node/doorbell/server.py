@@ -1,4 +1,4 @@
-"""The state of this node's database server."""
+"""Query the state of this node's database server."""
 
 import os
 import threading
@@ -10,11 +10,11 @@ import pymysql
 from cluster_node.doorbell.mode import Mode, State
 
 SOCKET, ACCOUNT = "/run/mysqld/mysqld.sock", "cluster-doorbell"
-DATA = "/var/lib/mysql"
+DATA_DIR = "/var/lib/mysql"
 # `cluster switchover` writes this file before it stops writes on a primary. The file is ignored after
-# LEAVING_SECONDS, in case the switchover was killed.
-LEAVING, LEAVING_SECONDS = "/run/cluster-leaving", 10
-SECONDS = 0.8  # time limit of a query; balancers wait slightly longer for the health check
+# SWITCHOVER_SECONDS, in case the switchover was killed.
+SWITCHOVER_FILE, SWITCHOVER_SECONDS = "/run/cluster-leaving", 10
+QUERY_TIMEOUT = 0.8  # time limit for a query; load balancers wait slightly longer for the health check
 
 
 class Server:
@@ -25,22 +25,22 @@ class Server:
         self.connection: Any = None
 
     def state(self) -> State:
-        """Return the server's state with the free disk space, or an empty dictionary if it does not answer."""
+        """Return the server's state and the free disk space, or {} if the server does not respond."""
         with self.lock:
-            was_connected, began = self.connection is not None, time.monotonic()
-            state = self.ask()
-            # The connection fails at once if the server was restarted since the last check.
-            if not state and was_connected and time.monotonic() - began < SECONDS:
-                return self.ask()
+            was_connected, started = self.connection is not None, time.monotonic()
+            state = self.query_state()
+            # If the server was restarted since the last check, the old connection fails at once, so try a new one.
+            if not state and was_connected and time.monotonic() - started < QUERY_TIMEOUT:
+                return self.query_state()
             return state
 
-    def ask(self) -> State:
-        """Ask the server once. After an error, drop the connection and return an empty dictionary."""
+    def query_state(self) -> State:
+        """Query the server once. After an error, drop the connection and return an empty dictionary."""
         try:
             self.connection = self.connection or connect()
             with self.connection.cursor() as cursor:
                 state = self.mode.state(cursor)
-            return state | {"free_bytes": str(free_bytes()), "leaving": str(int(is_leaving()))}
+            return state | {"free_bytes": str(free_bytes()), "leaving": str(int(is_switchover_pending()))}
         except (pymysql.MySQLError, OSError):
             self.connection = None
             return {}
@@ -48,19 +48,19 @@ class Server:
 
 def connect() -> Any:
     """Return a connection with short time limits."""
-    limits = {"connect_timeout": 1, "read_timeout": SECONDS, "write_timeout": SECONDS}
-    return pymysql.connect(unix_socket=SOCKET, user=ACCOUNT, autocommit=True, **limits)
+    timeouts = {"connect_timeout": 1, "read_timeout": QUERY_TIMEOUT, "write_timeout": QUERY_TIMEOUT}
+    return pymysql.connect(unix_socket=SOCKET, user=ACCOUNT, autocommit=True, **timeouts)
 
 
 def free_bytes() -> int:
-    """Return the free space for the data."""
-    disk = os.statvfs(DATA)
+    """Return the free space in the data directory's file system."""
+    disk = os.statvfs(DATA_DIR)
     return disk.f_bavail * disk.f_frsize
 
 
-def is_leaving() -> bool:
+def is_switchover_pending() -> bool:
     """Return whether another node is about to become the primary."""
     try:
-        return 0 <= time.time() - os.stat(LEAVING).st_mtime < LEAVING_SECONDS
+        return 0 <= time.time() - os.stat(SWITCHOVER_FILE).st_mtime < SWITCHOVER_SECONDS
     except OSError:
         return False

@@ -1,1 +1,1 @@
-"""Drills: faults that end by themselves, clients that measure them, and samples of the state of a node."""
+"""Programs for drills. They inject faults that end by themselves, measure their effect, and sample node state."""

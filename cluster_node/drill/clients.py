@@ -1,8 +1,8 @@
 """Run the drill clients for all services of a cluster, and print the result of every request.
 
 The first line of standard input is a JSON object that lists the clients by kind. The clients stop when standard
-input closes, so none outlives the program that started them. Each line of output is a JSON array in the format
-[client, time, kind of result, number of the write, reason].
+input closes, so no client outlives the program that started it. Each line of output is a JSON array in the format
+[client, time, kind of result, write number, reason].
 """
 
 import json
@@ -19,8 +19,8 @@ from cluster_node.drill.web import Report, WebClients
 Request = Mapping[str, Any]
 
 
-class Output:
-    """Prints results of several threads."""
+class ResultPrinter:
+    """Prints the results that several threads report, one line at a time."""
 
     def __init__(self) -> None:
         self.lock = threading.Lock()
@@ -31,7 +31,9 @@ class Output:
             os.write(sys.stdout.fileno(), f"{line}\n".encode())
 
 
-def clients_of(kind: str, clients: Sequence[Mapping[str, Any]], report: Report) -> AbstractContextManager[object]:
+def create_clients(
+    kind: str, clients: Sequence[Mapping[str, Any]], report: Report
+) -> AbstractContextManager[object]:
     """Return the clients of one kind. Imports are local, so the database driver is loaded only if needed."""
     if kind == "database":
         from cluster_node.drill.rows import RowWriters
@@ -51,11 +53,11 @@ def clients_of(kind: str, clients: Sequence[Mapping[str, Any]], report: Report) 
 def main() -> int:
     """Run all clients until the end of standard input."""
     request: Request = json.loads(sys.stdin.readline())
-    output = Output()
+    output = ResultPrinter()
     with ExitStack() as stack:
         for kind, clients in request.items():
             if clients:
-                stack.enter_context(clients_of(kind, clients, output))
+                stack.enter_context(create_clients(kind, clients, output))
         sys.stdin.read()
     return 0
 

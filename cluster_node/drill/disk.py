@@ -1,6 +1,6 @@
-"""The fault "full disk".
+"""Inject the fault "full disk".
 
-The file that fills the disk is unlinked, so its space is freed when this process ends.
+The file that fills the disk is unlinked, so its space is freed when this process exits.
 """
 
 import os
@@ -11,20 +11,21 @@ from typing import IO, Any
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 
-BLOCK = 16 << 20
-SMALLEST = 4096
+MAX_CHUNK_BYTES = 16 << 20
+MIN_CHUNK_BYTES = 4096
 
 
 def fill(request: Mapping[str, Any]) -> "IO[bytes]":
     """Fill the disk that holds the directory request["path"], and return the filler file, which must stay open.
 
-    In a lab, raises RefusedError unless the disk is a tmpfs: all other disks belong to the host of the containers.
+    In a lab, this raises RefusedError unless the disk is a tmpfs, because all other disks belong to the host that
+    runs the containers.
     """
     if request["lab"] and run("stat", "--file-system", "--format=%T", request["path"]).strip() != "tmpfs":
         raise RefusedError(f"{request['path']} is on the disk of the machine that runs the lab")
-    file = tempfile.TemporaryFile(dir=request["path"], buffering=0)  # noqa: SIM115  # open as long as the fault
-    size = BLOCK
-    while size >= SMALLEST:
+    file = tempfile.TemporaryFile(dir=request["path"], buffering=0)  # noqa: SIM115  # open until the fault ends
+    size = MAX_CHUNK_BYTES
+    while size >= MIN_CHUNK_BYTES:
         try:
             free = os.statvfs(request["path"]).f_bavail
             os.posix_fallocate(file.fileno(), os.fstat(file.fileno()).st_size, size)

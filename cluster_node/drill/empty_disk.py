@@ -1,21 +1,21 @@
-"""The faults "lost disk" and "corrupted disk": a server starts without its data.
+"""Inject the faults "lost disk" and "corrupted disk", in which a server starts without its data.
 
-A new file system in memory is mounted over the data directory, so the data stays unchanged. When the fault
-ends, the server starts with that data again, which is outdated by then.
+A new tmpfs is mounted on top of the data directory, so the real data stays unchanged. When the fault ends, the
+server starts with the real data again, which is outdated by then.
 """
 
 import os
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_node.base.commands import output, run
+from cluster_node.base.commands import command_output, run
 from cluster_node.base.errors import RefusedError
 from cluster_node.drill import files, units
 
-SOURCE = "cluster-drill"  # the name of the file system in the list of mounts
+MOUNT_SOURCE = "cluster-drill"  # the name of the file system in the list of mounts
 SPARE_KB = 512 << 10  # space for new writes, and for the temporary files of a copy
-SMALL = 64 << 10  # bytes
-MEMORY, MOUNTS = "/proc/meminfo", "/proc/self/mountinfo"
+SMALL_FILE_BYTES = 64 << 10  # files up to this size stay intact on a corrupted disk
+MEMINFO, MOUNTINFO = "/proc/meminfo", "/proc/self/mountinfo"
 
 
 def begin(request: Mapping[str, Any]) -> None:
@@ -31,51 +31,54 @@ def begin(request: Mapping[str, Any]) -> None:
         raise RefusedError(
             f"a copy of {path} needs {needed >> 10} MB of memory, but only {free >> 11} MB may be used"
         )
-    units.halt(with_readers(request))
+    units.kill_and_wait(with_readers(request))
     hide(path, needed)
     units.start(request)
 
 
 def corrupt(request: Mapping[str, Any]) -> None:
-    """Like `begin`, but the server finds its own file names. Only small files, such as its state, are intact."""
+    """Like `begin`, but the server gets corrupted copies of its files.
+
+    Only small files, such as the server's state files, stay intact.
+    """
     path = request["path"]
-    units.halt(with_readers(request))
-    real = os.open(path, os.O_RDONLY | os.O_DIRECTORY)  # still leads to the real files after the mount
+    units.kill_and_wait(with_readers(request))
+    real_fd = os.open(path, os.O_RDONLY | os.O_DIRECTORY)  # gives access to the real files after the mount
     try:
         hide(path, SPARE_KB)
-        corrupted_copy(f"/proc/self/fd/{real}", path)
+        make_corrupted_copy(f"/proc/self/fd/{real_fd}", path)
     finally:
-        os.close(real)
+        os.close(real_fd)
     units.start(request)
 
 
 def hide(path: str, size: int) -> None:
-    """Mount an empty file system of `size` kilobytes over a directory."""
-    owner = os.stat(path)
-    options = f"size={size}k,uid={owner.st_uid},gid={owner.st_gid},mode={owner.st_mode & 0o777:o}"
-    run("mount", "--types", "tmpfs", "--options", options, SOURCE, path)
+    """Mount an empty file system of `size` kilobytes on top of a directory."""
+    status = os.stat(path)
+    options = f"size={size}k,uid={status.st_uid},gid={status.st_gid},mode={status.st_mode & 0o777:o}"
+    run("mount", "--types", "tmpfs", "--options", options, MOUNT_SOURCE, path)
 
 
-def corrupted_copy(source: str, target: str) -> None:
-    """Copy the top level of a directory. Large files get random bytes and then a hole, so they need no memory."""
+def make_corrupted_copy(source: str, target: str) -> None:
+    """Copy the top level of a directory. Large files become random bytes plus a hole, to save memory."""
     for entry in os.scandir(source):
         copy = os.path.join(target, entry.name)
         if entry.is_dir(follow_symlinks=False):
             os.mkdir(copy)
         elif entry.is_file(follow_symlinks=False):
             size = entry.stat().st_size
-            with open(entry.path, "rb") as real, open(copy, "xb") as file:
-                file.write(real.read() if size <= SMALL else os.urandom(SMALL))
+            with open(entry.path, "rb") as original, open(copy, "xb") as file:
+                file.write(original.read() if size <= SMALL_FILE_BYTES else os.urandom(SMALL_FILE_BYTES))
                 file.truncate(size)
         else:
-            continue  # a link would lead the server to real files
+            continue  # skip links, because they would give the server access to the real files
         files.copy_owner_and_mode(entry.path, copy)
 
 
 def end(request: Mapping[str, Any]) -> None:
-    """Start the server with its own data. Raises RefusedError if the empty file system cannot be unmounted."""
+    """Start the server with its real data. Raises RefusedError if the empty file system cannot be unmounted."""
     if is_hidden(request["path"]):
-        units.halt(request)
+        units.kill_and_wait(request)
         run("umount", "--lazy", request["path"])
     units.start(with_readers(request))
 
@@ -87,17 +90,17 @@ def with_readers(request: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def size_kb(path: str) -> int:
     """Return the size of the files in a directory. Files that disappear meanwhile are not counted."""
-    return int(output("du", "--summarize", "--apparent-size", "-k", f"{path}/").split()[0])
+    return int(command_output("du", "--summarize", "--apparent-size", "-k", f"{path}/").split()[0])
 
 
 def free_memory_kb() -> int:
     """Return the memory that is available without swapping (proc_meminfo(5))."""
-    with open(MEMORY, encoding="ascii") as file:
+    with open(MEMINFO, encoding="ascii") as file:
         return next(int(line.split()[1]) for line in file if line.startswith("MemAvailable:"))
 
 
 def is_hidden(path: str) -> bool:
-    """Return whether the empty file system is mounted over a directory, which may itself be a mount point."""
-    with open(MOUNTS, encoding="utf-8") as file:
+    """Return whether the empty file system hides a directory. The directory may be a mount point itself."""
+    with open(MOUNTINFO, encoding="utf-8") as file:
         mounts = [(line.split()[4], line.partition(" - ")[2].split()[1]) for line in file]
-    return (os.path.realpath(path), SOURCE) in mounts
+    return (os.path.realpath(path), MOUNT_SOURCE) in mounts

@@ -1,4 +1,4 @@
-"""A client that tests whether a database loses writes. It writes unique rows, and keeps a "ledger" of all answers.
+"""Test whether a database loses writes: insert unique rows, and record the outcome of each insert in a "ledger".
 
 The record of an acknowledged row is flushed to this machine's disk before the next row is sent.
 """
@@ -16,62 +16,75 @@ from typing import BinaryIO
 
 import pymysql
 
-from cluster_node.drill.database import Outcome, attempt, connect, named, prepare, read_rows, short_text, trusting
-from cluster_node.drill.verdict import OK, REFUSED, SPAN, Record, Row, Verdict, table, verdict
+from cluster_node.drill.database import (
+    Outcome,
+    connect,
+    create_table,
+    format_error,
+    read_rows,
+    tls_context,
+    try_insert,
+    validate_table_name,
+)
+from cluster_node.drill.verdict import IDS_PER_WRITER, OK, REFUSED, Record, Row, Verdict, format_table, verdict
 
 __all__ = [
     "Ledger",
     "Record",
     "Row",
     "Verdict",
-    "accounts",
+    "read_records",
     "connect",
-    "prepare",
+    "create_table",
     "read_rows",
-    "table",
-    "trusting",
+    "format_table",
+    "tls_context",
     "verdict",
 ]
 
 BACK_OFF = 0.05  # seconds between a failure and the next attempt
-JOIN_SECONDS = 20.0  # time for writers to stop; enough even for one that loses its connection during a login
+JOIN_TIMEOUT = 20.0  # time limit for the writers to stop; enough even if a connection is lost during a login
 
 
-def keep(file: BinaryIO, kind: str, number: int, moment: float, reason: str) -> None:
-    """Append one line to the records of a writer. Unless the row was refused, the line is flushed to the disk.
+def append_record(file: BinaryIO, kind: str, number: int, timestamp: float, reason: str) -> None:
+    """Append one line to a writer's record file. Unless the row was refused, the line is flushed to the disk.
 
-    `moment` is the time of the answer, from time.monotonic(). Raises OSError.
+    `timestamp` is the time of the reply, from time.monotonic(). Raises OSError.
     """
-    line = f"{kind} {number} {moment:.6f} {reason}".rstrip().encode() + b"\n"
+    line = f"{kind} {number} {timestamp:.6f} {reason}".rstrip().encode() + b"\n"
     if file.write(line) != len(line):
         raise OSError(f"the record was only partly written: {line!r}")
     if kind != REFUSED:
         os.fsync(file.fileno())
 
 
-def parsed(text: str) -> list[Record]:
+def parse_records(text: str) -> list[Record]:
     """Return the records of one writer. An incomplete last line is ignored."""
-    words = (line.split(maxsplit=3) for line in text.splitlines(keepends=True) if line.endswith("\n"))
-    return [Record(kind, int(number), float(moment)) for kind, number, moment, *_ in words]
+    rows = (line.split(maxsplit=3) for line in text.splitlines(keepends=True) if line.endswith("\n"))
+    return [Record(kind, int(number), float(timestamp)) for kind, number, timestamp, *_ in rows]
 
 
-def accounts(folder: Path) -> list[Record]:
+def read_records(folder: Path) -> list[Record]:
     """Return the records of all writers in a directory."""
-    return [each for path in sorted(folder.glob("writer-*")) for each in parsed(path.read_text(encoding="utf-8"))]
+    return [
+        record
+        for path in sorted(folder.glob("writer-*"))
+        for record in parse_records(path.read_text(encoding="utf-8"))
+    ]
 
 
 @dataclass
 class Ledger:
-    """Writers that insert rows through one address and record every answer in `folder`.
+    """Writers that insert rows through one address and record every outcome in `folder`.
 
     Each row id is used only once.
 
     Attributes:
-        ca: The file of the authority that signed the server's certificate, or None for no TLS.
+        ca: The certificate file of the CA that signed the server's certificate, or None to connect without TLS.
         writers: The number of concurrent writers.
         seed: The seed from which the random row payloads are generated.
         pause: The seconds that a writer waits between two rows.
-        ended: When the last writer ended, from time.monotonic(). It is None until then.
+        ended: When the last writer stopped, from time.monotonic(). It is None until all writers have stopped.
     """
 
     address: str
@@ -102,8 +115,9 @@ class Ledger:
 
     def start(self) -> None:
         """Start the writers. Raises FileExistsError if `folder` has records, and OSError if `ca` is missing."""
-        self._trust = trusting(self.ca)
-        self._insert = f"INSERT INTO {named(self.table)} (id, writer, sequence, payload) VALUES (%s, %s, %s, %s)"
+        self._trust = tls_context(self.ca)
+        table = validate_table_name(self.table)
+        self._insert = f"INSERT INTO {table} (id, writer, sequence, payload) VALUES (%s, %s, %s, %s)"
         self.folder.mkdir(parents=True, exist_ok=True)
         for writer in range(self.writers):
             self._record_file(writer).touch(exist_ok=False)
@@ -112,16 +126,16 @@ class Ledger:
             thread.start()
 
     def stop(self) -> None:
-        """End the writers after their current rows. A second call does nothing.
+        """Stop the writers after their current rows. A second call does nothing.
 
-        Raises RuntimeError if a writer does not end in time or has failed. Its records are then incomplete.
+        Raises RuntimeError if a writer has failed or does not stop in time, because its records are incomplete.
         """
         self._over.set()
-        deadline = time.monotonic() + JOIN_SECONDS
+        deadline = time.monotonic() + JOIN_TIMEOUT
         for thread in self._threads:
             thread.join(max(0.0, deadline - time.monotonic()))
         if any(thread.is_alive() for thread in self._threads):
-            raise RuntimeError(f"a writer did not end within {JOIN_SECONDS:g} s; last: {self._last}")
+            raise RuntimeError(f"a writer did not end within {JOIN_TIMEOUT:g} s; last failure: {self._last}")
         self.ended = self.ended or time.monotonic()
         if self._broken:
             raise RuntimeError("a writer could not record its results") from self._broken[0]
@@ -132,20 +146,20 @@ class Ledger:
         with self._changed:
             return self._count
 
-    def wait_for(self, more: int, seconds: float) -> float:
-        """Wait until `more` further rows are acknowledged, and return how many seconds that took.
+    def wait_for(self, count: int, seconds: float) -> float:
+        """Wait until `count` further rows are acknowledged, and return how many seconds that took.
 
-        After `seconds`, raises TimeoutError with the last failure of a writer.
+        If that takes longer than `seconds`, raise TimeoutError. Its message includes the writers' last failure.
         """
-        began = time.monotonic()
+        started = time.monotonic()
         with self._changed:
-            goal = self._count + more
+            goal = self._count + count
             if not self._changed.wait_for(lambda: self._count >= goal, seconds):
-                came = more - goal + self._count
+                seen = count - goal + self._count
                 raise TimeoutError(
-                    f"{came} of {more} rows were acknowledged within {seconds:g} s; last failure: {self._last}"
+                    f"{seen} of {count} rows were acknowledged within {seconds:g} s; last failure: {self._last}"
                 )
-        return time.monotonic() - began
+        return time.monotonic() - started
 
     def run(self, seconds: float) -> None:
         """Let the writers continue for the given number of seconds."""
@@ -153,7 +167,7 @@ class Ledger:
 
     def records(self) -> list[Record]:
         """Return the records on disk."""
-        return accounts(self.folder)
+        return read_records(self.folder)
 
     def _record_file(self, writer: int) -> Path:
         return self.folder / f"writer-{writer:03d}"
@@ -163,19 +177,19 @@ class Ledger:
             with self._record_file(writer).open("ab", buffering=0) as file:
                 self._write(writer, file)
         except Exception as error:  # stop() raises it later, because an exception in a thread would be lost
-            self._last = short_text(error)
+            self._last = format_error(error)
             self._broken.append(error)
 
     def _write(self, writer: int, file: BinaryIO) -> None:
-        chance, outcome = random.Random(f"{self.seed}-{writer}"), Outcome(OK)
+        rng, outcome = random.Random(f"{self.seed}-{writer}"), Outcome(OK)
         for sequence in itertools.count(1):
             if self._over.is_set():
                 break
-            number = (writer + 1) * SPAN + sequence
-            payload = "".join(chance.choices(string.ascii_letters, k=chance.randint(1, 200)))
+            number = (writer + 1) * IDS_PER_WRITER + sequence
+            payload = "".join(rng.choices(string.ascii_letters, k=rng.randint(1, 200)))
             values = (number, writer, sequence, payload)
-            outcome = attempt(outcome.connection, self._open, self._insert, values)
-            keep(file, outcome.kind, number, time.monotonic(), outcome.reason)
+            outcome = try_insert(outcome.connection, self._open, self._insert, values)
+            append_record(file, outcome.kind, number, time.monotonic(), outcome.reason)
             self._report(outcome, number)
             self._over.wait(self.pause if outcome.kind == OK else BACK_OFF)
         if outcome.connection:

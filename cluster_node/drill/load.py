@@ -1,4 +1,4 @@
-"""Run a load generator in a directory with its files, and print its result.
+"""Run a load generator in a temporary directory that holds its input files, and print the result.
 
 The first line of standard input is a JSON object with `files` (contents by file name) and `words` (the command
 as a list of arguments). The output is a JSON array in the format [exit code, stdout, stderr]; the exit code is
@@ -15,22 +15,22 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-EVERY = 0.05  # seconds between checks whether standard input has closed
+POLL_INTERVAL = 0.05  # seconds between checks for the end of standard input
 Result = tuple["int | None", str, str]
 
 
-def run(files: Mapping[str, str], words: Sequence[str], folder: Path) -> Result:
-    """Run a command in a private directory until the command exits or standard input closes."""
+def run(files: Mapping[str, str], args: Sequence[str], folder: Path) -> Result:
+    """Write `files` to `folder`, and run a command there until the command exits or standard input closes."""
     for name, text in files.items():
         (folder / name).write_text(text, encoding="utf-8")
     output, errors = folder / "output", folder / "errors"
     with output.open("wb") as out, errors.open("wb") as err:
         try:
-            process = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=out, stderr=err, cwd=folder)
+            process = subprocess.Popen(args, stdin=subprocess.DEVNULL, stdout=out, stderr=err, cwd=folder)
         except FileNotFoundError:
             return None, "", ""
         while process.poll() is None:
-            if select.select([sys.stdin], [], [], EVERY)[0]:
+            if select.select([sys.stdin], [], [], POLL_INTERVAL)[0]:
                 process.kill()
                 process.wait()
     return process.returncode, output.read_text("utf-8", "replace"), errors.read_text("utf-8", "replace")
@@ -39,9 +39,9 @@ def run(files: Mapping[str, str], words: Sequence[str], folder: Path) -> Result:
 def main() -> int:
     """Run the command that standard input describes."""
     request = json.loads(sys.stdin.readline())
-    with tempfile.TemporaryDirectory(prefix="cluster-drill-") as folder:  # only its owner can read it
-        answer = json.dumps(run(request["files"], request["words"], Path(folder)))
-    os.write(sys.stdout.fileno(), answer.encode())
+    with tempfile.TemporaryDirectory(prefix="cluster-drill-") as folder:  # readable only by its owner
+        result = json.dumps(run(request["files"], request["words"], Path(folder)))
+    os.write(sys.stdout.fileno(), result.encode())
     return 0
 
 

@@ -1,4 +1,4 @@
-"""Machine faults: power loss and a wrong clock. Both are refused in a container: they would hit its host."""
+"""Inject a power loss or a wrong clock. In a container, both are refused, because they would affect the host."""
 
 import os
 import subprocess
@@ -9,43 +9,44 @@ from typing import Any
 from cluster_node.base.commands import systemctl
 from cluster_node.base.errors import RefusedError
 
-FIRST_NAMESPACE = "pid:[4026531836]"  # a kernel's initial PID namespace (PROC_PID_INIT_INO in linux/proc_ns.h)
-TRUE_TIME = "/run/cluster-drill/true-time"  # holds the Unix time of the boot, according to the correct clock
-WRONG_SECONDS = 3600
-CLOCK = "chrony"
+INITIAL_PID_NAMESPACE = "pid:[4026531836]"  # the same in every kernel (PROC_PID_INIT_INO in linux/proc_ns.h)
+BOOT_TIME_FILE = "/run/cluster-drill/true-time"  # holds the Unix time of the boot, according to the correct clock
+CLOCK_SHIFT_SECONDS = 3600
+TIME_SYNC_UNIT = "chrony"
 
 
 def refuse_container() -> None:
     """Raise RefusedError if systemd-detect-virt or the PID namespace shows that this is a container."""
     detected = subprocess.run(["systemd-detect-virt", "--quiet", "--container"], check=False).returncode == 0
-    if detected or os.readlink("/proc/self/ns/pid") != FIRST_NAMESPACE:
-        raise RefusedError("a container shares the power and the clock of its machine")
+    if detected or os.readlink("/proc/self/ns/pid") != INITIAL_PID_NAMESPACE:
+        raise RefusedError("a container shares its power and its clock with its host")
 
 
 def cut_power(_request: Mapping[str, Any]) -> None:
-    """Restart the machine at once, without writing its memory to the disk (the kernel's sysrq guide)."""
+    """Restart the machine at once, without flushing cached writes to the disk (see the kernel's sysrq guide)."""
     refuse_container()
     with open("/proc/sysrq-trigger", "w", encoding="ascii") as file:
         file.write("b")
 
 
 def shift_clock(_request: Mapping[str, Any]) -> None:
-    """Set the clock an hour ahead, and stop its synchronisation."""
+    """Stop time synchronisation, and set the clock an hour ahead."""
     refuse_container()
-    with open(TRUE_TIME, "w", encoding="ascii") as file:  # before any change, because `correct_clock` needs it
+    # Write this file before any change, because `correct_clock` needs it.
+    with open(BOOT_TIME_FILE, "w", encoding="ascii") as file:
         file.write(str(time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)))
-    systemctl("stop", CLOCK)
-    time.clock_settime(time.CLOCK_REALTIME, time.time() + WRONG_SECONDS)
+    systemctl("stop", TIME_SYNC_UNIT)
+    time.clock_settime(time.CLOCK_REALTIME, time.time() + CLOCK_SHIFT_SECONDS)
 
 
 def correct_clock(_request: Mapping[str, Any]) -> None:
-    """Set the true time, if the fault had begun, and synchronise the clock again."""
-    if os.path.exists(TRUE_TIME):
-        with open(TRUE_TIME, encoding="ascii") as file:
-            booted = float(file.read())
-        time.clock_settime(time.CLOCK_REALTIME, booted + time.clock_gettime(time.CLOCK_BOOTTIME))
-        systemctl("start", CLOCK)
+    """If the fault has begun, set the clock to the correct time and start time synchronisation again."""
+    if os.path.exists(BOOT_TIME_FILE):
+        with open(BOOT_TIME_FILE, encoding="ascii") as file:
+            boot_time = float(file.read())
+        time.clock_settime(time.CLOCK_REALTIME, boot_time + time.clock_gettime(time.CLOCK_BOOTTIME))
+        systemctl("start", TIME_SYNC_UNIT)
 
 
-def stay_on(_request: Mapping[str, Any]) -> None:
-    """Do nothing: the machine restarts by itself."""
+def end_power_loss(_request: Mapping[str, Any]) -> None:
+    """Do nothing, because the machine restarts by itself after the power loss."""

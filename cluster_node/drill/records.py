@@ -1,4 +1,4 @@
-"""A drill client for the system log. It writes numbered records, which all log receivers must have afterwards."""
+"""A drill client for the system log. It writes numbered records that must reach every log receiver."""
 
 import syslog
 import threading
@@ -7,20 +7,20 @@ from types import TracebackType
 from typing import Any
 
 from cluster_node.drill.verdict import OK
-from cluster_node.drill.web import EVERY, Report
+from cluster_node.drill.web import REQUEST_INTERVAL, Report
 
-JOIN_SECONDS = 2
+JOIN_TIMEOUT = 2
 
 
 class RecordWriters:
     """Clients that write numbered syslog messages until the `with` block ends.
 
-    Each has a `name`, and a `mark` that tags its records.
+    Each client is described by the keys `name` and `mark` (a tag with which its messages begin).
     """
 
     def __init__(self, clients: Sequence[Mapping[str, Any]], report: Report) -> None:
-        self.report, self.over = report, threading.Event()
-        self.threads = [threading.Thread(target=self._write, args=(each,), daemon=True) for each in clients]
+        self.report, self.stopping = report, threading.Event()
+        self.threads = [threading.Thread(target=self._write, args=(client,), daemon=True) for client in clients]
 
     def __enter__(self) -> "RecordWriters":
         syslog.openlog("cluster-drill")
@@ -31,13 +31,13 @@ class RecordWriters:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self.over.set()
+        self.stopping.set()
         for thread in self.threads:
-            thread.join(JOIN_SECONDS)
+            thread.join(JOIN_TIMEOUT)
 
     def _write(self, client: Mapping[str, Any]) -> None:
         number = 0
-        while not self.over.wait(EVERY):
+        while not self.stopping.wait(REQUEST_INTERVAL):
             number += 1
             syslog.syslog(f"{client['mark']} {number}")
             self.report(client["name"], OK, number, "")

@@ -1,4 +1,4 @@
-"""Clients of databases: each writes unique rows, and reports the result of every one."""
+"""Drill clients for databases. Each client writes unique rows, and reports the result of every insert."""
 
 import tempfile
 import time
@@ -19,8 +19,8 @@ PAUSE = 0.05  # seconds between two rows of a writer
 TABLE = "ledger"
 
 
-class Reporting(Ledger):
-    """A Ledger that also passes every answer to a callback. Each new connection goes to the next address."""
+class ReportingLedger(Ledger):
+    """A Ledger that also passes every outcome to a callback. Each new connection goes to the next address."""
 
     name: str
     report: Report
@@ -38,7 +38,7 @@ class Reporting(Ledger):
 
 
 class RowWriters:
-    """Writes rows to several databases until the end of the block.
+    """Writes rows to several databases until the `with` block ends.
 
     Each database is described by the keys `name`, `addresses`, `port`, `user`, `password`, `schema` and
     `root_certificate` (the certificate to trust, as PEM text).
@@ -52,7 +52,7 @@ class RowWriters:
         for number, database in enumerate(self.databases):
             root_certificate = folder / f"{number}.pem"
             root_certificate.write_text(database["root_certificate"], encoding="utf-8")
-            found = Reporting(
+            ledger = ReportingLedger(
                 database["addresses"][0],
                 database["port"],
                 database["user"],
@@ -65,8 +65,8 @@ class RowWriters:
                 table=TABLE,
                 pause=PAUSE,
             )
-            found.name, found.report, found.addresses = database["name"], self.report, database["addresses"]
-            self.stack.enter_context(found)
+            ledger.name, ledger.report, ledger.addresses = database["name"], self.report, database["addresses"]
+            self.stack.enter_context(ledger)
         return self
 
     def __exit__(

@@ -1,6 +1,6 @@
 """Print this node's state whenever it changes: virtual IPs, healthy backend servers, and whether it is writable.
 
-The program ends when standard input closes. Its first argument is a JSON object with the keys:
+The program exits when standard input closes. Its first argument is a JSON object with the keys:
     addresses: The virtual IPs to watch.
     backends: The names of the haproxy backends to watch.
     healthy: The status values with which haproxy marks a healthy server.
@@ -17,66 +17,69 @@ import urllib.request
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from cluster_node.base.haproxy import ask
+from cluster_node.base.haproxy import send_command
 
-EVERY, ALIVE_SECONDS = 0.1, 1.0  # seconds between two samples, and between two lines without a change
+# The time between two samples, and the time after which an unchanged state is printed again.
+SAMPLE_INTERVAL, HEARTBEAT_INTERVAL = 0.1, 1.0
 
 
-def held(addresses: Iterable[str]) -> "list[str]":
-    """Return those of the addresses that this node currently has, according to /proc/net/fib_trie."""
+def assigned_addresses(addresses: Iterable[str]) -> "list[str]":
+    """Return the given addresses that are currently assigned to this node, according to /proc/net/fib_trie."""
     with open("/proc/net/fib_trie", encoding="ascii") as file:
         lines = file.read().splitlines()
-    own = {
-        before.split()[-1] for before, line in zip(lines, lines[1:], strict=False) if line.endswith("host LOCAL")
+    local = {
+        previous.split()[-1]
+        for previous, line in zip(lines, lines[1:], strict=False)
+        if line.endswith("host LOCAL")
     }
-    return sorted(address for address in addresses if address in own)
+    return sorted(address for address in addresses if address in local)
 
 
-def servers(backends: Iterable[str], healthy: "tuple[str, ...]") -> "list[str]":
-    """Return the healthy servers of these backends as BACKEND/SERVER; none if haproxy does not answer."""
+def healthy_servers(backends: Iterable[str], healthy: "tuple[str, ...]") -> "list[str]":
+    """Return the healthy servers of these backends as BACKEND/SERVER, or [] if haproxy does not respond."""
     try:
-        rows = csv.DictReader(io.StringIO(ask("show stat").lstrip("# ")))
+        rows = csv.DictReader(io.StringIO(send_command("show stat").lstrip("# ")))
     except OSError:
         return []
-    wanted = set(backends)
+    backend_names = set(backends)
     return sorted(
         f"{row['pxname']}/{row['svname']}"
         for row in rows
-        if row["pxname"] in wanted
+        if row["pxname"] in backend_names
         and row["svname"] not in ("FRONTEND", "BACKEND")
         and (row["status"] or "").startswith(healthy)
     )
 
 
 def accepts_writes(url: str) -> bool:
-    """Return whether the health check of the database reports that it accepts writes."""
+    """Return whether the health check at `url` reports that the database accepts writes."""
     try:
-        with urllib.request.urlopen(url, timeout=1) as answer:
-            return bool(answer.status == 200)
+        with urllib.request.urlopen(url, timeout=1) as response:
+            return bool(response.status == 200)
     except (OSError, ValueError):
         return False
 
 
-def state(request: Mapping[str, Any]) -> "dict[str, Any]":
+def current_state(request: Mapping[str, Any]) -> "dict[str, Any]":
     """Return the current state of this node, limited to the parts that the request asks for."""
-    found: dict[str, Any] = {}
+    result: dict[str, Any] = {}
     if request["addresses"]:
-        found["holds"] = held(request["addresses"])
+        result["holds"] = assigned_addresses(request["addresses"])
     if request["backends"]:
-        found["servers"] = servers(request["backends"], tuple(request["healthy"]))
+        result["servers"] = healthy_servers(request["backends"], tuple(request["healthy"]))
     if request["write_check"]:
-        found["writable"] = accepts_writes(request["write_check"])
-    return found
+        result["writable"] = accepts_writes(request["write_check"])
+    return result
 
 
 def main() -> int:
-    """Print the state until the end of standard input."""
+    """Print the state until standard input closes."""
     request = json.loads(sys.argv[1])
     last: dict[str, Any] | None = None
     printed_at = 0.0
-    while not select.select([sys.stdin], [], [], EVERY)[0]:
-        at, found = time.monotonic(), state(request)
-        if found != last or at - printed_at > ALIVE_SECONDS:
-            print(json.dumps([round(at, 3), found]), flush=True)
-            last, printed_at = found, at
+    while not select.select([sys.stdin], [], [], SAMPLE_INTERVAL)[0]:
+        now, current = time.monotonic(), current_state(request)
+        if current != last or now - printed_at > HEARTBEAT_INTERVAL:
+            print(json.dumps([round(now, 3), current]), flush=True)
+            last, printed_at = current, now
     return 0

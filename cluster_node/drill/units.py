@@ -1,15 +1,15 @@
-"""Faults of systemd units: stopped, killed and frozen processes. Each request lists them in its key `units`."""
+"""Inject faults by stopping, killing or freezing systemd units. Each request lists them in its key `units`."""
 
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from cluster_node.base.commands import output, run, systemctl
+from cluster_node.base.commands import command_output, run, systemctl
 
-STOP_SECONDS = 3
+STOP_TIMEOUT = 3
 Request = Mapping[str, Any]
 
 
-def signal(name: str) -> Callable[[Request], object]:
+def signal_sender(name: str) -> Callable[[Request], object]:
     """Return a function that sends a signal to all processes of the units."""
     return lambda request: run("systemctl", "kill", f"--signal={name}", *request["units"])
 
@@ -17,18 +17,18 @@ def signal(name: str) -> Callable[[Request], object]:
 def stop(request: Request) -> None:
     """Stop the units. Wait only briefly, because a MySQL server can take longer to stop than a fault lasts."""
     run("systemctl", "stop", "--no-block", *request["units"])
-    output("systemctl", "stop", *request["units"], seconds=STOP_SECONDS)
+    command_output("systemctl", "stop", *request["units"], seconds=STOP_TIMEOUT)
 
 
-def halt(request: Request) -> None:
-    """Kill the units, and wait until they have ended. The first command keeps systemd from restarting them."""
+def kill_and_wait(request: Request) -> None:
+    """Kill the units, and wait until they have stopped. The first command keeps systemd from restarting them."""
     systemctl("stop", "--no-block", *request["units"])
     systemctl("kill", "--signal=KILL", *request["units"])
     run("systemctl", "stop", *request["units"])
 
 
 def start(request: Request) -> None:
-    """Start the units, even if systemd has given up on them. Do not wait, as a database can start slowly."""
+    """Start the units, even if systemd has given up on them. Do not wait, because a database can start slowly."""
     systemctl("reset-failed", *request["units"])
     run("systemctl", "start", "--no-block", *request["units"])
 

@@ -1,4 +1,4 @@
-"""Pure functions that compare the rows on the nodes of a database with the answers that the clients got."""
+"""Compare the rows on a database's nodes with the replies that its clients received. All functions are pure."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
@@ -7,8 +7,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 OK, UNKNOWN, REFUSED = "ok", "unknown", "refused"
-LOST = "lost"  # an acknowledged write that is missing afterwards
-SPAN = 10**12  # the id of a row is (writer + 1) * SPAN + sequence
+LOST = "lost"  # the outcome of a write that was acknowledged but is missing afterwards
+IDS_PER_WRITER = 10**12  # the id of a row is (writer + 1) * IDS_PER_WRITER + sequence
 
 
 class Record(NamedTuple):
@@ -17,12 +17,12 @@ class Record(NamedTuple):
     Attributes:
         kind: `ok`, `unknown` or `refused`.
         number: The id of the row.
-        moment: The time of the answer, from time.monotonic().
+        timestamp: The time of the reply, from time.monotonic().
     """
 
     kind: str
     number: int
-    moment: float
+    timestamp: float
 
 
 class Row(NamedTuple):
@@ -66,120 +66,124 @@ class Verdict:
 
     @property
     def good(self) -> bool:
-        """Return whether rows were acknowledged and no node has a fault."""
+        """Return whether rows were acknowledged and the comparison found no problem."""
         return self.summary == "good"
 
     @property
     def summary(self) -> str:
         """Return a summary of the verdict."""
         counts = {
-            "lost": distinct(self.lost),
-            "phantom": distinct(self.phantom),
-            "duplicate": distinct(self.duplicates),
+            "lost": count_distinct(self.lost),
+            "phantom": count_distinct(self.phantom),
+            "duplicate": count_distinct(self.duplicates),
             "out of order": len(self.order),
             "different": len(self.differences),
         }
-        wrong = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
-        return wrong or ("good" if self.acknowledged else "nothing was acknowledged")
+        problems = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
+        return problems or ("good" if self.acknowledged else "nothing was acknowledged")
 
 
-def distinct(by_node: Mapping[str, Iterable[int]]) -> int:
-    """Return the number of different ids on all nodes."""
+def count_distinct(by_node: Mapping[str, Iterable[int]]) -> int:
+    """Return the number of distinct ids across all nodes."""
     return len({number for numbers in by_node.values() for number in numbers})
 
 
-def verdict(records: Iterable[Record], rows_by_node: Rows, ended: float | None = None) -> Verdict:
+def verdict(records: Iterable[Record], rows_by_node: Rows, end_time: float | None = None) -> Verdict:
     """Compare the records of all writers with the rows of every node.
 
-    `ended` is the end of the run, from time.monotonic(). It defaults to the time of the last record.
+    `end_time` is when the run ended, from time.monotonic(). It defaults to the time of the last record.
     Raises ValueError if `rows_by_node` is empty.
     """
     if not rows_by_node:
         raise ValueError("there are no rows to compare, because no node was read")
     records, rows = list(records), {node: list(rows) for node, rows in rows_by_node.items()}
-    ids = {kind: {each.number for each in records if each.kind == kind} for kind in (OK, UNKNOWN, REFUSED)}
-    kinds = Counter(each.kind for each in records)
-    have = {node: {row.number for row in found} for node, found in rows.items()}
-    holders = Counter(number for numbers in have.values() for number in numbers)
+    ids = {kind: {record.number for record in records if record.kind == kind} for kind in (OK, UNKNOWN, REFUSED)}
+    kinds = Counter(record.kind for record in records)
+    ids_by_node = {node: {row.number for row in node_rows} for node, node_rows in rows.items()}
+    node_counts = Counter(number for numbers in ids_by_node.values() for number in numbers)
     return Verdict(
         acknowledged=kinds[OK],
         unknown=kinds[UNKNOWN],
         refused=kinds[REFUSED],
-        lost=non_empty({node: ids[OK] - numbers for node, numbers in have.items()}),
-        phantom=non_empty({node: numbers - ids[OK] - ids[UNKNOWN] for node, numbers in have.items()}),
-        duplicates=non_empty({node: repeated(found) for node, found in rows.items()}),
-        order=(*disorder(ids[OK], rows), *disagreements(rows)),
-        differences=tuple(sorted(number for number, nodes in holders.items() if nodes < len(have))),
-        gap=longest_gap(records, ended),
-        in_a_row=failures_in_a_row(records),
+        lost=drop_empty({node: ids[OK] - numbers for node, numbers in ids_by_node.items()}),
+        phantom=drop_empty({node: numbers - ids[OK] - ids[UNKNOWN] for node, numbers in ids_by_node.items()}),
+        duplicates=drop_empty({node: duplicate_ids(node_rows) for node, node_rows in rows.items()}),
+        order=(*order_violations(ids[OK], rows), *content_mismatches(rows)),
+        differences=tuple(sorted(number for number, nodes in node_counts.items() if nodes < len(ids_by_node))),
+        gap=longest_gap(records, end_time),
+        in_a_row=longest_failure_streak(records),
     )
 
 
-def non_empty(ids: Mapping[str, Iterable[int]]) -> dict[str, tuple[int, ...]]:
+def drop_empty(ids: Mapping[str, Iterable[int]]) -> dict[str, tuple[int, ...]]:
     """Return the sorted ids by node, leaving out nodes that have none."""
-    return {node: tuple(sorted(found)) for node, found in ids.items() if found}
+    return {node: tuple(sorted(numbers)) for node, numbers in ids.items() if numbers}
 
 
-def repeated(rows: Iterable[Row]) -> list[int]:
+def duplicate_ids(rows: Iterable[Row]) -> list[int]:
     """Return the ids that occur in more than one row."""
     return [number for number, count in Counter(row.number for row in rows).items() if count > 1]
 
 
-def disorder(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
-    """Yield a message wherever a writer's sequence numbers do not increase along with the ids of its rows."""
+def order_violations(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
+    """Yield a message for each row whose sequence number is not above that of its writer's previous row."""
     for node, rows in rows_by_node.items():
         last: dict[int, Row] = {}
         for row in sorted({row for row in rows if row.number in acknowledged}):
-            before = last.get(row.writer)
-            if before and row.sequence <= before.sequence:
-                yield f"{node}: writer {row.writer} has {row.sequence} after {before.sequence}, at id {row.number}"
+            previous = last.get(row.writer)
+            if previous and row.sequence <= previous.sequence:
+                yield (
+                    f"{node}: writer {row.writer} has {row.sequence} after {previous.sequence}, at id {row.number}"
+                )
             last[row.writer] = row
 
 
-def disagreements(rows_by_node: Rows) -> Iterator[str]:
-    """Yield a message for rows with the same id and different content, on one node or on two."""
-    first: dict[int, tuple[str, Row]] = {}
+def content_mismatches(rows_by_node: Rows) -> Iterator[str]:
+    """Yield a message for rows with the same id and different content, on one node or across nodes."""
+    first_seen: dict[int, tuple[str, Row]] = {}
     for node, rows in rows_by_node.items():
         for row in rows:
-            elsewhere, other = first.setdefault(row.number, (node, row))
+            other_node, other = first_seen.setdefault(row.number, (node, row))
             if row != other:
                 yield (
-                    f"id {row.number}: writer {other.writer}, sequence {other.sequence} on {elsewhere}; "
+                    f"id {row.number}: writer {other.writer}, sequence {other.sequence} on {other_node}; "
                     f"writer {row.writer}, sequence {row.sequence} on {node}"
                 )
 
 
-def longest_gap(records: Iterable[Record], ended: float | None = None) -> float:
+def longest_gap(records: Iterable[Record], end_time: float | None = None) -> float:
     """Return the longest time without an acknowledgement from any writer, in seconds.
 
-    The measured period runs from the first acknowledgement to the end of the run. If nothing was acknowledged, it
-    starts at the first record.
+    The measured period runs from the first acknowledgement to the end of the run. If nothing was acknowledged,
+    the period starts at the first record.
     """
     records = list(records)
     if not records:
         return 0.0
-    every = [each.moment for each in records]
-    good = sorted(each.moment for each in records if each.kind == OK)
-    moments = [*(good or [min(every)]), max(*every, ended or 0.0)]
-    return max(later - sooner for sooner, later in pairwise(moments))
+    all_times = [record.timestamp for record in records]
+    ack_times = sorted(record.timestamp for record in records if record.kind == OK)
+    times = [*(ack_times or [min(all_times)]), max(*all_times, end_time or 0.0)]
+    return max(later - earlier for earlier, later in pairwise(times))
 
 
-def failures_in_a_row(records: Iterable[Record]) -> int:
+def longest_failure_streak(records: Iterable[Record]) -> int:
     """Return the largest number of consecutive failures of one writer."""
-    most = streak = 0
-    before = None
-    for each in sorted(records, key=lambda record: record.number):
-        same = before is not None and before.number // SPAN == each.number // SPAN
-        streak = 0 if each.kind == OK else streak + 1 if same else 1
-        most, before = max(most, streak), each
-    return most
+    longest = streak = 0
+    previous = None
+    for current in sorted(records, key=lambda record: record.number):
+        same_writer = (
+            previous is not None and previous.number // IDS_PER_WRITER == current.number // IDS_PER_WRITER
+        )
+        streak = 0 if current.kind == OK else streak + 1 if same_writer else 1
+        longest, previous = max(longest, streak), current
+    return longest
 
 
-def table(results: Iterable[tuple[str, str, Verdict]]) -> str:
+def format_table(results: Iterable[tuple[str, str, Verdict]]) -> str:
     """Format (mode, fault, verdict) tuples as a text table."""
     cells = [("mode", "fault", "gap", "lost", "verdict")] + [
-        (mode, fault, f"{found.gap:.2f} s", str(distinct(found.lost)), found.summary)
-        for mode, fault, found in results
+        (mode, fault, f"{result.gap:.2f} s", str(count_distinct(result.lost)), result.summary)
+        for mode, fault, result in results
     ]
     widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
     return "\n".join("  ".join(map(str.ljust, line, widths)).rstrip() for line in cells)

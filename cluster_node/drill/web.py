@@ -1,4 +1,4 @@
-"""Drill clients for frontends. Each opens a new connection every 50 ms, even while earlier requests wait."""
+"""Drill clients for frontends. Each opens a new connection every 50 ms, even if earlier requests are pending."""
 
 import asyncio
 import http.client
@@ -11,31 +11,32 @@ from typing import Any
 
 from cluster_node.drill.verdict import OK, REFUSED
 
-EVERY = 0.05  # seconds between the starts of two requests, so an outage is measured to 50 ms
-PATIENCE = 2.0  # seconds after which a request has failed
-# Seconds for which a silent TCP connection must stay open. A balancer without a backend server closes it sooner.
-QUIET = 0.1
-Report = Callable[[str, str, int, str], None]  # takes the client's name, the kind of result, a number and a reason
+REQUEST_INTERVAL = 0.05  # time between the starts of two requests; it sets the precision of a measured outage
+TIMEOUT = 2.0  # a request counts as failed after this time
+# A silent TCP connection counts as a success if it stays open this long. A load balancer that has no backend
+# server closes the connection sooner.
+MIN_OPEN_SECONDS = 0.1
+Report = Callable[[str, str, int, str], None]  # arguments: the client's name, kind of result, number and reason
 Client = Mapping[str, Any]
-Answer = tuple[int, str]  # the HTTP status and the name of the server; 0 and "" if they are unknown
-Ask = Callable[[Client, "ssl.SSLContext | None"], Awaitable[Answer]]
+Response = tuple[int, str]  # the HTTP status and the name of the server; 0 and "" if they are unknown
+Sender = Callable[[Client, "ssl.SSLContext | None"], Awaitable[Response]]
 
 
 class WebClients:
-    """Clients that run in a thread until the end of the block.
+    """Clients that run in a thread until the `with` block ends.
 
     Each client is described by the keys `name`, `scheme` (http, https, tcp or tls), `address`, `port`, `host`
     (the host name to request) and `root_certificate` (an additional certificate to trust). Optional keys:
         every: The seconds between two requests.
-        patience: The seconds after which a request has failed.
-        waits: Whether the client waits for each result before its next request, and before it ends.
+        patience: The seconds after which a request counts as failed.
+        waits: Whether the client waits for each result before it sends the next request or stops.
 
-    A success is reported with the status as its number, and the name of the server as its reason. `ask` replaces
-    the function that sends a request.
+    For a success, `report` receives the HTTP status as the number and the server's name as the reason. If
+    `send` is given, it replaces the default function for sending a request.
     """
 
-    def __init__(self, clients: Sequence[Client], report: Report, ask: "Ask | None" = None) -> None:
-        self.clients, self.report, self.ask, self.ready = clients, report, ask or request, threading.Event()
+    def __init__(self, clients: Sequence[Client], report: Report, send: "Sender | None" = None) -> None:
+        self.clients, self.report, self.ask, self.ready = clients, report, send or send_request, threading.Event()
         self.thread = threading.Thread(target=lambda: asyncio.run(self._run()), daemon=True)
 
     def __enter__(self) -> "WebClients":
@@ -47,7 +48,7 @@ class WebClients:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.loop.call_soon_threadsafe(self.over.set)
-        self.thread.join(PATIENCE + max((client.get("patience", 0) for client in self.clients), default=0))
+        self.thread.join(TIMEOUT + max((client.get("patience", 0) for client in self.clients), default=0))
 
     async def _run(self) -> None:
         self.loop, self.over = asyncio.get_running_loop(), asyncio.Event()
@@ -57,64 +58,64 @@ class WebClients:
         await asyncio.gather(*tasks)
 
     async def _repeat(self, client: Client) -> None:
-        trust, waiting = context(client), set()
+        tls, pending = tls_context(client), set()
         while not self.over.is_set():
-            task = asyncio.create_task(self._try(client, trust))
-            waiting.add(task)  # keeps the task alive; the event loop has only a weak reference
-            task.add_done_callback(waiting.discard)
+            task = asyncio.create_task(self._send_and_report(client, tls))
+            pending.add(task)  # keeps the task alive; the event loop has only a weak reference
+            task.add_done_callback(pending.discard)
             if client.get("waits"):
                 await task
-            await asyncio.sleep(client.get("every", EVERY))
+            await asyncio.sleep(client.get("every", REQUEST_INTERVAL))
 
-    async def _try(self, client: Client, trust: "ssl.SSLContext | None") -> None:
-        patience = client.get("patience", PATIENCE)
+    async def _send_and_report(self, client: Client, tls: "ssl.SSLContext | None") -> None:
+        timeout = client.get("patience", TIMEOUT)
         try:
-            self.report(client["name"], OK, *await asyncio.wait_for(self.ask(client, trust), patience))
+            self.report(client["name"], OK, *await asyncio.wait_for(self.ask(client, tls), timeout))
         except asyncio.TimeoutError:  # noqa: UP041  # not the built-in TimeoutError in Python 3.10
-            self.report(client["name"], REFUSED, 0, f"no answer within {patience:g} s")
+            self.report(client["name"], REFUSED, 0, f"no answer within {timeout:g} s")
         except (OSError, ValueError, EOFError, http.client.HTTPException) as error:
             self.report(client["name"], REFUSED, 0, " ".join(str(error).split())[:160] or type(error).__name__)
 
 
-def context(client: Client) -> "ssl.SSLContext | None":
-    """Return the TLS settings of a client: it trusts the authorities of the system, and the given one."""
+def tls_context(client: Client) -> "ssl.SSLContext | None":
+    """Return a TLS context that trusts the system's CAs and the client's root certificate, or None without TLS."""
     if client["scheme"] not in ("https", "tls"):
         return None
-    trust = ssl.create_default_context()
+    tls = ssl.create_default_context()
     if client["root_certificate"]:
-        trust.load_verify_locations(cadata=client["root_certificate"])
-    return trust
+        tls.load_verify_locations(cadata=client["root_certificate"])
+    return tls
 
 
-async def request(client: Client, trust: "ssl.SSLContext | None") -> Answer:
-    """Send a request, and read the whole answer. Raises OSError, EOFError, ValueError or HTTPException."""
-    name = client["host"] if trust else None
+async def send_request(client: Client, tls: "ssl.SSLContext | None") -> Response:
+    """Send a request, and read the whole response. Raises OSError, EOFError, ValueError or HTTPException."""
+    server_name = client["host"] if tls else None
     reader, writer = await asyncio.open_connection(
-        client["address"], client["port"], ssl=trust, server_hostname=name
+        client["address"], client["port"], ssl=tls, server_hostname=server_name
     )
     try:
         if client["scheme"] in ("tcp", "tls"):
-            await stay_connected(reader)
+            await check_stays_open(reader)
             return 0, ""
         writer.write(f"GET / HTTP/1.1\r\nHost: {client['host']}\r\nConnection: close\r\n\r\n".encode())
         status = (await reader.readline()).split()
         if len(status) < 2 or not status[1].isdigit():
             raise EOFError("the connection was closed without an answer")
-        if int(status[1]) >= 500:  # a lower status means that the application answered
+        if int(status[1]) >= 500:  # a lower status means that the application responded
             raise ValueError(f"status {int(status[1])}")
-        rest = io.BytesIO(await reader.read())
+        remainder = io.BytesIO(await reader.read())
     finally:
         writer.close()
-    headers = http.client.parse_headers(rest)
-    if len(rest.read()) < int(headers.get("Content-Length", 0)):
+    headers = http.client.parse_headers(remainder)
+    if len(remainder.read()) < int(headers.get("Content-Length", 0)):
         raise EOFError("the answer is incomplete")
     return int(status[1]), headers.get("X-Served-By", "")
 
 
-async def stay_connected(reader: asyncio.StreamReader) -> None:
-    """Check that the other side sends data, or leaves the connection open."""
+async def check_stays_open(reader: asyncio.StreamReader) -> None:
+    """Raise EOFError if the peer closes the connection at once, without sending data."""
     try:
-        if not await asyncio.wait_for(reader.read(1), QUIET):
+        if not await asyncio.wait_for(reader.read(1), MIN_OPEN_SECONDS):
             raise EOFError("the connection was closed")
     except asyncio.TimeoutError:  # noqa: UP041  # not the built-in TimeoutError in Python 3.10
         return

@@ -1,4 +1,4 @@
-"""A client of etcd's JSON gateway (etcd's documentation, "gRPC gateway")."""
+"""A client for etcd's JSON gateway (see etcd's documentation, "gRPC gateway")."""
 
 import base64
 import http.client
@@ -9,17 +9,17 @@ from typing import Any
 from cluster_node.base.copy_source import tls_context
 from cluster_node.base.errors import RefusedError
 
-SETTINGS = "/etc/cluster/etcd/settings.json"  # of this node, written by role etcd
+SETTINGS = "/etc/cluster/etcd/settings.json"  # this node's settings, written by role etcd
 CLIENT_PORT, PEER_PORT = 2379, 2380
-SECONDS, SNAPSHOT_SECONDS = 5.0, 600.0
+TIMEOUT, SNAPSHOT_TIMEOUT = 5.0, 600.0
 ROOT = "root"
 INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED = 3, 7, 16  # gRPC's documentation, "Status codes"
-LOGIN_NEEDED = (INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED)
-WITHOUT_ACCOUNTS = "authentication is not enabled"
+AUTH_ERROR_CODES = (INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED)
+AUTH_DISABLED_MESSAGE = "authentication is not enabled"
 
 
 class EtcdError(RefusedError):
-    """A request failed. `code` is the gRPC status, or -1 if the member did not answer."""
+    """A request failed. `code` is the gRPC status, or -1 if the member did not respond."""
 
     def __init__(self, reason: str, code: int = -1) -> None:
         super().__init__(reason)
@@ -27,25 +27,25 @@ class EtcdError(RefusedError):
 
 
 class Client:
-    """A client of the member named `node`. `settings` are the settings of the node that runs this program."""
+    """A client for the member named `node`. `settings` belongs to the node that runs this program."""
 
     def __init__(self, settings: Mapping[str, Any], node: str) -> None:
         self.settings, self.node, self.token = settings, node, ""
 
-    def call(self, path: str, seconds: float = SECONDS, **fields: object) -> dict[str, Any]:
-        """Return the answer to a request, such as kv/range. Raises EtcdError."""
+    def call(self, path: str, seconds: float = TIMEOUT, **fields: object) -> dict[str, Any]:
+        """Send a request to an API path such as kv/range, and return the response. Raises EtcdError."""
         connection = self.connection(seconds)
         try:
-            answer = self.request(connection, path, fields)
-            text = answer.read().decode()
+            response = self.request(connection, path, fields)
+            text = response.read().decode()
         except (OSError, http.client.HTTPException) as error:
             raise EtcdError(f"etcd on {self.node} does not answer: {error}") from error
         finally:
             connection.close()
         document: dict[str, Any] = json.loads(text) if text.startswith("{") else {"error": text.strip()}
-        if answer.status != http.HTTPStatus.OK:
+        if response.status != http.HTTPStatus.OK:
             # etcd uses the key `error` on Debian 12, and `message` on Debian 13.
-            reason = document.get("error") or document.get("message") or answer.reason
+            reason = document.get("error") or document.get("message") or response.reason
             raise EtcdError(f"etcd on {self.node}: {reason}", document.get("code", -1))
         return document
 
@@ -57,14 +57,14 @@ class Client:
     def request(
         self, connection: http.client.HTTPConnection, path: str, fields: Mapping[str, object]
     ) -> http.client.HTTPResponse:
-        """Send a request, and return the answer, which is not read yet."""
+        """Send a request, and return the response without reading its body."""
         headers = {"Authorization": self.token} if self.token else {}
         connection.request("POST", f"/v3/{path}", json.dumps(fields), headers)
         return connection.getresponse()
 
     def snapshot(self) -> Iterator[bytes]:
-        """Yield the parts of the member's data file, then its digest. Raises EtcdError."""
-        connection = self.connection(SNAPSHOT_SECONDS)
+        """Yield the member's data file in chunks, followed by the file's digest. Raises EtcdError."""
+        connection = self.connection(SNAPSHOT_TIMEOUT)
         try:
             for line in self.request(connection, "maintenance/snapshot", {}):
                 part = json.loads(line)
@@ -81,23 +81,24 @@ class Client:
         try:
             login = self.call("auth/authenticate", name=account, password=password or self.settings["password"])
         except EtcdError as error:
-            if WITHOUT_ACCOUNTS not in str(error):
+            if AUTH_DISABLED_MESSAGE not in str(error):
                 raise
         else:
             self.token = login["token"]
 
-    def has_quorum(self, seconds: float = SECONDS) -> bool:
-        """Return whether the member votes and reaches a majority.
+    def has_quorum(self, seconds: float = TIMEOUT) -> bool:
+        """Return whether the member is a voting member and can reach a majority.
 
-        No login is needed: a member without a majority fails before it checks the login.
+        No login is needed. A member without a majority fails before it checks the login, so an authentication
+        error proves that the member has a majority.
         """
         try:
             self.call("kv/range", seconds, key=encoded("health"))
         except EtcdError as error:
-            return error.code in LOGIN_NEEDED
+            return error.code in AUTH_ERROR_CODES
         return True
 
-    def leads(self) -> bool:
+    def is_leader(self) -> bool:
         """Return whether the member is the leader."""
         status = self.call("maintenance/status")
         return bool(status.get("leader") == status["header"]["member_id"])
@@ -108,7 +109,7 @@ class Client:
 
 
 def encoded(text: str) -> str:
-    """Return a key or value as the gateway expects it."""
+    """Return a key or value in base64, as the gateway expects it."""
     return base64.b64encode(text.encode()).decode()
 
 

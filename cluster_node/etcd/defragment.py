@@ -1,7 +1,7 @@
 """Shrink the data files of all members by releasing their unused space (etcd's documentation, "Maintenance").
 
-A member answers no clients while it is defragmented. The leader therefore defragments one member after the other,
-and itself last.
+A member does not respond to clients while it is being defragmented. The leader therefore defragments one member at
+a time, and itself last.
 """
 
 from collections.abc import Mapping
@@ -13,65 +13,67 @@ from cluster_node.base.files import read_json
 from cluster_node.base.waiting import wait_for
 from cluster_node.etcd.client import SETTINGS, Client, EtcdError
 
-MEMBER_SECONDS, RETURN_SECONDS = 600.0, 60.0
+MAINTENANCE_TIMEOUT, TRANSFER_TIMEOUT = 600.0, 60.0
 
 
 def defragment() -> dict[str, Any]:
     """Defragment all members if this node is the leader. Return the sizes of their files before and after.
 
     If a member has reached its space quota, first compact the old revisions, which are otherwise kept for an hour.
-    Finally, clear the space alarms, because the cluster refuses writes as long as one is active.
+    Finally, clear the space alarms, because the cluster refuses writes as long as an alarm is active.
     """
     settings = read_json(SETTINGS)
-    here = Client(settings, settings["node"])
-    if not here.leads():
+    local = Client(settings, settings["node"])
+    if not local.is_leader():
         return {}
     others = [Client(settings, node) for node in settings["addresses"] if node != settings["node"]]
     sizes = {}
-    here.log_in()
-    if alarms(here):
-        remove_old_values(here)
-    for member in (*others, here):
-        refuse_if_one_is_down(settings)
+    local.log_in()
+    if space_alarms(local):
+        compact_revisions(local)
+    for member in (*others, local):
+        refuse_if_member_down(settings)
         member.log_in()
-        if member is here:
-            hand_over(here)
-        before = member.size()
-        member.call("maintenance/defragment", MEMBER_SECONDS)
-        sizes[member.node] = {"bytes_before": before, "bytes_after": member.size()}
-    end_alarms(here)
+        if member is local:
+            transfer_leadership(local)
+        size_before = member.size()
+        member.call("maintenance/defragment", MAINTENANCE_TIMEOUT)
+        sizes[member.node] = {"bytes_before": size_before, "bytes_after": member.size()}
+    clear_alarms(local)
     return sizes
 
 
-def refuse_if_one_is_down(settings: Mapping[str, Any]) -> None:
-    """Raise RefusedError if a member is down, because defragmenting would take a second member out."""
+def refuse_if_member_down(settings: Mapping[str, Any]) -> None:
+    """Raise RefusedError if a member is down, because defragmenting would block a second member."""
     if down := [node for node in settings["addresses"] if not Client(settings, node).has_quorum()]:
-        raise RefusedError(f"not defragmented, because etcd does not work on {', '.join(down)}")
+        raise RefusedError(f"not defragmented, because etcd is not healthy on {', '.join(down)}")
 
 
-def hand_over(here: Client) -> None:
-    """Transfer the leadership to another member. Raises RefusedError if none takes over."""
-    own = here.call("maintenance/status")["header"]["member_id"]
-    other = next(member["ID"] for member in here.call("cluster/member/list")["members"] if member["ID"] != own)
-    here.call("maintenance/transfer-leadership", targetID=other)
-    why = "not defragmented, because no other etcd member can lead"
-    wait_for(lambda: not here.leads() and here.has_quorum(), RETURN_SECONDS, why)
+def transfer_leadership(local: Client) -> None:
+    """Transfer the leadership to another member. Raises RefusedError if no member takes over."""
+    own_id = local.call("maintenance/status")["header"]["member_id"]
+    target_id = next(
+        member["ID"] for member in local.call("cluster/member/list")["members"] if member["ID"] != own_id
+    )
+    local.call("maintenance/transfer-leadership", targetID=target_id)
+    failure = "not defragmented, because no other etcd member became the leader"
+    wait_for(lambda: not local.is_leader() and local.has_quorum(), TRANSFER_TIMEOUT, failure)
 
 
-def alarms(here: Client) -> list[dict[str, Any]]:
-    """Return the alarms of members whose file is full."""
-    found: list[dict[str, Any]] = here.call("maintenance/alarm", action="GET").get("alarms", [])
-    return [alarm for alarm in found if alarm["alarm"] == "NOSPACE"]
+def space_alarms(local: Client) -> list[dict[str, Any]]:
+    """Return the NOSPACE alarms. etcd raises one for each member that has reached its space quota."""
+    all_alarms: list[dict[str, Any]] = local.call("maintenance/alarm", action="GET").get("alarms", [])
+    return [alarm for alarm in all_alarms if alarm["alarm"] == "NOSPACE"]
 
 
-def remove_old_values(here: Client) -> None:
+def compact_revisions(local: Client) -> None:
     """Discard the old revisions of all keys. Ignore errors, such as "already compacted"."""
     with suppress(EtcdError):
-        revision = here.call("maintenance/status")["header"]["revision"]
-        here.call("kv/compaction", MEMBER_SECONDS, revision=revision, physical=True)
+        revision = local.call("maintenance/status")["header"]["revision"]
+        local.call("kv/compaction", MAINTENANCE_TIMEOUT, revision=revision, physical=True)
 
 
-def end_alarms(here: Client) -> None:
-    """End the alarms of members whose file was full. They are raised again if there is still no space."""
-    for alarm in alarms(here):
-        here.call("maintenance/alarm", action="DEACTIVATE", memberID=alarm["memberID"], alarm=alarm["alarm"])
+def clear_alarms(local: Client) -> None:
+    """Clear the NOSPACE alarms. etcd raises an alarm again if the member still has no space."""
+    for alarm in space_alarms(local):
+        local.call("maintenance/alarm", action="DEACTIVATE", memberID=alarm["memberID"], alarm=alarm["alarm"])

@@ -3,7 +3,7 @@
   look                 report the state of this node
   begin                start a new cluster together with all other nodes
   start                start this member with its existing data
-  withdraw             remove this node, which lost its data, from the members
+  withdraw             remove this node from the member list after it has lost its data
   join                 add this node to the cluster
   trim                 remove the members that are not in the topology
   accounts [--check]   update the accounts; with --check, only list the changes
@@ -11,7 +11,7 @@
   status               report the state of this member for `cluster status`
   healthy              fail unless this member reaches a majority
   leads                fail unless this member is the leader
-  defragment           defragment all members, if this one is the leader
+  defragment           if this member is the leader, defragment all members
 
 The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
@@ -19,25 +19,25 @@ The result is JSON. On failure, the program prints the reason and exits with cod
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 from cluster_node.etcd import accounts, defragment, membership, server, status
 
 STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
-    "look": membership.look,
-    "begin": membership.begin,
+    "look": membership.inspect_node,
+    "begin": membership.start_new_cluster,
     "start": membership.start,
     "withdraw": membership.withdraw,
     "join": membership.join,
-    "trim": membership.trim,
+    "trim": membership.remove_former_members,
     "accounts": accounts.update,
     "retire": server.retire,
-    "status": status.status,
-    "healthy": status.healthy,
-    "leads": status.leads,
+    "status": status.member_status,
+    "healthy": status.check_healthy,
+    "leads": status.check_leader,
     "defragment": defragment.defragment,
 }
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
-    execute(__doc__, STEPS)
+    """Execute the step that the command line names."""
+    run_step(__doc__, STEPS)

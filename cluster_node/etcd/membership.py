@@ -1,7 +1,7 @@
-"""The members of the cluster: how this node starts, joins and leaves.
+"""Manage this node's membership: start a new cluster, join an existing cluster, or leave it.
 
-etcd refuses a membership change that could cost the majority, and any change for a few seconds after another one
-(etcd's documentation, "Runtime reconfiguration").
+etcd refuses a membership change if the cluster could lose its majority. After each change, etcd also refuses
+further changes for a few seconds (etcd's documentation, "Runtime reconfiguration").
 """
 
 from collections.abc import Mapping, Sequence
@@ -14,25 +14,25 @@ from cluster_node.etcd import server
 from cluster_node.etcd.client import SETTINGS, Client, EtcdError
 
 Member = Mapping[str, Any]
-CHANGE_SECONDS, COPY_SECONDS = 30.0, 1800.0
-PERIOD = 0.5
+CHANGE_TIMEOUT, COPY_TIMEOUT = 30.0, 1800.0
+POLL_INTERVAL = 0.5
 
 
-def look() -> dict[str, Any]:
+def inspect_node() -> dict[str, Any]:
     """Return the state of this node, and whether it finds a cluster with a majority.
 
     The result has the keys:
-        holds: Whether this node has the data of a member.
-        votes: Whether this node works as a voting member.
+        has_member_data: Whether this node has the data of a member.
+        votes: Whether this node is a healthy voting member.
         cluster: Whether any node reaches a majority.
         former: Whether the cluster has members that are not in the topology.
     """
     settings = read_json(SETTINGS)
-    cluster = working_member(settings)
+    cluster = find_healthy_member(settings)
     if cluster is None:
-        holds = server.has_data() and not server.INCOMPLETE.exists()
-        return {"holds": holds, "votes": False, "cluster": False, "former": False}
-    is_unfinished = server.FIRST_START.exists() or server.INCOMPLETE.exists()
+        has_member_data = server.has_data() and not server.INCOMPLETE_MARKER.exists()
+        return {"holds": has_member_data, "votes": False, "cluster": False, "former": False}
+    is_unfinished = server.FIRST_START_FILE.exists() or server.INCOMPLETE_MARKER.exists()
     return {
         "holds": server.has_data() and bool(own_entry(cluster)),
         "votes": cluster.node == settings["node"] and not is_unfinished,
@@ -41,8 +41,8 @@ def look() -> dict[str, Any]:
     }
 
 
-def working_member(settings: Mapping[str, Any]) -> Client | None:
-    """Return a client of a member that reaches a majority, preferably this node, or None if there is none."""
+def find_healthy_member(settings: Mapping[str, Any]) -> Client | None:
+    """Return a client for a member that reaches a majority, preferably this node, or None if no member does."""
     for node in sorted(settings["addresses"], key=lambda name: name != settings["node"]):
         client = Client(settings, node)
         if client.has_quorum():
@@ -51,67 +51,68 @@ def working_member(settings: Mapping[str, Any]) -> Client | None:
 
 
 def log_in(settings: Mapping[str, Any]) -> Client:
-    """Return a client that is logged in to a working member. Raises RefusedError if none appears in time."""
-    why = "no node sees a majority of the cluster. Start the nodes that have its data"
-    cluster = wait_for(lambda: working_member(settings), CHANGE_SECONDS, why, PERIOD)
+    """Return a client that is logged in to a healthy member. Raises RefusedError if none is found in time."""
+    failure = "no node reaches a majority of the cluster. Start the nodes that have the cluster's data"
+    cluster = wait_for(lambda: find_healthy_member(settings), CHANGE_TIMEOUT, failure, POLL_INTERVAL)
     cluster.log_in()
     return cluster
 
 
-def begin() -> None:
+def start_new_cluster() -> None:
     """Start a new cluster together with all other nodes."""
     settings = read_json(SETTINGS)
     server.set_aside()
     server.FOLDER.mkdir(exist_ok=True)
-    server.INCOMPLETE.touch()
+    server.INCOMPLETE_MARKER.touch()
     urls = {name: server.peer_url(address) for name, address in settings["addresses"].items()}
-    server.start_first(settings, urls, "new")
+    server.start_without_data(settings, urls, "new")
     server.wait_for_majority(settings)
-    server.FIRST_START.unlink()
-    server.INCOMPLETE.unlink()
+    server.FIRST_START_FILE.unlink()
+    server.INCOMPLETE_MARKER.unlink()
 
 
 def start() -> None:
-    """Start this member with its data, and wait until it votes."""
+    """Start this member with its data, and wait until it is a voting member."""
     settings = read_json(SETTINGS)
     data_unit.start(server.UNIT)
     server.wait_for_majority(settings)
-    server.end_first_start(settings)
-    server.INCOMPLETE.unlink(missing_ok=True)  # left by an interrupted `begin`; it marks the data as disposable
+    server.finish_first_start(settings)
+    # An interrupted `start_new_cluster` leaves this file behind. Remove it, or the data would count as disposable.
+    server.INCOMPLETE_MARKER.unlink(missing_ok=True)
 
 
 def withdraw() -> None:
-    """Remove this node from the members. It lost its data, so it lacks writes that it acknowledged."""
+    """Remove this node from the member list. The node lost its data, so it lacks writes that it acknowledged."""
     settings = read_json(SETTINGS)
-    remove_one(settings, own_entry(log_in(settings)))
+    remove_one_member(settings, own_entry(log_in(settings)))
 
 
 def join() -> dict[str, Any]:
-    """Add this node to the cluster. If there are members that are not in the topology, it replaces one.
+    """Add this node to the cluster. If some members are not in the topology, this node replaces one of them.
 
-    In the result, `aside` is the path to which old data was moved, or "" if there was none.
+    In the result, `old_data_path` is the path to which old data was moved, or "" if there was none.
     """
     settings = read_json(SETTINGS)
-    aside = server.set_aside()
-    remove_one(settings, former_members(log_in(settings)))
+    old_data_path = server.set_aside()
+    remove_one_member(settings, former_members(log_in(settings)))
     url = server.peer_url(settings["addresses"][settings["node"]])
-    added = change(settings, "add", [{"peerURLs": [url]}])
+    added = change_membership(settings, "add", [{"peerURLs": [url]}])
     urls = {member.get("name") or settings["node"]: member["peerURLs"][0] for member in added["members"]}
-    server.start_first(settings, urls, "existing")
-    server.wait_for_majority(settings, COPY_SECONDS)
-    server.end_first_start(settings)
-    return {"aside": aside}
+    server.start_without_data(settings, urls, "existing")
+    server.wait_for_majority(settings, COPY_TIMEOUT)
+    server.finish_first_start(settings)
+    return {"aside": old_data_path}
 
 
-def trim() -> dict[str, Any]:
+def remove_former_members() -> dict[str, Any]:
     """Remove the members that are not in the topology, and return their names."""
     settings, removed = read_json(SETTINGS), []
     while former := former_members(log_in(settings)):
-        removed.append(remove_one(settings, former))
+        removed.append(remove_one_member(settings, former))
     return {"removed": removed}
 
 
-def members(cluster: Client) -> list[Member]:
+def list_members(cluster: Client) -> list[Member]:
     """Return all members."""
     listed: list[Member] = cluster.call("cluster/member/list")["members"]
     return listed
@@ -120,44 +121,47 @@ def members(cluster: Client) -> list[Member]:
 def own_entry(cluster: Client) -> list[Member]:
     """Return a list with this node's member entry, or an empty list if this node is not a member."""
     url = server.peer_url(cluster.settings["addresses"][cluster.settings["node"]])
-    return [member for member in members(cluster) if url in member["peerURLs"]]
+    return [member for member in list_members(cluster) if url in member["peerURLs"]]
 
 
 def former_members(cluster: Client) -> list[Member]:
     """Return the members that are not in the topology."""
-    wanted = {server.peer_url(address) for address in cluster.settings["addresses"].values()}
-    return [member for member in members(cluster) if not wanted & set(member["peerURLs"])]
+    expected_urls = {server.peer_url(address) for address in cluster.settings["addresses"].values()}
+    return [member for member in list_members(cluster) if not expected_urls & set(member["peerURLs"])]
 
 
-def remove_one(settings: Mapping[str, Any], unwanted: Sequence[Member]) -> str:
-    """Remove one of the unwanted members, and return its name, or "" if there are none.
+def remove_one_member(settings: Mapping[str, Any], unwanted: Sequence[Member]) -> str:
+    """Remove one of the unwanted members, and return its name. If `unwanted` is empty, return "".
 
-    The unwanted members are tried in turn: while some members are down, etcd can refuse to remove a running one.
+    The unwanted members are tried one by one, because etcd can refuse to remove a running member while other
+    members are down.
     """
     if not unwanted:
         return ""
-    left = change(settings, "remove", [{"ID": member["ID"]} for member in unwanted])["members"]
-    gone = next(member for member in unwanted if member["ID"] not in {each["ID"] for each in left})
-    return str(gone.get("name", "a member that never started"))
+    remaining = change_membership(settings, "remove", [{"ID": member["ID"]} for member in unwanted])["members"]
+    removed = next(member for member in unwanted if member["ID"] not in {entry["ID"] for entry in remaining})
+    return str(removed.get("name", "a member that never started"))
 
 
-def change(settings: Mapping[str, Any], what: str, choices: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    """Try the alternative changes in `choices` until etcd accepts one, and return its answer.
+def change_membership(
+    settings: Mapping[str, Any], action: str, choices: Sequence[Mapping[str, Any]]
+) -> dict[str, Any]:
+    """Try the alternative changes in `choices` until etcd accepts one, and return etcd's response.
 
-    Raises RefusedError if none is accepted. A change that gets no answer is not repeated, because it may have been
-    made; the next run continues from there.
+    Raises RefusedError if none is accepted. A change that gets no response is not repeated, because etcd may have
+    made it. The next run continues from the state that it finds.
     """
     refusals: list[str] = []
 
-    def accepted() -> dict[str, Any] | None:
+    def try_changes() -> dict[str, Any] | None:
         cluster = log_in(settings)
         for fields in choices:
             try:
-                return cluster.call(f"cluster/member/{what}", CHANGE_SECONDS, **fields)
+                return cluster.call(f"cluster/member/{action}", CHANGE_TIMEOUT, **fields)
             except EtcdError as error:
                 if error.code < 0:
                     raise
                 refusals.append(str(error))
         return None
 
-    return wait_for(accepted, CHANGE_SECONDS, lambda: refusals[-1], PERIOD)
+    return wait_for(try_changes, CHANGE_TIMEOUT, lambda: refusals[-1], POLL_INTERVAL)

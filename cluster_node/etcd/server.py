@@ -1,4 +1,4 @@
-"""The etcd server of this node: its data directory, and its first start."""
+"""Manage this node's etcd server: its data directory and its first start."""
 
 import os
 from collections.abc import Mapping
@@ -10,22 +10,23 @@ from cluster_node.base.commands import run
 from cluster_node.base.files import write_atomically
 from cluster_node.etcd.client import PEER_PORT, Client
 
-UNIT, DEFRAGMENT = "etcd", "cluster-etcd-defragment.timer"
+UNIT, DEFRAGMENT_TIMER = "etcd", "cluster-etcd-defragment.timer"
 FOLDER = Path("/var/lib/cluster-etcd")
-DATA = FOLDER / "data"
+DATA_DIR = FOLDER / "data"
 # This file exists until a new cluster has started for the first time. Until then, the cluster has no accounts, and
-# no application has used it.
-INCOMPLETE = FOLDER / "incomplete"
-# The unit starts only if data or this file exists. That keeps a node without data from starting a new cluster.
-FIRST_START = Path("/run/cluster/etcd.env")
-START_SECONDS, DEFRAGMENT_SECONDS = 60.0, 600.0
+# no application has used it, so its data can be discarded.
+INCOMPLETE_MARKER = FOLDER / "incomplete"
+# The unit starts only if the node has data or this file exists, so a node without data cannot start a new
+# cluster by accident.
+FIRST_START_FILE = Path("/run/cluster/etcd.env")
+START_TIMEOUT, DEFRAGMENT_TIMEOUT = 60.0, 600.0
 # Attempts are short, because a request sent without a majority stays blocked even after the majority is back.
-ATTEMPT_SECONDS = 2.0
+ATTEMPT_TIMEOUT = 2.0
 
 
 def has_data() -> bool:
     """Return whether this node has the data of a member."""
-    return (DATA / "member/wal").is_dir()
+    return (DATA_DIR / "member/wal").is_dir()
 
 
 def peer_url(address: str) -> str:
@@ -33,21 +34,21 @@ def peer_url(address: str) -> str:
     return f"https://{address}:{PEER_PORT}"
 
 
-def start_first(settings: Mapping[str, Any], members: Mapping[str, str], state: str) -> None:
+def start_without_data(settings: Mapping[str, Any], members: Mapping[str, str], state: str) -> None:
     """Start the server without data.
 
     A member that joins has no space quota at first. It replays old writes whose space the other members have
-    already freed, so it could reach the quota. That would stop writes in the whole cluster.
+    already freed, so it could reach the quota, which would stop writes in the whole cluster.
 
     Args:
         members: The peer URL of each member, by name.
         state: "new" to form a new cluster, or "existing" to join one.
     """
     initial = ",".join(f"{name}={url}" for name, url in members.items())
-    FOLDER.mkdir(exist_ok=True)  # the sandbox of the unit needs it
-    os.makedirs(FIRST_START.parent, exist_ok=True)
+    FOLDER.mkdir(exist_ok=True)  # the unit's sandbox requires this directory
+    os.makedirs(FIRST_START_FILE.parent, exist_ok=True)
     write_atomically(
-        FIRST_START,
+        FIRST_START_FILE,
         f"ETCD_INITIAL_CLUSTER={initial}\nETCD_INITIAL_CLUSTER_STATE={state}\n"
         f"ETCD_INITIAL_CLUSTER_TOKEN={settings['cluster']}\n"
         + ("ETCD_QUOTA_BACKEND_BYTES=-1\n" if state == "existing" else ""),
@@ -55,23 +56,23 @@ def start_first(settings: Mapping[str, Any], members: Mapping[str, str], state: 
     data_unit.start(UNIT)
 
 
-def end_first_start(settings: Mapping[str, Any]) -> None:
+def finish_first_start(settings: Mapping[str, Any]) -> None:
     """Defragment a new member to free the space of the replayed writes, then restart it with its quota."""
-    if FIRST_START.exists():
-        here = Client(settings, settings["node"])
-        here.log_in()
-        here.call("maintenance/defragment", DEFRAGMENT_SECONDS)
-        FIRST_START.unlink()
+    if FIRST_START_FILE.exists():
+        client = Client(settings, settings["node"])
+        client.log_in()
+        client.call("maintenance/defragment", DEFRAGMENT_TIMEOUT)
+        FIRST_START_FILE.unlink()
         run("systemctl", "stop", UNIT)
         data_unit.start(UNIT)
         wait_for_majority(settings)
 
 
-def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_SECONDS) -> None:
-    """Wait until this node votes in a cluster with a majority. Raises RefusedError with the last log lines."""
-    here = Client(settings, settings["node"])
-    why = "etcd found no majority of its cluster"
-    data_unit.wait_until_votes(UNIT, lambda: here.has_quorum(ATTEMPT_SECONDS), seconds, why)
+def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_TIMEOUT) -> None:
+    """Wait until this node is a voting member and has a majority. Raises RefusedError with the last log lines."""
+    client = Client(settings, settings["node"])
+    failure = "etcd did not reach a majority of its cluster"
+    data_unit.wait_until_voting(UNIT, lambda: client.has_quorum(ATTEMPT_TIMEOUT), seconds, failure)
 
 
 def retire(state: str = "") -> None:
@@ -79,12 +80,12 @@ def retire(state: str = "") -> None:
 
     `state` is "stopped" if etcd has already exited and systemd is waiting for this program.
     """
-    data_unit.retire(UNIT, DATA, DEFRAGMENT, stopped=state == "stopped")
+    data_unit.retire(UNIT, DATA_DIR, DEFRAGMENT_TIMER, stopped=state == "stopped")
 
 
 def set_aside() -> str:
-    """Stop the server and rename its data. Return the new path; empty if there is no data."""
-    aside = data_unit.set_aside(UNIT, DATA)
-    FIRST_START.unlink(missing_ok=True)
-    INCOMPLETE.unlink(missing_ok=True)
-    return aside
+    """Stop the server and rename its data. Return the new path, or "" if there is no data."""
+    new_path = data_unit.set_aside(UNIT, DATA_DIR)
+    FIRST_START_FILE.unlink(missing_ok=True)
+    INCOMPLETE_MARKER.unlink(missing_ok=True)
+    return new_path

@@ -1,4 +1,4 @@
-"""A temporary etcd server on a restored snapshot. It listens only on a Unix socket."""
+"""Run a temporary etcd server on a restored snapshot. The server listens only on a Unix socket."""
 
 import base64
 import hashlib
@@ -11,15 +11,15 @@ import subprocess
 import time
 from pathlib import Path
 
-from cluster_node.base.commands import run, stop
+from cluster_node.base.commands import run, stop_process
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for_start
 from cluster_node.etcd.client import ROOT, Client, EtcdError, encoded
 
-DATA, KEY, LOG = "restored", "key", "log"  # in the directory of the snapshot
+DATA, KEY, LOG = "restored", "key", "log"  # names in the snapshot's directory
 SOCKET, PEER = "client:1", "peer:1"  # etcd requires a port number, which becomes part of the socket's name
-START_SECONDS, STOP_SECONDS = 300.0, 60.0
-MOST_CHANGES = 1_000_000  # highest auth revision that `log_in` tries
+START_TIMEOUT, STOP_TIMEOUT = 300.0, 60.0
+MAX_AUTH_REVISION = 1_000_000  # highest auth revision that `log_in` tries
 
 
 class SocketConnection(http.client.HTTPConnection):
@@ -47,7 +47,7 @@ class SocketClient(Client):
 
 
 class TemporaryServer:
-    """Runs a server on a snapshot until the end of the block, and provides a client with all rights."""
+    """Runs a server on a snapshot until the `with` block ends, and provides a client logged in as root."""
 
     def __init__(self, folder: str, snapshot: str) -> None:
         self.folder, self.snapshot, self.key = Path(folder), snapshot, secrets.token_hex()
@@ -60,26 +60,26 @@ class TemporaryServer:
             "listen-client-urls": f"unix://{SOCKET}", "advertise-client-urls": f"unix://{SOCKET}",
             "listen-peer-urls": f"unix://{PEER}", "auth-token": f"jwt,sign-method=HS256,priv-key={KEY},ttl=1h",
         }  # fmt: skip
-        words = [f"--{name}={value}" for name, value in options.items()]
+        args = [f"--{name}={value}" for name, value in options.items()]
         self.process = subprocess.Popen(
-            ["etcd", *words], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
+            ["etcd", *args], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
         )
         client = SocketClient(f"{self.folder}/{SOCKET}")
-        wait_for_start(self.process, client.has_quorum, START_SECONDS, self.why_not_started)
+        wait_for_start(self.process, client.has_quorum, START_TIMEOUT, self.describe_start_failure)
         self.log_in(client)
         return client
 
     def __exit__(self, *_: object) -> None:
-        stop(self.process, STOP_SECONDS)
+        stop_process(self.process, STOP_TIMEOUT)
 
     def log_in(self, client: Client) -> None:
         """Log in as root with a token that is signed with the key of this server, so no password is needed.
 
         The token must name the current auth revision (the number of changes to accounts). No request returns that
-        number, so the numbers 1, 2, 3, ... are tried in turn.
+        number, so the numbers 1, 2, 3, ... are tried one by one.
         """
-        for changes in range(1, MOST_CHANGES):
-            client.token = signed_token(self.key, changes)
+        for auth_revision in range(1, MAX_AUTH_REVISION):
+            client.token = signed_token(self.key, auth_revision)
             try:
                 client.call("kv/range", key=encoded("health"))
             except EtcdError as error:
@@ -87,32 +87,32 @@ class TemporaryServer:
                     raise
             else:
                 return
-        raise RefusedError("the temporary server accepts no login")
+        raise RefusedError("cannot log in to the temporary server")
 
-    def why_not_started(self) -> str:
+    def describe_start_failure(self) -> str:
         """Return why the server did not start, with the last line of its log."""
         log = self.folder / LOG
         lines = log.read_text(encoding="utf-8", errors="replace").splitlines() if log.exists() else []
         return f"etcd does not start on the snapshot: {lines[-1] if lines else 'it wrote no log'}"
 
 
-def restore(snapshot: str, data: str, *options: str) -> None:
+def restore(snapshot: str, data_dir: str, *options: str) -> None:
     """Create a data directory from a snapshot. Raises RefusedError if the snapshot is damaged."""
-    words = ("snapshot", "restore", snapshot, f"--data-dir={data}", *options)
+    args = ("snapshot", "restore", snapshot, f"--data-dir={data_dir}", *options)
     try:
-        run("env", "ETCDCTL_API=3", "etcdctl", *words)
+        run("env", "ETCDCTL_API=3", "etcdctl", *args)
     except RefusedError as error:
         raise RefusedError(f"the snapshot cannot be used: {str(error).splitlines()[-1]}") from error
 
 
-def signed_token(key: str, changes: int) -> str:
-    """Return a JSON Web Token for root (RFC 7519). `changes` is etcd's auth revision."""
-    claims = {"username": ROOT, "revision": changes, "exp": int(time.time()) + 3600}
-    content = ".".join(url_encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
+def signed_token(key: str, auth_revision: int) -> str:
+    """Return a JSON Web Token for root (RFC 7519) that names the given auth revision."""
+    claims = {"username": ROOT, "revision": auth_revision, "exp": int(time.time()) + 3600}
+    content = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
     signature = hmac.new(key.encode(), content.encode(), hashlib.sha256).digest()
-    return f"{content}.{url_encoded(signature)}"
+    return f"{content}.{base64url(signature)}"
 
 
-def url_encoded(data: bytes) -> str:
+def base64url(data: bytes) -> str:
     """Encode a part of a token as base64url without padding."""
     return base64.urlsafe_b64encode(data).rstrip(b"=").decode()

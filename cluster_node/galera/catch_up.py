@@ -3,9 +3,9 @@
 In rare cases, MariaDB recovers a position that is one transaction behind its data. The node then receives
 that transaction again, fails on it, and leaves the group as inconsistent. Its server keeps running.
 
-This program runs while the server starts. If that happens, it sets the data aside and restarts the server, which
-then fetches a full copy. It does nothing after a normal shutdown, after a full copy, or once the node is synced.
-In those cases, a person should look for the cause.
+This program runs while the server starts. If the node becomes inconsistent, the program sets the data aside and
+restarts the server, which then fetches a full copy. The program does nothing after a normal shutdown, after a full
+copy, or once the node is synced. If the node becomes inconsistent in those cases, a person should investigate.
 """
 
 import os
@@ -16,15 +16,15 @@ import sys
 import time
 from pathlib import Path
 
-from cluster_node.base.commands import output
+from cluster_node.base.commands import command_output
 from cluster_node.galera.state import CLIENT, INCONSISTENT, STATE_FILE
 
 # A server saves its position only when it stops normally. A UUID of zeros means that the data is unusable.
-CRASHED = re.compile(r"^uuid: +(?!0{8}-0{4}-)\S+\nseqno: +-1$", re.MULTILINE)
+CRASHED_STATE = re.compile(r"^uuid: +(?!0{8}-0{4}-)\S+\nseqno: +-1$", re.MULTILINE)
 QUERY = "SHOW STATUS LIKE 'wsrep_local_state_comment'; SHOW VARIABLES LIKE 'pid_file'"
 INTERVAL = 1.0  # seconds between two queries
-DATA = Path(STATE_FILE).parent
-ASIDE = "cluster-aside"  # inside the data directory, because the user mysql cannot rename that directory
+DATA_DIR = Path(STATE_FILE).parent
+ASIDE_DIR = "cluster-aside"  # inside the data directory, because the user mysql cannot rename that directory
 SPACE_FACTOR = 1.5  # free space that a full copy needs, as a multiple of the size of the old data
 
 
@@ -32,44 +32,47 @@ def main() -> None:
     """Wait until a crashed node is synced. If it becomes inconsistent instead, restart it without data."""
     if not has_crashed():
         return
-    while (server := server_state()).get("wsrep_local_state_comment") not in ("Synced", INCONSISTENT):
+    while (status := server_state()).get("wsrep_local_state_comment") not in ("Synced", INCONSISTENT):
         time.sleep(INTERVAL)
-    if server["wsrep_local_state_comment"] == INCONSISTENT:
+    if status["wsrep_local_state_comment"] == INCONSISTENT:
         print("the server could not catch up after its crash", flush=True)
-        kept = restart_without_data(int(Path(server["pid_file"]).read_text()))
-        print(f"restarted the server to fetch a full copy; the old data is in {kept}")
+        old_data = restart_without_data(int(Path(status["pid_file"]).read_text()))
+        print(f"restarted the server to fetch a full copy; the old data is in {old_data}")
 
 
 def has_crashed() -> bool:
     """Return whether the node has usable data, and its server did not stop normally."""
-    path = DATA / "grastate.dat"
-    return path.exists() and bool(CRASHED.search(path.read_text(encoding="ascii", errors="replace")))
+    path = DATA_DIR / "grastate.dat"
+    return path.exists() and bool(CRASHED_STATE.search(path.read_text(encoding="ascii", errors="replace")))
 
 
 def server_state() -> dict[str, str]:
-    """Return the results of QUERY by name; empty if the server does not answer."""
-    rows = (line.partition("\t") for line in output(*CLIENT, QUERY).splitlines())
+    """Return the results of QUERY by name. The dictionary is empty if the server does not respond."""
+    rows = (line.partition("\t") for line in command_output(*CLIENT, QUERY).splitlines())
     return {name: value for name, _, value in rows}
 
 
 def restart_without_data(pid: int) -> Path:
     """Set the data aside and kill the server. Return the new path of the data.
 
-    If the data cannot be kept, exit with an error and leave the server running, because a full copy deletes it.
+    If the data cannot be set aside, exit with an error and leave the server running, because a full copy would
+    delete the data.
     """
-    entries = [path for path in DATA.iterdir() if path.name not in (ASIDE, "lost+found")]
+    entries = [path for path in DATA_DIR.iterdir() if path.name not in (ASIDE_DIR, "lost+found")]
     size = sum(path.lstat().st_blocks * 512 for entry in entries for path in (entry, *entry.rglob("*")))
-    if shutil.disk_usage(DATA).free < size * SPACE_FACTOR:
-        sys.exit(f"{DATA} has no room for both the old data and a copy: free disk space, then run `cluster up`")
-    kept = DATA / ASIDE / time.strftime("before-%Y%m%dT%H%M%S")
+    if shutil.disk_usage(DATA_DIR).free < size * SPACE_FACTOR:
+        sys.exit(
+            f"{DATA_DIR} has no room for both the old data and a copy: free disk space, then run `cluster up`"
+        )
+    old_data = DATA_DIR / ASIDE_DIR / time.strftime("before-%Y%m%dT%H%M%S")
     os.kill(pid, signal.SIGSTOP)  # a running server could crash on a missing file, and restart too early
     try:
-        move_all(entries, kept)
+        move_all(entries, old_data)
     except OSError as error:
         os.kill(pid, signal.SIGCONT)
         sys.exit(f"cannot set the old data aside ({error}): run `cluster up`")
-    os.kill(pid, signal.SIGKILL)  # systemd restarts it after a signal
-    return kept
+    os.kill(pid, signal.SIGKILL)  # systemd restarts a server that a signal has killed
+    return old_data
 
 
 def move_all(entries: list[Path], target: Path) -> None:
@@ -80,6 +83,6 @@ def move_all(entries: list[Path], target: Path) -> None:
             entry.rename(target / entry.name)
     except OSError:
         for moved in list(target.iterdir()):
-            moved.rename(DATA / moved.name)
+            moved.rename(DATA_DIR / moved.name)
         target.rmdir()
         raise

@@ -1,42 +1,43 @@
-"""Stop a Galera server from starting if it would form a second group.
+"""Prevent a Galera server from starting if it would form a second group.
 
-A node that crashed as the only member of its group forms that group again at once, without asking other nodes.
-If `cluster recover --without` has started the others in the meantime, both groups would accept writes.
+A node that crashed as the only member of its group forms that group again at once, without contacting other nodes.
+If `cluster recover --without` has started the other nodes in the meantime, both groups would accept writes.
 
-Usage: galera-second-group [ADDRESS ...]   the other nodes with data
+Usage: galera-second-group [ADDRESS ...]   the addresses of the other nodes that hold data
 """
 
 import socket
 import sys
 
-from cluster_node.galera.reform import DATA, PORT
+from cluster_node.galera.reform import DATA_DIR, PORT
 
 TIMEOUT = 1.0  # seconds to wait for another node
 REFUSAL = (
-    "[ERROR] This node crashed as the only member of its group, but the server now runs on {others}. It was not "
-    "started, because it would form a second group. If the others accept writes, move the files in {data} "
-    "elsewhere, then run `cluster up`. Otherwise, run `cluster recover`."
+    "[ERROR] This node crashed as the only member of its group, but a server now runs on {others}. This node's "
+    "server was not started, because it would form a second group. If the other nodes accept writes, move the "
+    "files in {data} elsewhere, then run `cluster up`. Otherwise, run `cluster recover`."
 )
 
 
 def main() -> None:
     """Exit with an error if this node was the only member, and the server of another node has started since."""
-    if was_alone() and (started := [each for each in sys.argv[1:] if has_started(each)]):
-        sys.exit(REFUSAL.format(others=", ".join(started), data=DATA))
+    if was_alone() and (started := [address for address in sys.argv[1:] if has_started(address)]):
+        sys.exit(REFUSAL.format(others=", ".join(started), data=DATA_DIR))
 
 
 def was_alone() -> bool:
     """Return whether the last group had one member. Galera deletes the list of members when it stops cleanly."""
     try:
-        return (DATA / "gvwstate.dat").read_bytes().count(b"\nmember: ") == 1
+        return (DATA_DIR / "gvwstate.dat").read_bytes().count(b"\nmember: ") == 1
     except FileNotFoundError:
         return False
 
 
 def has_started(address: str) -> bool:
-    """Return whether the server of a node runs, and no longer waits for its group.
+    """Return whether a node's server is running and is not waiting for its group.
 
-    The server listens on the TCP port. While it waits, reform.py also listens on the UDP port.
+    The server listens on the TCP port. reform.py listens on the UDP port only while the server waits, so a
+    refused UDP probe means that the wait is over.
     """
     try:
         socket.create_connection((address, PORT), TIMEOUT).close()

@@ -1,1 +1,1 @@
-"""Manage shares on GlusterFS. A share is a replicated volume, and a "copy" of a share is one of its bricks."""
+"""Manage shares on GlusterFS. A share is a replicated volume, and each of its nodes stores one brick."""

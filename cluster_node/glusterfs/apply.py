@@ -5,86 +5,90 @@ from contextlib import suppress
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
-from cluster_node.glusterfs.changes import PROBE, REPLACE, Change, changes
+from cluster_node.glusterfs.changes import PROBE, REPLACE, Change, plan_changes
 from cluster_node.glusterfs.command import gluster
-from cluster_node.glusterfs.copies import incomplete
-from cluster_node.glusterfs.pool import connected, members
+from cluster_node.glusterfs.copies import offline_obstacle
+from cluster_node.glusterfs.pool import connected_members, list_members
 from cluster_node.glusterfs.settings import Settings
-from cluster_node.glusterfs.volumes import volumes
+from cluster_node.glusterfs.volumes import list_volumes
 
-ROUNDS = 20  # limit of rounds of changes; a new share needs three rounds
-HEAL_SECONDS, JOIN_SECONDS = 120, 30
-EXISTS, USED = "already exists", "already part of a volume"
+MAX_ROUNDS = 20  # changes are made in rounds, because one can enable another; a new share needs three rounds
+HEAL_TIMEOUT, JOIN_TIMEOUT = 120, 30
+EXISTS_ERROR, BRICK_IN_USE_ERROR = "already exists", "already part of a volume"
 
 
-def needed(settings: Settings) -> list[Change]:
+def pending_changes(settings: Settings) -> list[Change]:
     """Return the changes that are possible now."""
-    return list(changes(settings, {settings.address, *members()}, volumes()))
+    return list(plan_changes(settings, {settings.address, *list_members()}, list_volumes()))
 
 
 def list_changes(settings: Settings) -> None:
     """Print what would be changed."""
-    for text, _ in needed(settings):
-        print(text)
+    for description, _ in pending_changes(settings):
+        print(description)
 
 
 def apply(settings: Settings) -> None:
     """Make all changes, and print them."""
-    for _ in range(ROUNDS):
-        found = needed(settings)
-        if not found:
+    for _ in range(MAX_ROUNDS):
+        pending = pending_changes(settings)
+        if not pending:
             return
-        for change in found:
-            if refusal := make(change):
+        for change in pending:
+            if refusal := apply_change(change):
                 break
-    raise RefusedError(f"cannot {found[0][0]}: {refusal or 'the change has no effect'}")
+    raise RefusedError(f"cannot {pending[0][0]}: {refusal or 'the change has no effect'}")
 
 
-def make(change: Change) -> str:
+def apply_change(change: Change) -> str:
     """Make a change. Return "" on success, or the error message if the change must be retried."""
-    text, words = change
-    if words[1] == REPLACE:
-        wait_until_complete(words[2], words[3])
+    description, args = change
+    if args[1] == REPLACE:
+        wait_until_healed(args[2], args[3])
     try:
-        gluster(*words)
+        gluster(*args)
     except RefusedError as error:
-        if EXISTS in str(error):  # a node that has just rejoined the pool sees its volumes only a moment later
+        # A node that has just rejoined the pool sees its volumes only a moment later.
+        if EXISTS_ERROR in str(error):
             time.sleep(1)
             return str(error)
-        raise RefusedError(f"cannot {text}: {error}{hint(str(error))}") from error
-    print(text)
-    if words[1] == PROBE:
-        wait_until_joined(words[2])
+        raise RefusedError(f"cannot {description}: {error}{hint_for_error(str(error))}") from error
+    print(description)
+    if args[1] == PROBE:
+        wait_until_joined(args[2])
     return ""
 
 
 def wait_until_joined(address: str) -> None:
-    """Wait until a new member of the pool is connected to the same members as this node, and has its volumes.
+    """Wait until a new member of the pool knows all of this node's volumes and connected peers.
 
-    A command that runs earlier can hang, and block the volume until GlusterFS restarts.
+    If the next command runs any earlier, it can hang and block the volume until GlusterFS restarts.
     """
 
     def has_joined() -> bool:
-        return connected() <= connected(address) and volumes().keys() <= volumes(address).keys()
+        return (
+            connected_members() <= connected_members(address)
+            and list_volumes().keys() <= list_volumes(address).keys()
+        )
 
     with suppress(RefusedError):  # after a timeout, the next command reports the cause
-        wait_for(has_joined, JOIN_SECONDS, "", 0.1)
+        wait_for(has_joined, JOIN_TIMEOUT, "", 0.1)
 
 
-def hint(error: str) -> str:
+def hint_for_error(error: str) -> str:
     """Return advice for a GlusterFS error, or "" if there is none."""
-    if USED not in error:
+    if BRICK_IN_USE_ERROR not in error:
         return ""
     return (
-        ". The directory has the files of a former share. Next: rename it on all nodes, run this again, and copy "
-        "the files without `.glusterfs` to the mounted share"
+        ". The directory has the files of a former share. Next: rename the directory on all nodes, run this "
+        "command again, and copy all files except `.glusterfs` to the mounted share"
     )
 
 
-def wait_until_complete(volume: str, old: str) -> None:
-    """Wait until the brick `old` can be replaced without losing files."""
-    end = time.monotonic() + HEAL_SECONDS
-    while why := incomplete(volume, old):
-        if time.monotonic() > end:
-            raise RefusedError(f"no copy of share {volume} can move now: {why}. Next: try again later")
+def wait_until_healed(volume: str, old_brick: str) -> None:
+    """Wait until `old_brick` can be replaced without losing files."""
+    deadline = time.monotonic() + HEAL_TIMEOUT
+    while reason := offline_obstacle(volume, old_brick):
+        if time.monotonic() > deadline:
+            raise RefusedError(f"cannot move a brick of share {volume}: {reason}. Next: try again later")
         time.sleep(1)

@@ -6,12 +6,15 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import Volume
 
-Change = tuple[str, tuple[str, ...]]  # a description, and the words of the command
+Change = tuple[str, tuple[str, ...]]  # a description, and the arguments of the gluster command
 PROBE, REPLACE = "probe", "replace-brick"
 
 
-def changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Volume]) -> Iterator[Change]:
-    """Yield the changes that are possible now. Making them can enable more. `pool` has the members' addresses."""
+def plan_changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Volume]) -> Iterator[Change]:
+    """Yield the changes that are possible now. They can enable further changes.
+
+    `pool` holds the addresses of the pool's current members.
+    """
     for address in settings.peers:
         if address not in pool:
             yield f"add {address} to the pool", ("peer", PROBE, address)
@@ -22,7 +25,7 @@ def changes(settings: Settings, pool: Collection[str], volumes: Mapping[str, Vol
             arbiter = ("arbiter", "1") if share.arbiter else ()
             command = ("volume", "create", share.name, "replica", str(len(share.nodes)), *arbiter)
             yield f"create share {share.name}", (*command, *share.bricks, "force")
-    yield from removed(settings, volumes)
+    yield from stop_removed_shares(settings, volumes)
 
 
 def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
@@ -31,33 +34,34 @@ def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
     if options:
         pairs = [word for pair in options.items() for word in pair]
         yield f"set {', '.join(options)} of share {share.name}", ("volume", "set", share.name, *pairs)
-    if move := moved(share, volume):
-        text = f"move a copy of share {share.name} from {move[0]} to {move[1]}"
-        yield text, ("volume", REPLACE, share.name, *move, "commit", "force")
+    if move := next_brick_move(share, volume):
+        description = f"move a brick of share {share.name} from {move[0]} to {move[1]}"
+        yield description, ("volume", REPLACE, share.name, *move, "commit", "force")
     if not volume.started:
         yield f"start share {share.name}", ("volume", "start", share.name, "force")
 
 
-def moved(share: Share, volume: Volume) -> tuple[str, str] | None:
-    """Return the old and the new brick of the next move, or None. Only one brick may move at a time.
+def next_brick_move(share: Share, volume: Volume) -> tuple[str, str] | None:
+    """Return the old and the new brick of the next move, or None. Bricks must move one at a time.
 
-    Raise RefusedError if the number of data bricks would change, or if one would swap roles with the arbiter.
+    Raise RefusedError if the number of data bricks would change, or if a data brick would swap roles with the
+    arbiter.
     """
     old = [brick for brick in volume.bricks if brick not in share.bricks]
     new = [brick for brick in share.bricks if brick not in volume.bricks]
     arbiter_changes = share.bricks[-1] in volume.bricks[:-1] or volume.bricks[-1] in share.bricks[:-1]
     if len(old) != len(new) or share.arbiter != volume.has_arbiter or (share.arbiter and arbiter_changes):
         raise RefusedError(
-            f"share {share.name} has the copies {', '.join(volume.bricks)}. Their number and the arbiter "
-            "cannot change. Next: use the former nodes, or create a second share"
+            f"share {share.name} has the bricks {', '.join(volume.bricks)}. Neither the number of bricks nor the "
+            "arbiter can change. Next: use the previous nodes, or create a second share"
         )
     return (old[0], new[0]) if old else None
 
 
-def removed(settings: Settings, volumes: Mapping[str, Volume]) -> Iterator[Change]:
-    """Yield a change that stops each share that is no longer in the settings. Its files are kept."""
-    known = {share.name for share in settings.shares}
+def stop_removed_shares(settings: Settings, volumes: Mapping[str, Volume]) -> Iterator[Change]:
+    """Yield the changes that stop the shares which are missing from the settings. Their files are kept."""
+    configured = {share.name for share in settings.shares}
     for name, volume in volumes.items():
-        ours = all(brick.endswith(f"/{name}/brick") for brick in volume.bricks)
-        if volume.started and ours and name not in known:
+        is_managed = all(brick.endswith(f"/{name}/brick") for brick in volume.bricks)
+        if volume.started and is_managed and name not in configured:
             yield f"stop share {name}, and keep its files", ("volume", "stop", name, "force")

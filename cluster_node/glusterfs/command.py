@@ -1,4 +1,4 @@
-"""The GlusterFS command line."""
+"""Run the `gluster` command."""
 
 import subprocess
 import time
@@ -8,25 +8,25 @@ from cluster_node.base.errors import RefusedError
 
 # A command is retried if its error message contains one of these texts. Such errors occur while another command
 # runs, or shortly after a node has joined the pool.
-LATER = ("Another transaction", "Locking failed", "Peer in Cluster", "not connected")
-WAIT_SECONDS = 60
+TRANSIENT_ERRORS = ("Another transaction", "Locking failed", "Peer in Cluster", "not connected")
+RETRY_TIMEOUT = 60
 
 
-def gluster(*words: str) -> str:
+def gluster(*args: str) -> str:
     """Return the output of a GlusterFS command. Raise RefusedError if it fails."""
-    end = time.monotonic() + WAIT_SECONDS
+    deadline = time.monotonic() + RETRY_TIMEOUT
     while True:
-        done = subprocess.run(
-            ["gluster", "--mode=script", *words], capture_output=True, text=True, errors="replace", check=False
+        result = subprocess.run(
+            ["gluster", "--mode=script", *args], capture_output=True, text=True, errors="replace", check=False
         )
-        if done.returncode == 0:
-            return done.stdout
-        message = (done.stderr.strip() or done.stdout.strip())[-500:]
-        if time.monotonic() > end or not any(each in message for each in LATER):
+        if result.returncode == 0:
+            return result.stdout
+        message = (result.stderr.strip() or result.stdout.strip())[-500:]
+        if time.monotonic() > deadline or not any(fragment in message for fragment in TRANSIENT_ERRORS):
             raise RefusedError(message)
         time.sleep(1)
 
 
-def query(*words: str) -> ElementTree.Element:
-    """Return the answer of a command as XML."""
-    return ElementTree.fromstring(gluster(*words, "--xml"))
+def query(*args: str) -> ElementTree.Element:
+    """Run a GlusterFS command, and return its parsed XML output."""
+    return ElementTree.fromstring(gluster(*args, "--xml"))

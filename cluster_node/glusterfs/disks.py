@@ -1,25 +1,25 @@
-"""Prepare the directories of this node's copies (bricks), and refill copies that were lost with their disk."""
+"""Prepare the directories of this node's bricks, and rebuild bricks that were lost with their disk."""
 
 import os
 from collections.abc import Iterator
 from pathlib import Path
 
 from cluster_node.base.commands import systemctl
-from cluster_node.base.data_unit import renamed
+from cluster_node.base.data_unit import rename_data
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mounts import is_mount_point
 from cluster_node.base.waiting import wait_for
 from cluster_node.glusterfs import gate
 from cluster_node.glusterfs.command import gluster, query
 from cluster_node.glusterfs.copies import has_data, is_up
-from cluster_node.glusterfs.marks import forget_copy
-from cluster_node.glusterfs.pool import answers
+from cluster_node.glusterfs.marks import remove_foreign_mark
+from cluster_node.glusterfs.pool import is_reachable
 from cluster_node.glusterfs.settings import Settings, Share
-from cluster_node.glusterfs.volumes import volumes
+from cluster_node.glusterfs.volumes import list_volumes
 
-WAIT_SECONDS = 20
-OWN_FILES = ".glusterfs"  # GlusterFS's metadata directory in each brick
-UNKNOWN = "destination brick is new"
+WAIT_TIMEOUT = 20
+METADATA_DIR = ".glusterfs"  # GlusterFS's metadata directory in each brick
+UNKNOWN_BRICK_ERROR = "destination brick is new"
 
 
 def prepare(settings: Settings) -> None:
@@ -31,37 +31,37 @@ def prepare(settings: Settings) -> None:
         for path in mount_points():
             if f"{share.folder}/".startswith(f"{path}/") and not is_mount_point(path):
                 raise RefusedError(
-                    f"{path} is in /etc/fstab and not mounted, so share {share.name} would be on another disk. "
-                    "Next: mount it, or remove the line"
+                    f"{path} is in /etc/fstab but is not mounted, so share {share.name} would be stored on the "
+                    "wrong disk. Next: mount the file system, or remove its line from /etc/fstab"
                 )
         os.makedirs(share.folder, mode=0o700, exist_ok=True)
-        if has_data(share) and is_former(settings, share):
-            renamed(Path(share.brick))
+        if has_data(share) and has_moved_away(settings, share):
+            rename_data(Path(share.brick))
         prepare_for_sites(share)
 
 
 def prepare_for_sites(share: Share) -> None:
     """Prepare this node's brick for the number of sites that its share will have."""
     if not share.has_two_sites:
-        forget_copy(share.name, share.brick)
+        remove_foreign_mark(share.name, share.brick)
         return
     gate.link_filter()
-    if is_up(share) and not gate.is_guarded(share.name):
+    if is_up(share) and not gate.is_read_only_by_default(share.name):
         gate.wait_until_decided(share.name)
 
 
-def is_former(settings: Settings, share: Share) -> bool:
-    """Return whether this node's copy of the share has moved to another node.
+def has_moved_away(settings: Settings, share: Share) -> bool:
+    """Return whether this node's brick of the share has moved to another node.
 
-    Another node is asked, because this node's own view of the volume may be outdated.
+    Another node is queried, because this node's own view of the volume may be outdated.
     """
-    others = [address for address in share.nodes if address != settings.address and answers(address)]
-    known = volumes(others[0]).get(share.name) if others else None
-    return known is not None and settings.own_brick(share) not in known.bricks
+    others = [address for address in share.nodes if address != settings.address and is_reachable(address)]
+    volume = list_volumes(others[0]).get(share.name) if others else None
+    return volume is not None and settings.own_brick(share) not in volume.bricks
 
 
 def mount_points(path: str = "/etc/fstab") -> Iterator[str]:
-    """Yield the mount points in fstab(5), except the root."""
+    """Yield the mount points in fstab(5), except `/`."""
     if not os.path.exists(path):
         return
     with open(path, encoding="utf-8", errors="replace") as file:
@@ -70,57 +70,62 @@ def mount_points(path: str = "/etc/fstab") -> Iterator[str]:
 
 
 def restore(settings: Settings) -> None:
-    """Make GlusterFS refill this node's lost bricks from the other nodes. Print a line for each."""
+    """Make GlusterFS rebuild this node's lost bricks from the other nodes. Print a line for each brick."""
     for share in settings.own_shares:
         if is_lost(share):
-            refill(settings, share)
+            rebuild_brick(settings, share)
             print(f"copy the files of share {share.name} to this node")
 
 
 def is_lost(share: Share) -> bool:
-    """Return whether this node's copy is missing, or empty because its move failed half-way.
+    """Return whether this node's brick is missing, or is empty because its move failed half-way.
 
     Raise RefusedError if the directory has files that do not belong to the share.
     """
-    is_empty = not os.path.isdir(share.brick) or set(os.listdir(share.brick)) <= {OWN_FILES}
+    is_empty = not os.path.isdir(share.brick) or set(os.listdir(share.brick)) <= {METADATA_DIR}
     if has_data(share):
         return is_empty and not is_up(share)
     if not is_empty:
-        raise RefusedError(f"{share.brick} has files that do not belong to share {share.name}. Next: move them")
+        raise RefusedError(
+            f"{share.brick} has files that do not belong to share {share.name}. Next: move them elsewhere"
+        )
     return True
 
 
-def refill(settings: Settings, share: Share) -> None:
+def rebuild_brick(settings: Settings, share: Share) -> None:
     """Make GlusterFS copy all files of a share to this node."""
     os.makedirs(share.brick, exist_ok=True)
-    wait_for_files(settings, share)
+    wait_for_data_brick(settings, share)
     try:
-        reset(settings, share)
+        reset_brick(settings, share)
     except RefusedError as error:
-        if UNKNOWN not in str(error):
+        if UNKNOWN_BRICK_ERROR not in str(error):
             raise
         systemctl("restart", "glusterd")  # just after rejoining the pool, glusterd does not know its own bricks
-        wait_for_files(settings, share)
-        reset(settings, share)
-    wait_for(lambda: is_up(share), WAIT_SECONDS, f"the copy of share {share.name} does not start")
+        wait_for_data_brick(settings, share)
+        reset_brick(settings, share)
+    wait_for(lambda: is_up(share), WAIT_TIMEOUT, f"the brick of share {share.name} did not start")
 
 
-def reset(settings: Settings, share: Share) -> None:
-    """Reset this node's brick, so that GlusterFS refills it from the other bricks."""
+def reset_brick(settings: Settings, share: Share) -> None:
+    """Reset this node's brick, so that GlusterFS rebuilds it from the other bricks."""
     brick = settings.own_brick(share)
     gluster("volume", "reset-brick", share.name, brick, "start")
     gluster("volume", "reset-brick", share.name, brick, brick, "commit", "force")
 
 
-def wait_for_files(settings: Settings, share: Share) -> None:
-    """Wait until another node has the files of a share. An arbiter does not have them."""
-    with_files = set(share.nodes[:-1] if share.arbiter else share.nodes) - {settings.address}
-    why = f"the copy of share {share.name} on this node is lost, and no other one runs. Next: start them"
-    wait_for(lambda: with_files & online(share), WAIT_SECONDS, why)
+def wait_for_data_brick(settings: Settings, share: Share) -> None:
+    """Wait until a data brick of the share is running on another node. An arbiter does not count."""
+    data_nodes = set(share.nodes[:-1] if share.arbiter else share.nodes) - {settings.address}
+    failure = (
+        f"this node's brick of share {share.name} is lost, and no other data brick is running. "
+        "Next: start the other bricks"
+    )
+    wait_for(lambda: data_nodes & online_nodes(share), WAIT_TIMEOUT, failure)
 
 
-def online(share: Share) -> set[str]:
-    """Return the addresses of the nodes whose copy runs."""
+def online_nodes(share: Share) -> set[str]:
+    """Return the addresses of the nodes whose brick is running."""
     try:
         rows = query("volume", "status", share.name).iter("node")
     except RefusedError:  # a node that has just rejoined the pool sees its volumes only a moment later

@@ -1,14 +1,14 @@
 """Manage GlusterFS on this node. Usage: glusterfs STEP
 
   rejoin         let a replaced machine rejoin the pool; run this before GlusterFS starts
-  close          make the bricks of shares with two sites read-only; run this before GlusterFS starts
-  filter         keep open bricks open after GlusterFS has rewritten their volume files
+  close          make the bricks of two-site shares read-only; run this before GlusterFS starts
+  filter         keep writable bricks writable after GlusterFS has rewritten their volume files
   prepare        create the directories of the bricks
   apply          create and change all shares of the pool
   list           print what `apply` would do
-  restore        refill the lost bricks of this node
+  restore        rebuild this node's lost bricks
   state          print the state of this node's bricks as JSON
-  check          fail if a brick on this node does not run
+  check          fail if a brick on this node is not running
   check_others   fail if a share needs this node, because another brick is down or not healed
 
 On failure, the program prints the reason and exits with code 1.
@@ -24,20 +24,20 @@ from cluster_node.glusterfs.settings import Settings, read_settings
 
 STEPS: Mapping[str, Callable[[Settings], object]] = {
     "rejoin": pool.rejoin,
-    "close": gate.close_all,
+    "close": gate.make_all_read_only,
     "filter": gate.apply_flags,
     "prepare": disks.prepare,
     "apply": apply.apply,
     "list": apply.list_changes,
     "restore": disks.restore,
-    "state": lambda settings: print(json.dumps(copies.state(settings))),
-    "check": copies.check,
-    "check_others": copies.check_others,
+    "state": lambda settings: print(json.dumps(copies.brick_states(settings))),
+    "check": copies.check_own_bricks,
+    "check_others": copies.check_other_bricks,
 }
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
+    """Execute the step that the command line names."""
     if len(sys.argv) != 2 or sys.argv[1] not in STEPS:
         sys.exit(__doc__)
     try:

@@ -1,4 +1,7 @@
-"""The mark of a share with two sites. It says which site wrote the files, and how recent a copy of them is."""
+"""Read and write the "mark" of a share that has two sites.
+
+The mark records which site wrote the files, and how recent the other site's copy of the files is.
+"""
 
 import errno
 import json
@@ -11,16 +14,17 @@ ATTRIBUTE = "trusted.cluster-site"  # an extended attribute of the share's top d
 
 @dataclass(frozen=True)
 class Mark:
-    """Where the files of a site come from. It is stored with the files, so it is lost together with them.
+    """The origin of a site's files. The mark is stored with the files, so it is lost if they are lost.
 
     Attributes:
         site: The site that wrote the files.
-        term: The term of the record (cluster_node/sites/record.py) in which that site began to take writes.
+        term: The term of the record (cluster_node/sites/record.py) in which that site began to accept writes.
         line: A random ID that a share and all copies made from it have in common.
-        inherits: The other site's last term, if the writer got all its files before taking over; otherwise None.
-        copied: Only in a copy: the time at which the last complete run of rsync began.
-        final: The term of the switch, if this copy was made after the writes had stopped.
-        saving: Whether this copy may still have files of its own, which the next run of rsync must save.
+        inherits: The other site's last term, if `site` received all of the other site's files before it took
+            over. Otherwise None.
+        copied: The time at which the last complete run of rsync began. It is set only in a copy.
+        final: The term of the switchover, if this copy was made after the writes had stopped. Otherwise None.
+        saving: Whether this copy may still have files that the source lacks. The next rsync run must save them.
     """
 
     site: str
@@ -32,13 +36,13 @@ class Mark:
     saving: bool = False
 
 
-def newest(marks: Iterable[Mark | None]) -> Mark | None:
-    """Return the newest of the marks of one site's bricks. A brick that was down has an older one, or none."""
+def newest_mark(marks: Iterable[Mark | None]) -> Mark | None:
+    """Return the newest mark among one site's bricks. A brick that was down has an older mark, or none."""
     return max(filter(None, marks), key=lambda mark: (mark.term, mark.copied), default=None)
 
 
 def read_mark(folder: str | int) -> Mark | None:
-    """Return the mark of a brick or a mounted share; None if it has none."""
+    """Return the mark of a brick or a mounted share, or None if it has no mark."""
     try:
         return Mark(**json.loads(os.getxattr(folder, ATTRIBUTE)))
     except OSError as error:
@@ -52,10 +56,11 @@ def write_mark(folder: int, mark: Mark) -> None:
     os.setxattr(folder, ATTRIBUTE, json.dumps(asdict(mark)).encode())
 
 
-def forget_copy(share: str, brick: str) -> None:
+def remove_foreign_mark(share: str, brick: str) -> None:
     """Remove the mark if it names another site as the writer. Call this if the share has only one site.
 
-    The share takes writes of its own now. They must be saved if it ever follows the other site again.
+    Such a share accepts its own writes. Without the mark, these writes are saved if the share ever follows the
+    other site again.
     """
     if (mark := read_mark(brick)) and mark.site != share:
         os.removexattr(brick, ATTRIBUTE)

@@ -1,42 +1,48 @@
-"""The trusted storage pool of GlusterFS: the nodes that know each other and all volumes."""
+"""Query and rejoin GlusterFS's trusted storage pool. Each member knows all other members and all volumes."""
 
 import os
 import socket
 
-from cluster_node.base.commands import output
+from cluster_node.base.commands import command_output
 from cluster_node.base.files import write_atomically
 from cluster_node.glusterfs.command import query
 from cluster_node.glusterfs.settings import Settings
 
-FOLDER = "/var/lib/glusterd"
-MEMBER = 3  # state "Peer in Cluster" (glusterd-sm.h)
-VERSION = 100000  # lowest operating version of the supported releases; a newer pool raises it
-PORT, CONNECT_SECONDS, ANSWER_SECONDS = 24007, 1, 10
+GLUSTERD_DIR = "/var/lib/glusterd"
+PEER_IN_CLUSTER = 3  # state "Peer in Cluster" (glusterd-sm.h)
+OPERATING_VERSION = 100000  # the lowest among the supported releases; a newer pool increases the value
+PORT, CONNECT_TIMEOUT, RESPONSE_TIMEOUT = 24007, 1, 10
 
 
-def members(other: str = "") -> dict[str, str]:
-    """Return the IDs of all members of the pool by address, or an empty dictionary if there is no answer.
+def list_members(remote_host: str = "") -> dict[str, str]:
+    """Return the IDs of all members of the pool by address, or an empty dictionary if there is no response.
 
-    `other` is the address of the node to ask. By default, this node is asked.
+    `remote_host` is the address of the node to query. By default, this node is queried.
     """
-    host = [f"--remote-host={other}"] if other else []
-    text = output("gluster", "--mode=script", *host, "pool", "list", seconds=ANSWER_SECONDS)
+    host_args = [f"--remote-host={remote_host}"] if remote_host else []
+    text = command_output("gluster", "--mode=script", *host_args, "pool", "list", seconds=RESPONSE_TIMEOUT)
     rows = [line.split() for line in text.splitlines()[1:]]  # without the header
-    return {other if row[1] == "localhost" else resolved(row[1]): row[0] for row in rows if len(row) > 2}
+    return {
+        remote_host if row[1] == "localhost" else resolve_address(row[1]): row[0] for row in rows if len(row) > 2
+    }
 
 
-def connected(other: str = "") -> set[str]:
+def connected_members(remote_host: str = "") -> set[str]:
     """Return the IDs of the members with which a node has completed its handshake, and the node's own ID.
 
-    `other` is the address of the node to ask. By default, this node is asked.
+    `remote_host` is the address of the node to query. By default, this node is queried.
     """
-    host = [f"--remote-host={other}"] if other else []
-    peers = query(*host, "pool", "list").iter("peer")
+    host_args = [f"--remote-host={remote_host}"] if remote_host else []
+    peers = query(*host_args, "pool", "list").iter("peer")
     ready = (row for row in peers if row.findtext("connected") == "1")
-    return {row.findtext("uuid", "") for row in ready if row.findtext("state", str(MEMBER)) == str(MEMBER)}
+    return {
+        row.findtext("uuid", "")
+        for row in ready
+        if row.findtext("state", str(PEER_IN_CLUSTER)) == str(PEER_IN_CLUSTER)
+    }
 
 
-def resolved(name: str) -> str:
+def resolve_address(name: str) -> str:
     """Return the address of a node. GlusterFS lists some nodes by host name."""
     try:
         return socket.gethostbyname(name)
@@ -44,10 +50,10 @@ def resolved(name: str) -> str:
         return name
 
 
-def answers(address: str) -> bool:
+def is_reachable(address: str) -> bool:
     """Return whether GlusterFS runs on a node. This check times out sooner than the gluster command would."""
     try:
-        with socket.create_connection((address, PORT), CONNECT_SECONDS):
+        with socket.create_connection((address, PORT), CONNECT_TIMEOUT):
             return True
     except OSError:
         return False
@@ -56,16 +62,18 @@ def answers(address: str) -> bool:
 def rejoin(settings: Settings) -> None:
     """Make this node rejoin the pool after the loss of its disk. Call this before GlusterFS starts.
 
-    The node gets its former ID and the member list, and learns the rest from the members (documentation of
-    GlusterFS, "Replacing a Host Machine with the Same Hostname").
+    This function restores the node's former ID and the member list. The node learns the rest from the members
+    (GlusterFS's documentation, "Replacing a Host Machine with the Same Hostname").
     """
-    if os.path.exists(f"{FOLDER}/glusterd.info"):
+    if os.path.exists(f"{GLUSTERD_DIR}/glusterd.info"):
         return
-    pools = (members(other) for other in settings.others if answers(other))
-    if pool := next((found for found in pools if settings.address in found), None):
+    pools = (list_members(other) for other in settings.other_peers if is_reachable(other))
+    if pool := next((candidate for candidate in pools if settings.address in candidate), None):
         own_id = pool.pop(settings.address)
-        os.makedirs(f"{FOLDER}/peers", exist_ok=True)
-        for address, its_id in pool.items():
-            peer = f"uuid={its_id}\nstate={MEMBER}\nhostname1={address}\n"
-            write_atomically(f"{FOLDER}/peers/{its_id}", peer, 0o600)
-        write_atomically(f"{FOLDER}/glusterd.info", f"UUID={own_id}\noperating-version={VERSION}\n", 0o600)
+        os.makedirs(f"{GLUSTERD_DIR}/peers", exist_ok=True)
+        for address, peer_id in pool.items():
+            peer = f"uuid={peer_id}\nstate={PEER_IN_CLUSTER}\nhostname1={address}\n"
+            write_atomically(f"{GLUSTERD_DIR}/peers/{peer_id}", peer, 0o600)
+        write_atomically(
+            f"{GLUSTERD_DIR}/glusterd.info", f"UUID={own_id}\noperating-version={OPERATING_VERSION}\n", 0o600
+        )

@@ -1,4 +1,4 @@
-"""The settings that role glusterfs writes for this node."""
+"""Read the settings that role glusterfs writes for this node."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from cluster_node.base.files import read_json
 
 SETTINGS_FILE = "/etc/cluster/glusterfs.json"
-READ_ONLY = "features.read-only"  # an option of volumes
+READ_ONLY = "features.read-only"  # a volume option
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ class Share:
 
     @property
     def has_two_sites(self) -> bool:
-        """Return whether cluster-sites.service decides if this share takes writes."""
+        """Return whether the share has two sites. If so, cluster-sites.service decides when it accepts writes."""
         return self.options.get(READ_ONLY) == "on"
 
     @property
@@ -57,7 +57,7 @@ class Settings:
     shares: Sequence[Share]
 
     @property
-    def others(self) -> list[str]:
+    def other_peers(self) -> list[str]:
         """Return the addresses of the other nodes."""
         return [address for address in self.peers if address != self.address]
 
@@ -67,11 +67,11 @@ class Settings:
 
     @property
     def own_shares(self) -> list[Share]:
-        """Return the shares of which this node has a copy."""
+        """Return the shares that have a brick on this node."""
         return [share for share in self.shares if self.address in share.nodes]
 
 
 def read_settings(path: str = SETTINGS_FILE) -> Settings:
     """Return the settings of this node."""
-    row = read_json(path)
-    return Settings(row["address"], row["peers"], [Share(**each) for each in row["shares"]])
+    document = read_json(path)
+    return Settings(document["address"], document["peers"], [Share(**share) for share in document["shares"]])

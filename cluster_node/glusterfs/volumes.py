@@ -1,4 +1,4 @@
-"""The volumes of the pool."""
+"""List the volumes of the pool."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -21,9 +21,9 @@ class Volume:
     has_arbiter: bool = False
 
 
-def volumes(other: str = "") -> dict[str, Volume]:
-    """Return the pool's volumes by name. `other` is the address of the node to ask, by default this node."""
-    host = [f"--remote-host={other}"] if other else []
+def list_volumes(remote_host: str = "") -> dict[str, Volume]:
+    """Return the pool's volumes by name. Query the node at `remote_host`, or this node by default."""
+    host_args = [f"--remote-host={remote_host}"] if remote_host else []
     return {
         row.findtext("name", ""): Volume(
             started=row.findtext("statusStr") == "Started",
@@ -31,5 +31,5 @@ def volumes(other: str = "") -> dict[str, Volume]:
             options={option.findtext("name", ""): option.findtext("value", "") for option in row.iter("option")},
             has_arbiter=row.findtext("arbiterCount", "0") != "0",
         )
-        for row in query(*host, "volume", "info").iter("volume")
+        for row in query(*host_args, "volume", "info").iter("volume")
     }

@@ -1,1 +1,1 @@
-"""Membership of a MySQL server in its group."""
+"""Keep a MySQL server in its Group Replication group."""

@@ -1,6 +1,6 @@
 """Find commits that wait for each other forever.
 
-After a change of the group's members, each commit waits until all earlier ones are done. With MySQL 9.7.4, one
+After a change of the group's members, each commit waits until all earlier commits are done. With MySQL 9.7.4, one
 commit never finished when a member rejoined under load. All later commits hung, but the group kept its primary.
 A member that reads its old relay log after a crash can hang in the same way, while it is still RECOVERING.
 Leaving the group releases such commits (Commit_stage_manager::disable_manual_session_tickets), and they complete.
@@ -19,16 +19,16 @@ class StuckCommits:
     """Tracks how long each session has been waiting to commit."""
 
     def __init__(self) -> None:
-        self.since: dict[int, float] = {}
+        self.waiting_since: dict[int, float] = {}
 
     def update(self, server: Server) -> int:
-        """Record which sessions wait now. Return their number if one has waited for too long; otherwise 0."""
-        rows = server.rows("SHOW PROCESSLIST")  # works on a full disk: it needs no temporary table
+        """Record the waiting sessions. If any has waited for too long, return their number, otherwise 0."""
+        rows = server.rows("SHOW PROCESSLIST")  # works on a full disk, because it needs no temporary table
         waiting = {row["Id"]: row["Time"] for row in rows if row["State"] == WAITING}
         return len(waiting) if self.record_waiting(waiting, time.monotonic()) else 0
 
     def record_waiting(self, waiting: Mapping[int, float], now: float) -> bool:
-        """Record the waiting sessions. Return whether one has waited for too long with one statement.
+        """Record the waiting sessions. Return whether any session has waited too long on a single statement.
 
         A busy session can be waiting at every check, each time with a different statement. That is why the age of
         the statement counts too.
@@ -37,6 +37,8 @@ class StuckCommits:
             waiting: For each waiting session, how long its statement has been running, in seconds.
             now: The current time in seconds.
         """
-        self.since = {session: self.since.get(session, now) for session in waiting}
-        long = [session for session, first in self.since.items() if now - first >= LIMIT_SECONDS]
-        return any(waiting[session] >= LIMIT_SECONDS - 1 for session in long)
+        self.waiting_since = {session: self.waiting_since.get(session, now) for session in waiting}
+        overdue = [
+            session for session, first_seen in self.waiting_since.items() if now - first_seen >= LIMIT_SECONDS
+        ]
+        return any(waiting[session] >= LIMIT_SECONDS - 1 for session in overdue)

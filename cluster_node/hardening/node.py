@@ -1,10 +1,10 @@
 """Compare a node with the settings of role hardening, and apply the kernel settings.
 
     python3 - look REQUEST     print as JSON what is missing, what can be set, and what differs
-    python3 - apply REQUEST    set what differs in the running kernel, and print a line for each setting
+    python3 - apply REQUEST    correct the running kernel's settings, and print a line for each change
     python3 - list REQUEST     only print what `apply` would do
 
-REQUEST is a JSON object, see report() for its keys.
+REQUEST is a JSON object. See inspect_node() for its keys.
 """
 
 import glob
@@ -18,9 +18,9 @@ import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-FOLDERS = ("/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d")
+SYSCTL_DIRS = ("/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d")
 SU_WHEEL = "auth       required   pam_wheel.so"
-SWAPPED = str.maketrans("./", "/.")  # converts a sysctl name to its path below /proc/sys, and back
+SWAP_SEPARATORS = str.maketrans("./", "/.")  # converts a sysctl name to its path below /proc/sys, and back
 Settings = Mapping[str, Any]
 
 
@@ -28,29 +28,29 @@ def main() -> None:
     """Execute the verb on the command line."""
     verb, request = sys.argv[1], json.loads(sys.argv[2])
     if verb == "look":
-        print(json.dumps(report(request)))
+        print(json.dumps(inspect_node(request)))
     else:
         apply(request["sysctl"], request["sysctl_file"], change=verb == "apply")
 
 
-def report(request: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what the tasks of the role need to know."""
-    settings = settable(request["sysctl"])
+def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the facts about this node that the role's tasks need."""
+    settings = writable_settings(request["sysctl"])
     apparmor = has_apparmor()
     return {
-        "missing": missing(request["packages"] + (request["apparmor_packages"] if apparmor else [])),
+        "missing": missing_packages(request["packages"] + (request["apparmor_packages"] if apparmor else [])),
         "apparmor": apparmor,
         "sysctl": settings,
         "unavailable": [key for key in request["sysctl"] if key not in settings],
-        "live": [path for path, _, _ in differing(request["sysctl"], request["sysctl_file"])],
-        "login_defs": merged_login_defs(read("/etc/login.defs"), request["login_defs"]),
-        "su": merged_su(read("/etc/pam.d/su")),
-        "homes": homes(request["admin_user"]),
+        "live": [path for path, _, _ in differing_settings(request["sysctl"], request["sysctl_file"])],
+        "login_defs": merged_login_defs(read_text("/etc/login.defs"), request["login_defs"]),
+        "su": merged_su(read_text("/etc/pam.d/su")),
+        "homes": home_entries(request["admin_user"]),
     }
 
 
-def read(path: str) -> str:
-    """Return the text of a file; empty if it is missing."""
+def read_text(path: str) -> str:
+    """Return the text of a file, or "" if the file is missing."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             return file.read()
@@ -58,14 +58,14 @@ def read(path: str) -> str:
         return ""
 
 
-def output(*words: str) -> str:
+def command_output(*args: str) -> str:
     """Return the output of a program."""
-    return subprocess.run(words, capture_output=True, text=True, errors="replace", check=False).stdout
+    return subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout
 
 
-def missing(packages: Sequence[str]) -> list[str]:
+def missing_packages(packages: Sequence[str]) -> list[str]:
     """Return the packages that are not installed."""
-    listing = output("dpkg-query", "-W", "-f", "${Package} ${db:Status-Status}\n", *packages).splitlines()
+    listing = command_output("dpkg-query", "-W", "-f", "${Package} ${db:Status-Status}\n", *packages).splitlines()
     return [name for name in packages if f"{name} installed" not in listing]
 
 
@@ -73,49 +73,52 @@ def has_apparmor() -> bool:
     """Return whether the node can use AppArmor. In a container, only the host can."""
     if os.path.exists("/run/systemd/container"):
         return False
-    return read("/sys/module/apparmor/parameters/enabled").strip() == "Y"
+    return read_text("/sys/module/apparmor/parameters/enabled").strip() == "Y"
 
 
 # --- kernel settings -------------------------------------------------------------------------------
 
 
-def paths_of(key: str) -> list[str]:
-    """Return the files of a setting. An asterisk stands for all network interfaces, and for `default`."""
-    return sorted(glob.glob("/proc/sys/" + key.translate(SWAPPED)))
+def sysctl_paths(key: str) -> list[str]:
+    """Return a setting's files below /proc/sys. An asterisk in `key` matches all interfaces and `default`."""
+    return sorted(glob.glob("/proc/sys/" + key.translate(SWAP_SEPARATORS)))
 
 
-def name_of(path: str) -> str:
+def sysctl_name(path: str) -> str:
     """Return the sysctl name of a file below /proc/sys."""
-    return path[len("/proc/sys/") :].translate(SWAPPED)
+    return path[len("/proc/sys/") :].translate(SWAP_SEPARATORS)
 
 
-def overridden(own_file: str) -> set[str]:
-    """Return the settings in files that systemd-sysctl reads after the file of this role."""
-    later = [
+def overridden_keys(own_file: str) -> set[str]:
+    """Return the keys that are set in files which systemd-sysctl reads after this role's file."""
+    later_files = [
         path
-        for folder in FOLDERS
+        for folder in SYSCTL_DIRS
         for path in glob.glob(f"{folder}/*.conf")
         if os.path.basename(path) > os.path.basename(own_file)
     ]
     lines = [
-        line for path in later for line in read(path).splitlines() if not line.lstrip().startswith(("#", ";"))
+        line
+        for path in later_files
+        for line in read_text(path).splitlines()
+        if not line.lstrip().startswith(("#", ";"))
     ]
     return {line.partition("=")[0].strip(" \t-").replace("/", ".") for line in lines if "=" in line}
 
 
-def adapted(settings: Settings) -> dict[str, Any]:
+def adapt_rp_filter(settings: Settings) -> dict[str, Any]:
     """Return the settings, with rp_filter changed from strict to loose if several interfaces have addresses."""
-    lines = output("ip", "-o", "-4", "address", "show", "scope", "global").splitlines()
-    several = len({line.split()[1] for line in lines}) > 1
+    lines = command_output("ip", "-o", "-4", "address", "show", "scope", "global").splitlines()
+    is_multihomed = len({line.split()[1] for line in lines}) > 1
     return {
-        key: 2 if several and key.endswith(".rp_filter") and value == 1 else value
+        key: 2 if is_multihomed and key.endswith(".rp_filter") and value == 1 else value
         for key, value in settings.items()
     }
 
 
-def settable(settings: Settings) -> dict[str, Any]:
+def writable_settings(settings: Settings) -> dict[str, Any]:
     """Return the settings that exist and are writable. In a container, those are only the network settings."""
-    return {key: value for key, value in adapted(settings).items() if can_write(paths_of(key))}
+    return {key: value for key, value in adapt_rp_filter(settings).items() if can_write(sysctl_paths(key))}
 
 
 def can_write(paths: Collection[str]) -> bool:
@@ -123,34 +126,34 @@ def can_write(paths: Collection[str]) -> bool:
     return bool(paths) and all(os.access(path, os.W_OK) for path in paths)
 
 
-def differing(settings: Settings, own_file: str) -> Iterator[tuple[str, str, Any]]:
+def differing_settings(settings: Settings, own_file: str) -> Iterator[tuple[str, str, Any]]:
     """Yield the path, the current value and the wanted value of each setting that differs."""
-    others = overridden(own_file)
-    for key, value in settable(settings).items():
-        for path in paths_of(key):
-            current = read(path).strip()
-            if current != str(value) and name_of(path) not in others and key not in others:
+    skipped_keys = overridden_keys(own_file)
+    for key, value in writable_settings(settings).items():
+        for path in sysctl_paths(key):
+            current = read_text(path).strip()
+            if current != str(value) and sysctl_name(path) not in skipped_keys and key not in skipped_keys:
                 yield path, current, value
 
 
 def apply(settings: Settings, own_file: str, *, change: bool) -> None:
-    """Print each setting that differs, and set it if `change` is true. Report those that the kernel refuses."""
-    for path, current, value in differing(settings, own_file):
+    """Print each setting that differs, and set it if `change` is true. Report values that the kernel refuses."""
+    for path, current, value in differing_settings(settings, own_file):
         try:
             if change:
                 with open(path, "w", encoding="ascii") as file:
                     file.write(f"{value}\n")
-            print(f"{name_of(path)}: {current} -> {value}")
+            print(f"{sysctl_name(path)}: {current} -> {value}")
         except OSError as error:
-            print(f"{name_of(path)} remains {current}: {error.strerror}", file=sys.stderr)
+            print(f"{sysctl_name(path)} remains {current}: {error.strerror}", file=sys.stderr)
 
 
-# --- files of which the role manages a part --------------------------------------------------------
+# --- files that the role manages only in part ------------------------------------------------------
 
 
-def merged_login_defs(text: str, wanted: Mapping[str, str]) -> str:
+def merged_login_defs(text: str, values: Mapping[str, str]) -> str:
     """Return the text of login.defs with these values. New keys are added at the end."""
-    for key, value in wanted.items():
+    for key, value in values.items():
         line = f"{key}\t{value}"
         text, count = re.subn(rf"^[ \t]*{key}[ \t].*$", line, text, flags=re.MULTILINE)
         text = text if count else text.rstrip("\n") + f"\n{line}\n"
@@ -168,8 +171,8 @@ def merged_su(text: str) -> str:
     return re.sub(r"^(auth\s.*pam_rootok\.so.*)$", rf"\1\n{rule}", text, count=1, flags=re.MULTILINE)
 
 
-def homes(user: str) -> list[dict[str, str]]:
-    """Return a managed_files entry for the administrator's home directory. Debian already protects root's."""
+def home_entries(user: str) -> list[dict[str, str]]:
+    """Return a managed_files entry for the administrator's home directory. Debian already protects /root."""
     try:
         entry = pwd.getpwnam(user)
     except KeyError:

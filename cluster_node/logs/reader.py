@@ -2,12 +2,12 @@
 
 TIME NODE SERVICE SEVERITY UID SPEAKER[PID]: MESSAGE
 
-Times are in UTC, so that they sort as text.
+SPEAKER is the syslog identifier of the program. Times are in UTC, so that they sort as text.
 
 Exit codes:
   0  success
   2  the arguments are wrong
-  3  this node receives no logs at the moment
+  3  this node is not receiving logs at the moment
 """
 
 import argparse
@@ -23,22 +23,22 @@ from datetime import datetime, timezone
 from itertools import groupby
 from pathlib import Path
 
-STORED = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/cluster/security")}
-UNIT = "cluster-log-receiver"  # also the name of the account that it runs as
-INITIAL_RECORDS = 20  # records that --follow prints at the start; journalctl prints 10
+LOG_DIRS = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/cluster/security")}
+UNIT = "cluster-log-receiver"  # also the name of the account that runs the receiver
+INITIAL_RECORDS = 20  # the number of records that --follow prints first (journalctl prints 10)
 INTERVAL = 0.5  # seconds between two reads with --follow
-CLOCK_DIFFERENCE = 60  # seconds by which a node's clock can be ahead; a margin for skipping old files
+MAX_CLOCK_SKEW = 60  # a margin when old files are skipped, because a node's clock can be ahead
 
 
 def main() -> int:
     """Print the requested records."""
     try:
-        return show(arguments(sys.argv[1:]))
+        return show(parse_args(sys.argv[1:]))
     except (BrokenPipeError, KeyboardInterrupt):
         os._exit(0)
 
 
-def arguments(words: list[str]) -> argparse.Namespace:
+def parse_args(args: list[str]) -> argparse.Namespace:
     """Return the parsed arguments."""
     parser = argparse.ArgumentParser(description="Print the logs that this node has received, sorted by time.")
     parser.add_argument("--since", default="-10min")
@@ -47,52 +47,52 @@ def arguments(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--service", action="append", default=[])
     parser.add_argument("--security", action="store_true")
     parser.add_argument("--follow", action="store_true")
-    return parser.parse_args(words)
+    return parser.parse_args(args)
 
 
 def show(options: argparse.Namespace) -> int:
     """Print the records that match the arguments."""
     if not is_receiving():
-        print(f"{UNIT} takes no logs now", file=sys.stderr)
+        print(f"{UNIT} is not receiving logs", file=sys.stderr)
         return 3
     try:
-        after = seconds(options.since)
-        until = timestamp(seconds(options.until)) if options.until else ""
+        after = parse_time(options.since)
+        until = format_timestamp(parse_time(options.until)) if options.until else ""
     except ValueError as error:
         print(error, file=sys.stderr)
         return 2
     services = tuple(map(service_name, options.service))
-    query = Query(timestamp(after), until, tuple(options.node), services, options.security)
+    query = Query(format_timestamp(after), until, tuple(options.node), services, options.security)
     if options.follow:
-        follow(query, STORED, after)
+        follow(query, LOG_DIRS, after)
     else:
-        sys.stdout.writelines(records(query, STORED, after))
+        sys.stdout.writelines(read_records(query, LOG_DIRS, after))
     return 0
 
 
 def is_receiving() -> bool:
-    """Return whether rsyslog is receiving logs. While it is not, the sending nodes keep their logs."""
-    words = ["pgrep", "-x", "-u", UNIT, "rsyslogd"]
-    return subprocess.run(words, stdout=subprocess.DEVNULL, check=False).returncode == 0
+    """Return whether rsyslog is receiving logs. If it is not, the sending nodes queue their logs."""
+    args = ["pgrep", "-x", "-u", UNIT, "rsyslogd"]
+    return subprocess.run(args, stdout=subprocess.DEVNULL, check=False).returncode == 0
 
 
-def seconds(text: str) -> float:
+def parse_time(text: str) -> float:
     """Convert a time in journalctl's format to seconds since the epoch. Raise ValueError if it is invalid."""
-    words = ["systemd-analyze", "timestamp", "--", text]
-    done = subprocess.run(words, capture_output=True, text=True, check=False)
-    moments = [line.split("@")[1] for line in done.stdout.splitlines() if "UNIX seconds: @" in line]
-    if not moments:
-        raise ValueError(f"{text!r} is not a time, such as -1h, today or 2026-01-31 12:00")
-    return float(moments[0])
+    args = ["systemd-analyze", "timestamp", "--", text]
+    result = subprocess.run(args, capture_output=True, text=True, check=False)
+    times = [line.split("@")[1] for line in result.stdout.splitlines() if "UNIX seconds: @" in line]
+    if not times:
+        raise ValueError(f"{text!r} is not a time. Use a value such as -1h, today or 2026-01-31 12:00")
+    return float(times[0])
 
 
-def timestamp(moment: float) -> str:
+def format_timestamp(unix_time: float) -> str:
     """Convert seconds since the epoch to the time format of the stored lines."""
-    return datetime.fromtimestamp(moment, timezone.utc).isoformat(timespec="microseconds")
+    return datetime.fromtimestamp(unix_time, timezone.utc).isoformat(timespec="microseconds")
 
 
 def service_name(unit: str) -> str:
-    """Convert a unit name to the service name that the names of the stored files use."""
+    """Convert a unit name to the service name after which the stored files are named."""
     return unit.removesuffix(".service").split("@")[0]
 
 
@@ -114,21 +114,21 @@ class Query:
     services: Collection[str] = ()
     security: bool = False
 
-    def files(self, stored: Mapping[str, Path]) -> Iterator[Path]:
-        """Yield the files that may have matching records. The newest file of a stream ends with `.log`."""
-        for path in stored["security"].glob("*.log*"):
+    def files(self, log_dirs: Mapping[str, Path]) -> Iterator[Path]:
+        """Yield the files that may have matching records. The current file's name ends in `.log`."""
+        for path in log_dirs["security"].glob("*.log*"):
             if is_selected(self.nodes, stream_name(path)):
                 yield path
-        for path in () if self.security else stored["logs"].glob("*/*.log*"):
+        for path in () if self.security else log_dirs["logs"].glob("*/*.log*"):
             if is_selected(self.nodes, path.parent.name) and is_selected(self.services, stream_name(path)):
                 yield path
 
     def matches(self, line: str) -> bool:
-        """Return whether a record is requested."""
-        words = line.split(" ", 3)
-        if len(words) < 4 or (self.until and words[0] > self.until):
+        """Return whether a record matches the query."""
+        fields = line.split(" ", 3)
+        if len(fields) < 4 or (self.until and fields[0] > self.until):
             return False
-        return words[0] >= self.since and is_selected(self.services, words[2])
+        return fields[0] >= self.since and is_selected(self.services, fields[2])
 
 
 def stream_name(path: Path) -> str:
@@ -141,46 +141,46 @@ def is_selected(names: Collection[str], name: str) -> bool:
     return not names or name in names
 
 
-def records(query: Query, stored: Mapping[str, Path], after: float = 0.0) -> list[str]:
+def read_records(query: Query, log_dirs: Mapping[str, Path], after: float = 0.0) -> list[str]:
     """Return all matching records, sorted and without duplicates.
 
     Files that were last modified before `after` (in seconds since the epoch) are skipped.
     """
     selected: list[str] = []
-    for path in query.files(stored):
+    for path in query.files(log_dirs):
         try:
-            if path.stat().st_mtime + CLOCK_DIFFERENCE >= after:
-                selected += filter(query.matches, lines(path))
+            if path.stat().st_mtime + MAX_CLOCK_SKEW >= after:
+                selected += filter(query.matches, read_lines(path))
         except FileNotFoundError:
             continue  # logrotate has just renamed it
         except EOFError:
             if not path.with_suffix("").exists():  # logrotate keeps the original until it is compressed
                 raise
-    return unique(selected)
+    return sorted_unique(selected)
 
 
-def lines(path: Path) -> Iterator[str]:
+def read_lines(path: Path) -> Iterator[str]:
     """Yield the lines of a file, which may be compressed."""
-    opened = gzip.open if path.suffix == ".gz" else open
-    with opened(path, "rt", encoding="utf-8", errors="replace") as file:
+    open_file = gzip.open if path.suffix == ".gz" else open
+    with open_file(path, "rt", encoding="utf-8", errors="replace") as file:
         yield from file
 
 
-def unique(unsorted: list[str]) -> list[str]:
+def sorted_unique(unsorted: list[str]) -> list[str]:
     """Return the records sorted by time. Remove duplicates, because a node can send a record twice."""
     return [line for line, _ in groupby(sorted(unsorted))]
 
 
-def follow(query: Query, stored: Mapping[str, Path], after: float) -> None:
-    """Print the latest records, then new ones until the reader of the output is gone.
+def follow(query: Query, log_dirs: Mapping[str, Path], after: float) -> None:
+    """Print the latest records, then keep printing new records until standard output is closed.
 
     Files that were last modified before `after` (in seconds since the epoch) are skipped at the start.
     """
-    follower = Follower(query, stored)
-    output = select.poll()
-    output.register(sys.stdout, 0)
-    new = records(query, stored, after)[-INITIAL_RECORDS:]
-    while not output.poll(0):
+    follower = Follower(query, log_dirs)
+    poller = select.poll()
+    poller.register(sys.stdout, 0)
+    new = read_records(query, log_dirs, after)[-INITIAL_RECORDS:]
+    while not poller.poll(0):
         sys.stdout.writelines(new)
         sys.stdout.flush()
         time.sleep(INTERVAL)
@@ -188,17 +188,17 @@ def follow(query: Query, stored: Mapping[str, Path], after: float) -> None:
 
 
 class Follower:
-    """Reads what is appended to files. `read_until` maps each path to its inode and the number of bytes read."""
+    """Reads what is appended to files. `positions` maps each path to its inode and the number of bytes read."""
 
-    def __init__(self, query: Query, stored: Mapping[str, Path]) -> None:
-        self.query, self.stored = query, stored
-        self.read_until: dict[Path, tuple[int, int]] = {}
-        for path, state in self.current_files():
-            self.read_until[path] = (state.st_ino, state.st_size)
+    def __init__(self, query: Query, log_dirs: Mapping[str, Path]) -> None:
+        self.query, self.log_dirs = query, log_dirs
+        self.positions: dict[Path, tuple[int, int]] = {}
+        for path, status in self.current_files():
+            self.positions[path] = (status.st_ino, status.st_size)
 
     def current_files(self) -> Iterator[tuple[Path, os.stat_result]]:
         """Yield the files that rsyslog writes to."""
-        for path in self.query.files(self.stored):
+        for path in self.query.files(self.log_dirs):
             if path.suffix == ".log":
                 try:
                     yield path, path.stat()
@@ -206,31 +206,31 @@ class Follower:
                     continue
 
     def new_records(self) -> list[str]:
-        """Return the matching records since the last call."""
+        """Return the matching records that were added since the last call."""
         collected: list[str] = []
-        for path, state in self.current_files():
-            inode, offset = self.read_until.get(path, (state.st_ino, 0))
-            if inode != state.st_ino:
-                collected += rest_of_rotated(path, inode, offset)
+        for path, status in self.current_files():
+            inode, offset = self.positions.get(path, (status.st_ino, 0))
+            if inode != status.st_ino:
+                collected += read_rotated_tail(path, inode, offset)
                 offset = 0
-            added, offset = whole_lines(path, offset) if state.st_size != offset else ([], offset)
-            self.read_until[path] = (state.st_ino, offset)
+            added, offset = read_complete_lines(path, offset) if status.st_size != offset else ([], offset)
+            self.positions[path] = (status.st_ino, offset)
             collected += added
-        return unique(list(filter(self.query.matches, collected)))
+        return sorted_unique(list(filter(self.query.matches, collected)))
 
 
-def rest_of_rotated(path: Path, inode: int, offset: int) -> list[str]:
+def read_rotated_tail(path: Path, inode: int, offset: int) -> list[str]:
     """Return the lines that were appended to a file before logrotate renamed it."""
     for older in path.parent.glob(f"{path.name}-*"):
         if older.stat().st_ino == inode:
-            return whole_lines(older, offset)[0]
+            return read_complete_lines(older, offset)[0]
     return []
 
 
-def whole_lines(path: Path, offset: int) -> tuple[list[str], int]:
-    """Return the complete lines after an offset, and the offset after them."""
+def read_complete_lines(path: Path, offset: int) -> tuple[list[str], int]:
+    """Return the complete lines that follow `offset`, and the offset at which these lines end."""
     with open(path, "rb") as file:
         file.seek(offset)
         text = file.read()
-    whole = text[: text.rfind(b"\n") + 1]
-    return [line.decode("utf-8", "replace") for line in whole.splitlines(keepends=True)], offset + len(whole)
+    complete = text[: text.rfind(b"\n") + 1]
+    return [line.decode("utf-8", "replace") for line in complete.splitlines(keepends=True)], offset + len(complete)

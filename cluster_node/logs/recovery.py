@@ -1,10 +1,10 @@
 """Restart a log sender after errors from which rsyslog does not recover.
 
-On a full disk, rsyslog drops records, leaves parts of records in its queues, and empties the files with its
-positions. So it is killed at its first such error, and it starts again when the disk has free space.
+On a full disk, rsyslog drops records, leaves partial records in its queues, and empties its position files. So
+this program kills rsyslog at its first write error, and delays the restart until the disk has free space.
 
-If a receiver's certificate is invalid, rsyslog never connects to that receiver again, and uses a whole core. So it
-is killed, and tries again after its restart.
+If a receiver's certificate is invalid, rsyslog never connects to that receiver again, and uses a whole CPU core.
+So this program kills rsyslog, which tries to connect again after its restart.
 
 Usage: log-recovery disk-full FOLDER    rsyslog runs this when it cannot write
        log-recovery kill FOLDER         rsyslog runs this when it gives up on a receiver
@@ -19,15 +19,15 @@ import sys
 import time
 from pathlib import Path
 
-FREE_BYTES, FREE_FILES = 4 << 20, 100
-POSITION = "journal"  # the file with the sender's position in the journal
-REPEATED_SECONDS = 60  # how much of the journal before the error is sent again
-CURSOR = "-- cursor: "
-WRITTEN = re.compile(rb"^\+ttGenTime:2:\d+:(\d+):$", re.MULTILINE)  # the Unix time of a queued record
+MIN_FREE_BYTES, MIN_FREE_INODES = 4 << 20, 100
+POSITION_FILE = "journal"  # the file with the sender's position in the journal
+RESEND_SECONDS = 60  # the journal records from this period before the error are sent again
+CURSOR_PREFIX = "-- cursor: "
+RECORD_TIME = re.compile(rb"^\+ttGenTime:2:\d+:(\d+):$", re.MULTILINE)  # the Unix time of a queued record
 
 
 def main() -> None:
-    """Run the command that the arguments name."""
+    """Run the command that is given on the command line."""
     command, folder = sys.argv[1], Path(sys.argv[2])
     if command == "disk-full":
         kill_sender(folder)
@@ -43,46 +43,44 @@ def kill_sender(folder: Path) -> None:
     sender = os.getppid()
     os.kill(sender, signal.SIGSTOP)
     try:
-        for path in (*folder.glob("*.qi"), *folder.glob(POSITION)):
+        for path in (*folder.glob("*.qi"), *folder.glob(POSITION_FILE)):
             path.write_bytes(b"")
     finally:
         os.kill(sender, signal.SIGKILL)
 
 
 def wait_for_space(folder: Path) -> None:
-    """Wait until the disk of a directory has free space. If that takes too long, systemd repeats the start."""
+    """Wait until a directory's disk has free space. If that takes too long, systemd starts the unit again."""
     if is_full(folder):
-        print(f"the disk of {folder} is full; logs are sent again when it has free space", flush=True)
+        print(f"the disk of {folder} is full; sending will resume when there is free space", flush=True)
     while is_full(folder):
         time.sleep(1)
 
 
 def is_full(folder: Path) -> bool:
-    """Return whether the disk of a directory lacks space or inodes. Some file systems report no inodes at all."""
+    """Return whether a directory's disk lacks space or inodes. Ignore inodes if the file system reports none."""
     disk = os.statvfs(folder)
-    return disk.f_bavail * disk.f_frsize < FREE_BYTES or (disk.f_files > 0 and disk.f_favail < FREE_FILES)
+    return disk.f_bavail * disk.f_frsize < MIN_FREE_BYTES or (disk.f_files > 0 and disk.f_favail < MIN_FREE_INODES)
 
 
 def queued_times(folder: Path) -> list[int]:
-    """Return the times of the records in the newest queue file. They are old if the sender was behind."""
+    """Return the times of the records in the newest queue file. They are old if the sender had a backlog."""
     files = sorted(folder.glob("logs_*.[0-9]*"), key=lambda path: path.stat().st_mtime)
-    return [int(each) for path in files[-1:] for each in WRITTEN.findall(path.read_bytes())]
+    return [int(value) for path in files[-1:] for value in RECORD_TIME.findall(path.read_bytes())]
 
 
 def restore_position(folder: Path) -> None:
     """If the position in the journal is lost, set it to shortly before the last queued records.
 
-    If the journal has no record that old, remove the file, so that rsyslog sends the whole journal.
+    If the journal has no record that old, remove the position file, so that rsyslog sends the whole journal.
     """
-    path = folder / POSITION
+    path = folder / POSITION_FILE
     if not path.exists() or path.stat().st_size:
         return
-    until = f"--until=@{min([path.stat().st_mtime, *queued_times(folder)]) - REPEATED_SECONDS:.0f}"
-    words = ["journalctl", "--quiet", "--reverse", "--lines=1", "--show-cursor", until]
-    lines = subprocess.run(
-        words, capture_output=True, text=True, errors="replace", check=False
-    ).stdout.splitlines()
-    if lines and lines[-1].startswith(CURSOR):
-        path.write_text(lines[-1].removeprefix(CURSOR), encoding="ascii")
+    until = f"--until=@{min([path.stat().st_mtime, *queued_times(folder)]) - RESEND_SECONDS:.0f}"
+    args = ["journalctl", "--quiet", "--reverse", "--lines=1", "--show-cursor", until]
+    lines = subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout.splitlines()
+    if lines and lines[-1].startswith(CURSOR_PREFIX):
+        path.write_text(lines[-1].removeprefix(CURSOR_PREFIX), encoding="ascii")
     else:
         path.unlink()

@@ -1,1 +1,1 @@
-"""Positions of MariaDB servers, and programs that work on MariaDB data."""
+"""Compare MariaDB's GTID positions, read the state of its replicas, and receive and prepare copies of its data."""

@@ -1,4 +1,4 @@
-"""Compare GTID positions of MariaDB.
+"""Compare MariaDB's GTID positions.
 
 A position has the format "DOMAIN-SERVER-SEQUENCE,...", and names the last transaction of each domain. A history
 (gtid_binlog_state) names the last transaction of each server in each domain. See MariaDB's documentation, "Global
@@ -8,11 +8,12 @@ Transaction ID".
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-GAP = 10**9  # a jump of the sequence numbers by at least this much marks missing writes (galera/numbering.py)
+# If the sequence numbers jump by at least this much, the jump marks missing writes (galera/numbering.py).
+GAP = 10**9
 
 
 class Gtid(NamedTuple):
-    """One transaction."""
+    """The id of one transaction."""
 
     domain: int
     server: int
@@ -23,61 +24,61 @@ class Gtid(NamedTuple):
         return f"{self.domain}-{self.server}-{self.sequence}"
 
 
-LastSequences = Mapping[tuple[int, int], int]  # (domain, server) -> last sequence
+LastSequences = Mapping[tuple[int, int], int]  # (domain, server) -> last sequence number
 
 
 def parse(text: str) -> tuple[Gtid, ...]:
-    """Return the transactions in a position or a history. Raises ValueError if it is neither."""
-    return tuple(parse_one(word) for word in text.replace("\n", "").split(",") if word.strip())
+    """Return the GTIDs in a position or a history. Raises ValueError if the text is neither."""
+    return tuple(parse_one(item) for item in text.replace("\n", "").split(",") if item.strip())
 
 
-def parse_one(word: str) -> Gtid:
-    """Return a single GTID."""
-    parts = word.strip().split("-")
+def parse_one(text: str) -> Gtid:
+    """Parse a single GTID."""
+    parts = text.strip().split("-")
     if len(parts) != 3 or not all(part.isdigit() for part in parts):
-        raise ValueError(f"not a GTID: {word!r}")
+        raise ValueError(f"not a GTID: {text!r}")
     return Gtid(*map(int, parts))
 
 
 def last_by_server(history: str) -> LastSequences:
-    """Return the last sequence of a history by domain and server."""
+    """Return a history's last sequence number for each domain and server."""
     last: dict[tuple[int, int], int] = {}
-    for each in parse(history):
-        key = (each.domain, each.server)
-        last[key] = max(each.sequence, last.get(key, 0))
+    for gtid in parse(history):
+        key = (gtid.domain, gtid.server)
+        last[key] = max(gtid.sequence, last.get(key, 0))
     return last
 
 
 def in_domain(text: str, domain: int) -> str:
     """Return the part of a position or a history that belongs to a domain."""
-    return ",".join(str(each) for each in parse(text) if each.domain == domain)
+    return ",".join(str(gtid) for gtid in parse(text) if gtid.domain == domain)
 
 
 def outside_domain(text: str, domain: int) -> str:
     """Return the part of a position or a history that belongs to all other domains."""
-    return ",".join(str(each) for each in parse(text) if each.domain != domain)
+    return ",".join(str(gtid) for gtid in parse(text) if gtid.domain != domain)
 
 
 def contains(history: str, position: str) -> bool:
     """Return whether a history (gtid_binlog_state) includes everything up to this position."""
     last = last_by_server(history)
-    return all(last.get((each.domain, each.server), 0) >= each.sequence for each in parse(position))
+    return all(last.get((gtid.domain, gtid.server), 0) >= gtid.sequence for gtid in parse(position))
 
 
-def missing(history: str, other: str) -> tuple[str, ...]:
+def missing_ranges(history: str, other: str) -> tuple[str, ...]:
     """Return the transactions that are in `history` and not in `other`, as ranges such as "1-11-8 to 1-11-9".
 
     All servers of a domain share one series of sequence numbers, so a range starts after the last number that both
     histories have.
     """
-    own, theirs, ranges = last_by_server(history), last_by_server(other), []
-    common = {domain: 0 for domain, _ in own}
-    for (domain, server), last in own.items():
+    ours, theirs, ranges = last_by_server(history), last_by_server(other), []
+    common = {domain: 0 for domain, _ in ours}
+    for (domain, server), last in ours.items():
         if theirs.get((domain, server), 0) >= last:
             common[domain] = max(common[domain], last)
-    for (domain, server), last in sorted(own.items()):
-        before = theirs.get((domain, server), 0)
-        first = (max(before, common[domain]) if common[domain] < last else before) + 1
+    for (domain, server), last in sorted(ours.items()):
+        their_last = theirs.get((domain, server), 0)
+        first = (max(their_last, common[domain]) if common[domain] < last else their_last) + 1
         if first <= last:
             begin, end = Gtid(domain, server, first), Gtid(domain, server, last)
             ranges.append(str(end) if first == last else f"{begin} to {end}")
@@ -85,15 +86,15 @@ def missing(history: str, other: str) -> tuple[str, ...]:
 
 
 def last_sequences(position: str) -> dict[int, int]:
-    """Return the last sequence of each domain."""
+    """Return the last sequence number of each domain."""
     last: dict[int, int] = {}
-    for each in parse(position):
-        last[each.domain] = max(each.sequence, last.get(each.domain, 0))
+    for gtid in parse(position):
+        last[gtid.domain] = max(gtid.sequence, last.get(gtid.domain, 0))
     return last
 
 
 def distance(ahead: str, behind: str) -> int:
-    """Return how many transactions one position is ahead of another, over all domains; never negative."""
+    """Return by how many transactions `ahead` leads `behind`, summed over the domains in which it leads."""
     reached = last_sequences(behind)
     return sum(max(0, last - reached.get(domain, 0)) for domain, last in last_sequences(ahead).items())
 
@@ -103,21 +104,21 @@ def reaches(position: str, goal: str) -> bool:
     return distance(goal, position) == 0
 
 
-def merged(position: str, other: str) -> str:
+def merge(position: str, other: str) -> str:
     """Merge two positions, keeping the later transaction in each domain."""
     latest: dict[int, Gtid] = {}
-    for each in (*parse(position), *parse(other)):
-        if each.domain not in latest or each.sequence > latest[each.domain].sequence:
-            latest[each.domain] = each
-    return ",".join(str(each) for _, each in sorted(latest.items()))
+    for gtid in (*parse(position), *parse(other)):
+        if gtid.domain not in latest or gtid.sequence > latest[gtid.domain].sequence:
+            latest[gtid.domain] = gtid
+    return ",".join(str(gtid) for _, gtid in sorted(latest.items()))
 
 
-def furthest(positions: Iterable[str]) -> str:
-    """Return the most advanced position: the first one in a tie, and "" if none is given."""
+def most_advanced(positions: Iterable[str]) -> str:
+    """Return the most advanced position, or "" if none is given. In a tie, return the first one."""
     best = ""
-    for each in positions:
-        if distance(each, best) > 0:
-            best = each
+    for position in positions:
+        if distance(position, best) > 0:
+            best = position
     return best
 
 
@@ -127,24 +128,32 @@ def history_until(history: str, position: str) -> tuple[str, ...]:
     The result ends with the position. A server that wrote transactions after the position is omitted, because the
     history does not show which of its transactions existed at that time.
     """
-    at = {each.domain: each for each in parse(position)}
-    before = [each for each in parse(history) if each.domain in at and each.sequence < at[each.domain].sequence]
-    others = [each for each in before if each.server != at[each.domain].server]
-    return tuple(str(each) for each in [*others, *at.values()])
+    by_domain = {gtid.domain: gtid for gtid in parse(position)}
+    earlier = [
+        gtid
+        for gtid in parse(history)
+        if gtid.domain in by_domain and gtid.sequence < by_domain[gtid.domain].sequence
+    ]
+    others = [gtid for gtid in earlier if gtid.server != by_domain[gtid.domain].server]
+    return tuple(str(gtid) for gtid in [*others, *by_domain.values()])
 
 
-def has_all_after(begins: str, first: str, position: str) -> bool:
+def has_all_after(log_start: str, first_gtid: str, position: str) -> bool:
     """Return whether binary logs have all transactions after a position.
 
     Args:
-        begins: The position at the start of the oldest log. Empty if the log has none, as on a cloned node.
-        first: The first transaction in that log. Empty if there is none.
+        log_start: The position at the start of the oldest log. Empty if the log has none, as on a cloned node.
+        first_gtid: The first transaction in that log. Empty if there is none.
     """
     reached = last_sequences(position)
-    if begins:
+    if log_start:
         return all(
-            reached.get(domain, 0) >= last for domain, last in last_sequences(begins).items() if domain in reached
+            reached.get(domain, 0) >= last
+            for domain, last in last_sequences(log_start).items()
+            if domain in reached
         )
     return all(
-        reached.get(domain, 0) >= last - 1 for domain, last in last_sequences(first).items() if domain in reached
+        reached.get(domain, 0) >= last - 1
+        for domain, last in last_sequences(first_gtid).items()
+        if domain in reached
     )

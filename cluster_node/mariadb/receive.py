@@ -1,4 +1,4 @@
-"""Receive a copy of a database from one of its nodes (role backup_source)."""
+"""Receive a copy of a database from one of its nodes. The role backup_source sets up the sending side."""
 
 import secrets
 import subprocess
@@ -12,7 +12,7 @@ from cluster_node.base.copy_source import CopySource, SourceError
 from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb.rollback import roll_back
 
-REPORT_SECONDS = 0.5
+REPORT_INTERVAL = 0.5
 
 
 def receive(
@@ -25,44 +25,44 @@ def receive(
     run_id, errors = secrets.token_hex(8), ""
     try:
         chunks = source.copy(run=run_id)
-        unpack = subprocess.Popen([archiver, "-x", "-C", folder], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
-        assert unpack.stdin
+        unpacker = subprocess.Popen([archiver, "-x", "-C", folder], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
+        assert unpacker.stdin
         try:
-            count = forward(chunks, unpack.stdin, report)
+            count = forward(chunks, unpacker.stdin, report)
         finally:
-            errors = end_process(unpack)
-        result: dict[str, Any] = source.ask("/made", run=run_id)
+            errors = finish_process(unpacker)
+        result: dict[str, Any] = source.get_json("/made", run=run_id)
     except BrokenPipeError as error:
         raise RefusedError(f"the copy from {source.name} could not be written here: {errors}") from error
     except SourceError as error:
         raise RefusedError(f"{error}{source.copy_error(run_id)}") from error
-    if not result["whole"] or result["bytes"] != count or unpack.returncode != 0 or not result["position"]:
-        why = result.get("why") or errors or "bytes are missing"
-        raise RefusedError(f"the copy from {source.name} is incomplete: {why}")
+    if not result["whole"] or result["bytes"] != count or unpacker.returncode != 0 or not result["position"]:
+        reason = result.get("why") or errors or "bytes are missing"
+        raise RefusedError(f"the copy from {source.name} is incomplete: {reason}")
     return result
 
 
 def prepare(folder: str) -> None:
     """Make the received files consistent. Raises RefusedError."""
     run("mariabackup", "--prepare", "--use-memory=128M", f"--target-dir={folder}")
-    if why := roll_back(folder):
-        raise RefusedError(f"the copy cannot be prepared: {why}")
+    if reason := roll_back(folder):
+        raise RefusedError(f"the copy cannot be prepared: {reason}")
 
 
 def forward(chunks: Iterable[memoryview], target: IO[bytes], report: Callable[[int], None]) -> int:
-    """Write the chunks, and record the progress. Return the number of bytes."""
-    count, last = 0, 0.0
+    """Write the chunks to `target`, and report the progress. Return the number of bytes written."""
+    count, reported_at = 0, 0.0
     for chunk in chunks:
         target.write(chunk)
         count += len(chunk)
-        if time.monotonic() - last > REPORT_SECONDS:
+        if time.monotonic() - reported_at > REPORT_INTERVAL:
             report(count)
-            last = time.monotonic()
+            reported_at = time.monotonic()
     return count
 
 
-def end_process(process: subprocess.Popen[bytes]) -> str:
-    """Close the input of a process, and wait until it ends. Return its last errors."""
+def finish_process(process: subprocess.Popen[bytes]) -> str:
+    """Close the input of a process, and wait until the process exits. Return the end of its error output."""
     assert process.stdin
     assert process.stderr
     with suppress(BrokenPipeError):  # the process has already exited

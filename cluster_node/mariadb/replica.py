@@ -1,4 +1,4 @@
-"""The state of a replica, as MariaDB reports it."""
+"""Read the state of a MariaDB replica."""
 
 import os
 
@@ -7,7 +7,7 @@ from cluster_node.base.replica_status import ReplicaStatus
 
 
 def replica_status(server: Server, channel: str = "") -> ReplicaStatus | None:
-    """Return the state of a replica; None if the server has no source. `channel` is the name of a connection."""
+    """Return the state of a replica, or None if the server has no source. `channel` is the connection's name."""
     rows = [row for row in server.rows("SHOW ALL SLAVES STATUS") if row["Connection_name"] == channel]
     if not rows:
         return None
@@ -27,10 +27,10 @@ def replica_status(server: Server, channel: str = "") -> ReplicaStatus | None:
     )
 
 
-def stored_password(data: str) -> str | None:
-    """Return the password with which a replica logs in to its source. `data` is the replica's data directory."""
+def stored_password(data_dir: str) -> str | None:
+    """Return the password with which a replica logs in to its source."""
     try:
-        with open(os.path.join(data, "master.info"), encoding="utf-8") as handle:
+        with open(os.path.join(data_dir, "master.info"), encoding="utf-8") as handle:
             return handle.read().split("\n")[5]
     except (OSError, IndexError):
         return None

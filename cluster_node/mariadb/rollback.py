@@ -1,7 +1,7 @@
 """Roll back undecided transactions in a copy of MariaDB's files.
 
-A copy of a replica can contain prepared transactions that are in no binary log yet. A server with a binary log
-does not start on such files (MDEV-36025).
+A copy of a replica can contain prepared transactions that are not in a binary log yet. A server with binary
+logging enabled refuses to start on such a copy (MDEV-36025).
 """
 
 import subprocess
@@ -12,12 +12,20 @@ OPTIONS = "--bootstrap", "--plugin-maturity=unknown", "--skip-log-bin", "--tc-he
 ROLLED_BACK = "Please restart without --tc-heuristic-recover"
 
 
-def roll_back(data: str) -> str:
-    """Roll back the undecided transactions of a prepared copy. Return the error, or ""."""
-    words = ["mariadbd", f"--defaults-file={data}/backup-my.cnf", f"--datadir={data}", "--user=root", *OPTIONS]
-    done = subprocess.run(
-        words, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False
+def roll_back(data_dir: str) -> str:
+    """Roll back the undecided transactions in a prepared copy. Return the error message, or "" on success."""
+    args = [
+        "mariadbd",
+        f"--defaults-file={data_dir}/backup-my.cnf",
+        f"--datadir={data_dir}",
+        "--user=root",
+        *OPTIONS,
+    ]
+    result = subprocess.run(
+        args, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False
     )
-    if done.returncode == 0 or ROLLED_BACK in done.stderr:
+    if result.returncode == 0 or ROLLED_BACK in result.stderr:
         return ""
-    return " / ".join(done.stderr.strip().splitlines()[-3:])[-400:] or f"mariadbd ended with {done.returncode}"
+    return (
+        " / ".join(result.stderr.strip().splitlines()[-3:])[-400:] or f"mariadbd exited with {result.returncode}"
+    )

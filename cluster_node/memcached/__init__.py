@@ -1,1 +1,1 @@
-"""Memcached on a node."""
+"""Manage and monitor Memcached on a node."""

@@ -1,4 +1,4 @@
-"""Write the accounts of Memcached to its SASL database, which the server reads at each login."""
+"""Write Memcached's accounts to its SASL database, which the server reads at each login."""
 
 import socket
 import subprocess
@@ -11,15 +11,15 @@ DATABASE = Path("/run/cluster-memcached/sasldb2")
 
 
 def write_accounts(settings: Settings, database: Path = DATABASE) -> None:
-    """Replace the database with one that has exactly the accounts of the settings."""
+    """Replace the database with one that has exactly the accounts in the settings."""
     if not settings.accounts:
         return
-    new = database.with_suffix(".new")
-    new.unlink(missing_ok=True)
+    temp_path = database.with_suffix(".new")
+    temp_path.unlink(missing_ok=True)
     for account, password in settings.accounts.items():
-        # Memcached looks for accounts in the realm of its host name.
-        words = ["/usr/sbin/saslpasswd2", "-c", "-p", "-f", str(new), "-u", socket.gethostname(), account]
-        done = subprocess.run(words, input=password, capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise RefusedError(f"cannot create account {account}: {done.stderr.strip()}")
-    new.replace(database)
+        # Memcached uses its host name as the SASL realm, so create the account in that realm.
+        args = ["/usr/sbin/saslpasswd2", "-c", "-p", "-f", str(temp_path), "-u", socket.gethostname(), account]
+        result = subprocess.run(args, input=password, capture_output=True, text=True, check=False)
+        if result.returncode:
+            raise RefusedError(f"cannot create account {account}: {result.stderr.strip()}")
+    temp_path.replace(database)

@@ -1,4 +1,4 @@
-"""A client of Memcached. It uses the binary protocol, the only one with SASL (protocol_binary.h)."""
+"""A Memcached client. It uses the binary protocol (protocol_binary.h), as only that protocol supports SASL."""
 
 import socket
 import ssl
@@ -10,21 +10,24 @@ from typing import BinaryIO
 from cluster_node.base.errors import RefusedError
 from cluster_node.memcached.settings import Settings
 
-SECONDS = 2.0
-# Magic number, operation, length of the key, length of the extras, data type, status, length of the body.
+TIMEOUT = 2.0
+# The fields are: magic number, opcode, key length, extras length, data type, status and body length.
 HEADER = struct.Struct(">BBHBBHI12x")
 REQUEST = 0x80
 GET, SET, STATISTICS, LOG_IN = 0x00, 0x01, 0x10, 0x21
 
 
 class Client:
-    """Commands over a connection. All methods raise OSError, or RefusedError for an error of the server."""
+    """Sends commands to a server.
 
-    def __init__(self, connected: socket.socket, answers: BinaryIO) -> None:
-        self._socket, self._answers = connected, answers
+    All methods raise OSError if the connection fails, and RefusedError if the server returns an error.
+    """
+
+    def __init__(self, sock: socket.socket, reader: BinaryIO) -> None:
+        self._socket, self._reader = sock, reader
 
     def log_in(self, account: str, password: str) -> None:
-        """Log in with the mechanism PLAIN (RFC 4616)."""
+        """Log in with the PLAIN mechanism (RFC 4616)."""
         self._call(LOG_IN, "PLAIN", f"\0{account}\0{password}")
 
     def get(self, key: str) -> str:
@@ -41,7 +44,7 @@ class Client:
         return dict([first, *iter(self._receive, ("", ""))])
 
     def _call(self, operation: int, key: str = "", value: str = "", extras: bytes = b"") -> tuple[str, str]:
-        """Return the key and the value of the first answer to a request."""
+        """Send a request, and return the key and the value of the first response."""
         body = extras + key.encode() + value.encode()
         self._socket.sendall(
             HEADER.pack(REQUEST, operation, len(key.encode()), len(extras), 0, 0, len(body)) + body
@@ -49,7 +52,7 @@ class Client:
         return self._receive()
 
     def _receive(self) -> tuple[str, str]:
-        """Return the key and the value of the next answer."""
+        """Return the key and the value of the next response."""
         _, _, key_length, extras_length, _, status, length = HEADER.unpack(self._read(HEADER.size))
         body = self._read(length)[extras_length:]
         key, value = (part.decode(errors="replace") for part in (body[:key_length], body[key_length:]))
@@ -59,7 +62,7 @@ class Client:
 
     def _read(self, length: int) -> bytes:
         """Read exactly `length` bytes."""
-        data = self._answers.read(length)
+        data = self._reader.read(length)
         if len(data) < length:
             raise ConnectionError("Memcached closed the connection")
         return data
@@ -67,8 +70,8 @@ class Client:
 
 @contextmanager
 def connection(settings: Settings, verify: bool = True) -> Iterator[socket.socket]:
-    """Connect to this node's server, with TLS if it has a certificate. `verify` says whether to check it."""
-    with socket.create_connection((settings.address, settings.port), SECONDS) as plain:
+    """Connect to this node's server, with TLS if it has a certificate. With `verify`, check the certificate."""
+    with socket.create_connection((settings.address, settings.port), TIMEOUT) as plain:
         if not settings.authority:
             yield plain
             return
@@ -81,9 +84,9 @@ def connection(settings: Settings, verify: bool = True) -> Iterator[socket.socke
 
 @contextmanager
 def session(settings: Settings) -> Iterator[Client]:
-    """Connect to this node's server, and log in if it has accounts. Any account will do: all are equal."""
-    with connection(settings) as connected, connected.makefile("rb") as answers:
-        client = Client(connected, answers)
+    """Connect to this node's server, and log in if it has accounts. All accounts have the same privileges."""
+    with connection(settings) as sock, sock.makefile("rb") as reader:
+        client = Client(sock, reader)
         if settings.accounts:
             client.log_in(*min(settings.accounts.items()))
         yield client

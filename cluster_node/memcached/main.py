@@ -1,7 +1,7 @@
 """Manage Memcached on this node. Usage: memcached STEP
 
   write_accounts   create the accounts; run this before the server starts
-  reload           apply changed accounts, or a renewed certificate
+  reload           apply changed accounts or a renewed certificate
   check            fail if the server does not answer
 
 On failure, the program prints the reason and exits with code 1.
@@ -17,7 +17,7 @@ from cluster_node.memcached.settings import Settings, read_settings
 
 
 def reload(settings: Settings) -> None:
-    """Apply changes without a restart, which would empty the cache.
+    """Apply changes to the running server, because a restart would empty the cache.
 
     Reloading a certificate needs the text protocol, which is disabled on a server with accounts. Such a server
     therefore reloads only its accounts.
@@ -26,14 +26,14 @@ def reload(settings: Settings) -> None:
         write_accounts(settings)
     elif settings.authority:
         # Do not verify: the old certificate may have expired, and the command contains nothing secret.
-        with connection(settings, verify=False) as connected, connected.makefile("rb") as answers:
-            connected.sendall(b"refresh_certs\r\n")
-            if (answer := answers.readline().decode().strip()) != "OK":
-                raise RefusedError(f"Memcached did not load its certificate: {answer}")
+        with connection(settings, verify=False) as sock, sock.makefile("rb") as reader:
+            sock.sendall(b"refresh_certs\r\n")
+            if (reply := reader.readline().decode().strip()) != "OK":
+                raise RefusedError(f"Memcached did not load its certificate: {reply}")
 
 
 def check(settings: Settings) -> None:
-    """Raise OSError or RefusedError if the server does not answer."""
+    """Raise OSError or RefusedError if the server does not respond."""
     with session(settings) as client:
         client.statistics()
 
@@ -46,7 +46,7 @@ STEPS: Mapping[str, Callable[[Settings], None]] = {
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
+    """Run the step that is given on the command line."""
     if len(sys.argv) != 2 or sys.argv[1] not in STEPS:
         sys.exit(__doc__)
     try:

@@ -1,4 +1,4 @@
-"""Write metrics of Memcached to a file that node_exporter reads.
+"""Write Memcached's metrics to a file that node_exporter reads.
 
 Usage: memcached-reporter SECONDS FILE
 """
@@ -6,7 +6,7 @@ Usage: memcached-reporter SECONDS FILE
 import sys
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.reporter import report
+from cluster_node.base.reporter import report_periodically
 from cluster_node.memcached.client import session
 from cluster_node.memcached.settings import Settings, read_settings
 
@@ -22,17 +22,17 @@ METRICS = {  # maps each metric to its statistic (protocol.txt, "General-purpose
 
 def main() -> None:
     """Write the metrics periodically."""
-    report(sys.argv[2], int(sys.argv[1]), measure)
+    report_periodically(sys.argv[2], int(sys.argv[1]), collect_metrics)
 
 
-def measure() -> str:
+def collect_metrics() -> str:
     """Return the current metrics. The settings are read each time, because accounts change without a restart."""
     settings = read_settings()
-    return text(settings.cache, statistics(settings))
+    return format_metrics(settings.cache, read_statistics(settings))
 
 
-def statistics(settings: Settings) -> dict[str, str]:
-    """Return the statistics of the server; empty if it does not answer."""
+def read_statistics(settings: Settings) -> dict[str, str]:
+    """Return the server's statistics, or an empty dictionary if the server does not respond."""
     try:
         with session(settings) as client:
             return client.statistics()
@@ -40,7 +40,7 @@ def statistics(settings: Settings) -> dict[str, str]:
         return {}
 
 
-def text(cache: str, found: dict[str, str]) -> str:
+def format_metrics(cache: str, stats: dict[str, str]) -> str:
     """Return the metrics in the Prometheus text format."""
-    rows = {"up": int(bool(found))} | {name: found[key] for name, key in METRICS.items() if key in found}
+    rows = {"up": int(bool(stats))} | {name: stats[key] for name, key in METRICS.items() if key in stats}
     return "".join(f'cluster_memcached_{name}{{cache="{cache}"}} {value}\n' for name, value in rows.items())

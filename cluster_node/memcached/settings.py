@@ -1,4 +1,4 @@
-"""The settings that role memcached writes for this node."""
+"""Read the settings that the role memcached writes for this node."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -13,7 +13,7 @@ class Settings:
     """Settings of one server.
 
     Attributes:
-        authority: The file with the root certificate, or "" if the server does not use TLS.
+        authority: The file with the root CA certificate, or "" if the server does not use TLS.
         accounts: The password of each account, by name. Empty if clients do not log in.
     """
 

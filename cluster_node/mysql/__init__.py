@@ -1,1 +1,1 @@
-"""GTID positions of MySQL, and code that programs use for both MySQL and MariaDB."""
+"""Handle MySQL's GTID sets and replication state. Some modules here serve both MySQL and MariaDB."""

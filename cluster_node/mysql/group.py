@@ -1,4 +1,4 @@
-"""The members of a MySQL group, as one of them reports them.
+"""Evaluate the member list that a server in a MySQL replication group reports.
 
 See MySQL's manual, "The replication_group_members Table". A member that lost the majority still reports itself as
 ONLINE for a while, and the other members as UNREACHABLE.
@@ -11,27 +11,28 @@ from cluster_node.base.majority import majority_of
 
 ONLINE, RECOVERING, OFFLINE, UNREACHABLE = "ONLINE", "RECOVERING", "OFFLINE", "UNREACHABLE"
 PRIMARY = "PRIMARY"
-APPLIER = "group_replication_applier"  # the channel whose relay log has the transactions of the group
-RECEIVED = (
+APPLIER_CHANNEL = "group_replication_applier"  # the channel whose relay log has the transactions of the group
+RECEIVED_GTIDS_QUERY = (
     "SELECT received_transaction_set FROM performance_schema.replication_connection_status "
-    f"WHERE channel_name = '{APPLIER}'"
+    f"WHERE channel_name = '{APPLIER_CHANNEL}'"
 )
 # After a crash, MySQL 9.7.4 reads its old relay log again. That can take minutes, and its commits can block
-# forever (cluster_node/group_replication/stuck_commits.py). So the log is deleted if the group has applied it.
-DELETE_RELAY_LOG = f"RESET REPLICA FOR CHANNEL '{APPLIER}'"
+# forever (cluster_node/group_replication/stuck_commits.py). So the relay log is deleted if the group has already
+# applied its transactions.
+DELETE_RELAY_LOG = f"RESET REPLICA FOR CHANNEL '{APPLIER_CHANNEL}'"
 
 
 class Member(NamedTuple):
-    """A member of the group. `own` says whether it is the server that was queried."""
+    """A member of the group. `is_self` is true for the server that was queried."""
 
-    own: bool
+    is_self: bool
     state: str
     role: str
 
 
 def own_state(group: Sequence[Member]) -> str:
-    """Return the state of the server that was asked."""
-    return next((member.state for member in group if member.own), OFFLINE)
+    """Return the state of the server that was queried."""
+    return next((member.state for member in group if member.is_self), OFFLINE)
 
 
 def in_working_group(group: Sequence[Member]) -> bool:

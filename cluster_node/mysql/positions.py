@@ -1,4 +1,4 @@
-"""Compare transactions of database nodes, for both engines.
+"""Compare which transactions database nodes have. The functions work for both MariaDB and MySQL.
 
 MariaDB reports positions and histories (mariadb/gtid.py). MySQL reports GTID sets (gtid_sets.py), which are
 recognised by their colons. Of two MariaDB positions, one always includes the other. Two MySQL sets can each have
@@ -12,80 +12,86 @@ from cluster_node.mysql.gtid_sets import GtidSet, union
 
 
 class DivergedError(ValueError):
-    """No node has all transactions of the others."""
+    """No node has all the transactions that the other nodes have."""
 
 
-def is_set(*texts: str) -> bool:
+def is_gtid_set(*texts: str) -> bool:
     """Return whether any of the texts is a MySQL GTID set."""
     return any(":" in text for text in texts)
 
 
 def contains(history: str, position: str) -> bool:
     """Return whether a history (for MySQL, a set) includes everything up to this position."""
-    if is_set(history, position):
-        return as_set(position) <= as_set(history)
+    if is_gtid_set(history, position):
+        return to_gtid_set(position) <= to_gtid_set(history)
     return gtid.contains(history, position)
 
 
-def missing(history: str, other: str) -> tuple[str, ...]:
+def missing_transactions(history: str, other: str) -> tuple[str, ...]:
     """Return the transactions that are in `history` and not in `other`, grouped by their source server."""
-    if is_set(history, other):
-        left = GtidSet.parse(history) - GtidSet.parse(other)
-        return tuple(str(GtidSet({source: rows})) for source, rows in sorted(left.parts.items()))
-    return gtid.missing(history, other)
+    if is_gtid_set(history, other):
+        difference = GtidSet.parse(history) - GtidSet.parse(other)
+        return tuple(str(GtidSet({source: intervals})) for source, intervals in sorted(difference.parts.items()))
+    return gtid.missing_ranges(history, other)
 
 
 def distance(ahead: str, behind: str) -> int:
     """Return the number of transactions that are in `ahead` and not in `behind`."""
-    if is_set(ahead, behind):
+    if is_gtid_set(ahead, behind):
         return len(GtidSet.parse(ahead) - GtidSet.parse(behind))
     return gtid.distance(ahead, behind)
 
 
 def skips_writes(position: str, earlier: str) -> bool:
     """Return whether the sequence numbers jumped between two positions. Such a jump marks a gap."""
-    return not is_set(position, earlier) and gtid.distance(position, earlier) >= gtid.GAP
+    return not is_gtid_set(position, earlier) and gtid.distance(position, earlier) >= gtid.GAP
 
 
-def joined(texts: Iterable[str]) -> str:
-    """Combine positions, such as a node's applied and received ones, into one position without spaces."""
+def combine(texts: Iterable[str]) -> str:
+    """Combine positions, such as a node's applied and received positions, into one without spaces."""
     all_texts = tuple(texts)
-    if is_set(*all_texts):
+    if is_gtid_set(*all_texts):
         return union(map(GtidSet.parse, all_texts)).compact()
-    return gtid.furthest(all_texts)
+    return gtid.most_advanced(all_texts)
 
 
-def furthest(texts: Iterable[str]) -> str:
+def most_advanced(texts: Iterable[str]) -> str:
     """Return the first position that includes all others, or "" if none is given. Raises DivergedError."""
     all_texts = tuple(texts)
-    if not is_set(*all_texts):
-        return gtid.furthest(all_texts)
-    whole = union(map(GtidSet.parse, all_texts))
-    best = next((text for text in all_texts if whole <= GtidSet.parse(text)), None)
+    if not is_gtid_set(*all_texts):
+        return gtid.most_advanced(all_texts)
+    combined = union(map(GtidSet.parse, all_texts))
+    best = next((text for text in all_texts if combined <= GtidSet.parse(text)), None)
     if best is None:
-        raise DivergedError("each of them has transactions that another one lacks")
+        raise DivergedError("each node lacks transactions that another node has")
     return best
 
 
-def divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
-    """Return one sentence per node that says what the node lacks, or () if some node has all transactions."""
+def describe_divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
+    """Return a message for each node about the transactions it lacks, or () if one node has all transactions."""
     try:
-        furthest(nodes.values())
+        most_advanced(nodes.values())
     except DivergedError:
-        whole = joined(nodes.values())
-        return tuple(f"{name} lacks {', '.join(missing(whole, text))}" for name, text in nodes.items())
+        combined = combine(nodes.values())
+        return tuple(
+            f"{name} lacks {', '.join(missing_transactions(combined, text))}" for name, text in nodes.items()
+        )
     return ()
 
 
 def reaches(position: str, goal: str) -> bool:
     """Return whether a position is at least as far as another one."""
-    return as_set(goal) <= as_set(position) if is_set(position, goal) else gtid.reaches(position, goal)
-
-
-def merged(position: str, other: str) -> str:
-    """Return the position of a server with the transactions of both positions."""
     return (
-        (as_set(position) | as_set(other)).compact() if is_set(position, other) else gtid.merged(position, other)
+        to_gtid_set(goal) <= to_gtid_set(position) if is_gtid_set(position, goal) else gtid.reaches(position, goal)
+    )
+
+
+def merge(position: str, other: str) -> str:
+    """Return the position that a server would have if it had the transactions of both positions."""
+    return (
+        (to_gtid_set(position) | to_gtid_set(other)).compact()
+        if is_gtid_set(position, other)
+        else gtid.merge(position, other)
     )
 
 
@@ -95,12 +101,12 @@ def in_domain(text: str, domain: int) -> str:
     `domain` is the GTID domain of replicated transactions. Local transactions of a MariaDB node use another
     domain.
     """
-    return as_set(text).compact() if is_set(text) else gtid.in_domain(text, domain)
+    return to_gtid_set(text).compact() if is_gtid_set(text) else gtid.in_domain(text, domain)
 
 
-def as_set(text: str) -> GtidSet:
-    """Return a text as a set; the empty set for a MariaDB position."""
-    return GtidSet.parse(text if is_set(text) else "")
+def to_gtid_set(text: str) -> GtidSet:
+    """Parse a GTID set. Return the empty set if the text is a MariaDB position."""
+    return GtidSet.parse(text if is_gtid_set(text) else "")
 
 
 def is_lost(goal: str, usable: Iterable[str], reported: Iterable[str]) -> bool:
@@ -115,6 +121,8 @@ def is_lost(goal: str, usable: Iterable[str], reported: Iterable[str]) -> bool:
         reported: The positions of all nodes.
     """
     nodes = tuple(reported)
-    if not is_set(goal, *nodes):
-        return any(reaches(each, goal) for each in usable)
-    return not any(reaches(each, goal) for each in nodes) and any(not reaches(goal, each) for each in usable)
+    if not is_gtid_set(goal, *nodes):
+        return any(reaches(position, goal) for position in usable)
+    return not any(reaches(position, goal) for position in nodes) and any(
+        not reaches(goal, position) for position in usable
+    )

@@ -1,4 +1,4 @@
-"""A connection to the database server of another node."""
+"""Connect to the database server of another node."""
 
 import ssl
 
@@ -9,23 +9,23 @@ from cluster_node.base.mysql import Server
 
 
 class RemoteServer(Server):
-    """A connection over TLS that checks the server's certificate. Raises pymysql.MySQLError or OSError.
+    """A TLS connection that verifies the server's certificate. Raises pymysql.MySQLError or OSError.
 
     Args:
         account: The user name and the password.
-        authority: The file with the root certificate.
+        ca_file: The file with the root CA certificate.
         seconds: The time limit for each statement.
     """
 
     def __init__(
-        self, host: str, port: int, account: tuple[str, str], authority: str, *, seconds: float = 10
+        self, host: str, port: int, account: tuple[str, str], ca_file: str, *, seconds: float = 10
     ) -> None:
         self.connection = pymysql.connect(
             host=host,
             port=port,
             user=account[0],
             password=account[1],
-            ssl=ssl.create_default_context(cafile=authority),
+            ssl=ssl.create_default_context(cafile=ca_file),
             autocommit=True,
             connect_timeout=5,
             read_timeout=seconds,

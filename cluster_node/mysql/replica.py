@@ -1,4 +1,4 @@
-"""The state of a replica, as MySQL reports it."""
+"""Read the state of a MySQL replica."""
 
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
@@ -10,7 +10,7 @@ def without_spaces(text: str | None) -> str:
 
 
 def replica_status(server: Server, channel: str = "") -> ReplicaStatus | None:
-    """Return the state of a replica; None if the server has no source on this channel."""
+    """Return the state of a replica, or None if the server has no source on this channel."""
     rows = [row for row in server.rows("SHOW REPLICA STATUS") if row["Channel_Name"] == channel]
     if not rows:
         return None

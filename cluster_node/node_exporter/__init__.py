@@ -1,1 +1,1 @@
-"""Metrics of this node's services."""
+"""Collect metrics of this node's services for node_exporter."""

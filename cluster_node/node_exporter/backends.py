@@ -1,4 +1,4 @@
-"""Metrics of the servers behind a load balancer."""
+"""Collect metrics of the servers behind a load balancer."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -6,10 +6,10 @@ from typing import Any
 from cluster_node.base import haproxy
 from cluster_node.node_exporter.metrics import Row
 
-CHECK_SECONDS, THREADS = 2, 8
+CHECK_TIMEOUT, THREADS = 2, 8
 
 
-def reachable(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
+def reachability_rows(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
     """Yield whether each server is reachable. This is for nginx, which has no health checks of its own."""
     import concurrent.futures  # imported only when needed, because the import is slow
 
@@ -19,10 +19,10 @@ def reachable(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
 
 
 def is_up(server: Mapping[str, Any]) -> bool:
-    """Return whether a server answers its check as expected."""
+    """Return whether a server passes its health check."""
     import http.client
 
-    connection = http.client.HTTPConnection(server["address"], server["port"], timeout=CHECK_SECONDS)
+    connection = http.client.HTTPConnection(server["address"], server["port"], timeout=CHECK_TIMEOUT)
     try:
         if server["check"] != "http":
             connection.connect()
@@ -35,15 +35,15 @@ def is_up(server: Mapping[str, Any]) -> bool:
         connection.close()
 
 
-def selected(backends: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
+def active_server_rows(backends: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
     """Yield the active server of each backend that uses only one server at a time.
 
-    The active server is the only entry of the backend's stick table (haproxy's management guide, 9.3, "show
+    The active server is the only entry of the backend's stick table (HAProxy's management guide, 9.3, "show
     table").
     """
     for backend in backends:
         try:
-            entry = haproxy.ask(f"show table {backend['name']}").partition(" server_id=")[2]
+            entry = haproxy.send_command(f"show table {backend['name']}").partition(" server_id=")[2]
         except OSError:
             return
         number = entry.split(" ", 1)[0]

@@ -1,36 +1,38 @@
-"""Metrics of the validity of certificates."""
+"""Collect metrics of the certificates' validity periods."""
 
 import os
 from collections.abc import Iterator, Sequence
 
 from cluster_node.base.files import write_atomically
-from cluster_node.base.validity import validity
-from cluster_node.node_exporter.metrics import Row, is_current, text
+from cluster_node.base.validity import validity_periods
+from cluster_node.node_exporter.metrics import Row, format_metrics, is_current
 
-INTERVAL = 300  # seconds between refreshes; a changed certificate is read immediately
-SECONDS = 5  # time limit for reading the certificates
+INTERVAL = 300  # time between refreshes; a changed certificate is read immediately
+TIMEOUT = 5  # time limit for reading the certificates
 
 
-def update(folder: str, path: str, wanted: Sequence[str] = ()) -> None:
+def update(folder: str, path: str, in_use: Sequence[str] = ()) -> None:
     """Write the metrics if a certificate was changed, added or removed, or if the metrics are old.
 
-    `wanted` names the certificates in use; if it is empty, all are reported. Unused certificates stay in the
-    folder and are never renewed, so they are left out.
+    `in_use` names the certificates that are in use. Other certificates stay in the folder and are never renewed,
+    so they are left out. If `in_use` is empty, all certificates are reported.
     """
     names = sorted(os.listdir(folder)) if os.path.isdir(folder) else []
-    names = [name for name in names if not wanted or name in wanted]
-    paths = [each for name in names if os.path.isfile(each := os.path.join(folder, name, "cert.pem"))]
-    changed = max((os.stat(each).st_ctime for each in (*paths, folder) if os.path.exists(each)), default=0)
-    if is_current(path, INTERVAL, changed):
+    names = [name for name in names if not in_use or name in in_use]
+    paths = [candidate for name in names if os.path.isfile(candidate := os.path.join(folder, name, "cert.pem"))]
+    changed_at = max(
+        (os.stat(candidate).st_ctime for candidate in (*paths, folder) if os.path.exists(candidate)), default=0
+    )
+    if is_current(path, INTERVAL, changed_at):
         return
     metrics = list(rows(paths)) if paths else []
-    if metrics or not paths:  # otherwise reading timed out, and the old metrics are kept
-        write_atomically(path, text(metrics), durable=False)
+    if metrics or not paths:  # if reading timed out, keep the old metrics
+        write_atomically(path, format_metrics(metrics), durable=False)
 
 
 def rows(paths: Sequence[str]) -> Iterator[Row]:
-    """Yield the start and the end of the validity of each certificate."""
-    for path, (begins, ends) in validity(paths, SECONDS).items():
+    """Yield the start and the end of each certificate's validity period."""
+    for path, (not_before, not_after) in validity_periods(paths, TIMEOUT).items():
         name = os.path.basename(os.path.dirname(path))
-        yield "certificate_not_before_seconds", {"certificate": name}, begins
-        yield "certificate_not_after_seconds", {"certificate": name}, ends
+        yield "certificate_not_before_seconds", {"certificate": name}, not_before
+        yield "certificate_not_after_seconds", {"certificate": name}, not_after

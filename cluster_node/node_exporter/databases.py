@@ -1,4 +1,4 @@
-"""Metrics of the node's database server, from the state that its health check (role doorbell) reports."""
+"""Collect metrics of the node's database server from its health check endpoint (see the role doorbell)."""
 
 import socket
 from collections.abc import Iterator, Mapping, Sequence
@@ -7,29 +7,29 @@ from typing import Any
 from cluster_node.mysql.group import ONLINE, has_majority
 from cluster_node.node_exporter.metrics import Row
 
-SECONDS = 5
+TIMEOUT = 5
 
 
 def rows(databases: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
-    """Yield the state of each database on this node."""
-    for each in databases:
-        labels = {"database": each["name"]}
-        write, _ = ask(each, "/write")
-        read, state = ask(each, "/read")
-        yield "database_writable", labels, int(write == 200)
-        yield "database_readable", labels, int(read == 200)
-        for name, value in values(state):
+    """Yield the metrics of each database on this node."""
+    for database in databases:
+        labels = {"database": database["name"]}
+        write_status, _ = query_health_check(database, "/write")
+        read_status, state = query_health_check(database, "/read")
+        yield "database_writable", labels, int(write_status == 200)
+        yield "database_readable", labels, int(read_status == 200)
+        for name, value in metrics_from_state(state):
             yield name, labels, value
 
 
-def ask(database: Mapping[str, Any], path: str) -> tuple[int, dict[str, str]]:
-    """Return the HTTP status and the reported state, or (0, {}) if there is no answer.
+def query_health_check(database: Mapping[str, Any], path: str) -> tuple[int, dict[str, str]]:
+    """Query the health check. Return the HTTP status and the reported state, or (0, {}) if there is no response.
 
     The request uses a raw socket, because importing http.client takes as long as all checks together.
     """
     try:
         with socket.socket() as connection:
-            connection.settimeout(SECONDS)
+            connection.settimeout(TIMEOUT)
             connection.connect((database["address"], database["port"]))
             connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
             with connection.makefile("rb") as file:
@@ -41,8 +41,8 @@ def ask(database: Mapping[str, Any], path: str) -> tuple[int, dict[str, str]]:
     return status, {name: value for name, _, value in lines}
 
 
-def values(state: Mapping[str, str]) -> Iterator[tuple[str, object]]:
-    """Yield the metrics of a reported state."""
+def metrics_from_state(state: Mapping[str, str]) -> Iterator[tuple[str, object]]:
+    """Yield the name and the value of each metric that can be derived from a reported state."""
     if "wsrep_cluster_status" in state:
         yield "database_quorum", int(state["wsrep_cluster_status"] == "Primary")
     if "wsrep_cluster_size" in state:

@@ -1,44 +1,44 @@
-"""Metrics of files that were changed after `cluster` had written them."""
+"""Collect metrics of files that were changed after `cluster` wrote them."""
 
 import os
 from collections.abc import Iterator
 
 from cluster_node.base.files import read_json, write_atomically
-from cluster_node.node_exporter.metrics import Row, is_current, text
+from cluster_node.node_exporter.metrics import Row, format_metrics, is_current
 
-EXCLUSIVE = ("/etc/", "/usr/local/")  # directories with files that no other program changes
-MAX_NAMED = 20  # at most this many changed files get a metric with their path
+EXCLUSIVE_DIRS = ("/etc/", "/usr/local/")  # no other program changes the managed files in these directories
+MAX_LISTED = 20  # at most this many changed files get a metric with their path
 
 
-def update(record: str, path: str, seconds: float) -> None:
-    """Write the metrics to `path` if that file is older than the last run of `cluster`, or older than `seconds`.
+def update(digests_file: str, path: str, max_age: float) -> None:
+    """Write the metrics to `path` if that file is older than the last run of `cluster`, or older than `max_age`.
 
-    `record` is the file with the digests of all managed files.
+    `digests_file` has the digests of all managed files. `max_age` is in seconds.
     """
-    recorded = os.stat(record).st_mtime if os.path.exists(record) else 0
-    if not is_current(path, seconds, recorded):
-        write_atomically(path, text(rows(record)), durable=False)
+    recorded_at = os.stat(digests_file).st_mtime if os.path.exists(digests_file) else 0
+    if not is_current(path, max_age, recorded_at):
+        write_atomically(path, format_metrics(rows(digests_file)), durable=False)
 
 
-def rows(record: str) -> Iterator[Row]:
-    """Yield the changed files.
+def rows(digests_file: str) -> Iterator[Row]:
+    """Yield the number of changed files, and a metric for each of the first MAX_LISTED of them.
 
-    Files that a container engine has replaced with a mount are left out. So are missing files, because their role
-    may have been removed.
+    Files that a container engine has replaced with a mount are left out. Missing files are also left out, because
+    their role may have been removed.
     """
     try:
-        digests = read_json(record)
+        digests = read_json(digests_file)
     except (OSError, ValueError):
         return
-    files = [path for path in sorted(digests) if path.startswith(EXCLUSIVE) and not os.path.ismount(path)]
-    changed = [path for path in files if digest(path) not in (None, digests[path])]
+    files = [path for path in sorted(digests) if path.startswith(EXCLUSIVE_DIRS) and not os.path.ismount(path)]
+    changed = [path for path in files if file_digest(path) not in (None, digests[path])]
     yield "files_changed", {}, len(changed)
-    for path in changed[:MAX_NAMED]:
+    for path in changed[:MAX_LISTED]:
         yield "file_changed", {"path": path}, 1
 
 
-def digest(path: str) -> str | None:
-    """Return the SHA-256 of a file; None if it is missing."""
+def file_digest(path: str) -> str | None:
+    """Return the SHA-256 digest of a file, or None if the file cannot be read."""
     import hashlib  # imported only when needed, because the import is slow
 
     try:

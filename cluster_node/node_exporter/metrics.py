@@ -1,26 +1,26 @@
-"""The Prometheus text format, and the meaning of each metric."""
+"""Format metrics in the Prometheus text format, with a help text for each metric."""
 
 import json
 import os
 import time
 from collections.abc import Iterable, Mapping
 
-Row = tuple[str, Mapping[str, str], object]  # name without `cluster_`, labels, value
+Row = tuple[str, Mapping[str, str], object]  # a metric's name without `cluster_`, its labels and its value
 
 HELP = {
-    "unit_active": "Whether a systemd unit runs.",
+    "unit_active": "Whether a systemd unit is active.",
     "unit_failed": "A systemd unit that has failed.",
     "clock_synchronised": "Whether the clock is synchronised.",
     "clock_offset_seconds": "Estimated offset of the clock, as reported by chronyd.",
     "clock_stratum": "NTP stratum: 1 at a reference clock, 1 more for each server in between.",
     "virtual_ip_held": "Whether the node holds a virtual IP.",
-    "files_changed": "Number of files written by cluster that were changed since.",
-    "file_changed": "A file written by cluster that was changed since.",
-    "backend_server_up": "Whether a server of a backend answers this balancer.",
+    "files_changed": "Number of files that were changed after cluster wrote them.",
+    "file_changed": "A file that was changed after cluster wrote it.",
+    "backend_server_up": "Whether a backend server answers this load balancer.",
     "backend_chosen_server": "Server that gets all new connections of a backend.",
-    "certificate_not_after_seconds": "End of the validity of a certificate.",
-    "certificate_not_before_seconds": "Start of the validity of a certificate.",
-    "run_started_timestamp_seconds": "Start of a recent run of cluster.",
+    "certificate_not_after_seconds": "End of a certificate's validity period.",
+    "certificate_not_before_seconds": "Start of a certificate's validity period.",
+    "run_started_timestamp_seconds": "Start time of a recent run of the cluster command.",
     "run_seconds": "Duration of a run.",
     "run_changed": "Number of changes made by a run.",
     "database_writable": "Whether the node's database server accepts writes.",
@@ -33,19 +33,19 @@ HELP = {
 }
 
 
-def text(rows: Iterable[Row]) -> str:
+def format_metrics(rows: Iterable[Row]) -> str:
     """Return metrics in the text format, grouped by name."""
     by_name: dict[str, list[str]] = {}
     for name, labels, value in rows:
-        marks = ",".join(f"{key}={json.dumps(each, ensure_ascii=False)}" for key, each in labels.items())
-        by_name.setdefault(name, []).append(f"cluster_{name}{{{marks}}} {value}")
+        label_text = ",".join(f"{key}={json.dumps(label, ensure_ascii=False)}" for key, label in labels.items())
+        by_name.setdefault(name, []).append(f"cluster_{name}{{{label_text}}} {value}")
     lines = []
     for name, samples in by_name.items():
         lines += [f"# HELP cluster_{name} {HELP[name]}", f"# TYPE cluster_{name} gauge", *samples]
     return "".join(f"{line}\n" for line in lines)
 
 
-def is_current(path: str, seconds: float, changed: float) -> bool:
-    """Return whether a file was written after the time `changed`, and within the last `seconds`."""
-    written = os.stat(path).st_mtime if os.path.exists(path) else 0
-    return changed < written < time.time() < written + seconds
+def is_current(path: str, max_age: float, changed_at: float) -> bool:
+    """Return whether a file was written after `changed_at`, and within the last `max_age` seconds."""
+    written_at = os.stat(path).st_mtime if os.path.exists(path) else 0
+    return changed_at < written_at < time.time() < written_at + max_age

@@ -1,4 +1,7 @@
-"""Metrics of the last runs of `cluster`. Control machines store a record of each run on the monitoring nodes."""
+"""Collect metrics of the last runs of `cluster`.
+
+Control machines store a record of each run on the monitoring nodes.
+"""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -8,21 +11,21 @@ from cluster_node.node_exporter.metrics import Row
 
 
 def rows(path: str) -> list[Row]:
-    """Return the metrics of all stored runs; none if there is no file, or if another version wrote it."""
+    """Return the metrics of all stored runs, or [] if the file is missing or has another version's format."""
     try:
-        return [row for run in read_json(path) for row in of_run(run)]
+        return [row for run in read_json(path) for row in run_rows(run)]
     except (OSError, ValueError, LookupError, TypeError):
         return []
 
 
-def of_run(run: Mapping[str, Any]) -> Iterator[Row]:
-    """Yield the metrics of a run. Unprintable characters are dropped, as one would invalidate the whole file."""
+def run_rows(run: Mapping[str, Any]) -> Iterator[Row]:
+    """Yield the metrics of a run. Drop unprintable characters, which would make the whole file invalid."""
     import datetime  # imported only when needed, because the import is slow
 
     names = ("run", "verb", "about", "who", "result")
     labels = {name: "".join(filter(str.isprintable, run[name])) for name in names}
-    began = datetime.datetime.fromisoformat(run["started"]).timestamp()
-    yield "run_started_timestamp_seconds", labels, f"{began:.0f}"
+    started = datetime.datetime.fromisoformat(run["started"]).timestamp()
+    yield "run_started_timestamp_seconds", labels, f"{started:.0f}"
     yield "run_changed", {"run": labels["run"]}, int(run["changed"])
     if run["seconds"] is not None:
         yield "run_seconds", {"run": labels["run"]}, float(run["seconds"])

@@ -1,1 +1,1 @@
-"""Programs that prepare a new node (role base). Python reads them from standard input."""
+"""Programs that prepare a new node for the role base. Python reads them from standard input."""

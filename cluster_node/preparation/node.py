@@ -1,10 +1,10 @@
-"""Compare a node with the settings of role base, and apply those settings that affect the running system.
+"""Compare a node with the settings of the role base, and apply the settings that affect the running system.
 
-    python3 - look REQUEST     print as JSON the problems that prevent a run, and what differs
-    python3 - apply REQUEST    set what differs in the running system, and print a line for each setting
+    python3 - look REQUEST     print the problems that prevent a run, and the differences, as JSON
+    python3 - apply REQUEST    apply the settings that differ on the running system, and print a line for each
     python3 - list REQUEST     only print what `apply` would do
 
-REQUEST is a JSON object, see report() for its keys.
+REQUEST is a JSON object. See inspect_node() for its keys.
 """
 
 import grp
@@ -20,19 +20,20 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import partial
 from typing import Any
 
-# A killed package installation leaves this script behind as /usr/sbin/policy-rc.d. It keeps services from starting.
-LEFT_POLICY = "#!/bin/sh\nexit 101\n"
-UNFINISHED = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
+# A killed package installation leaves this script behind as /usr/sbin/policy-rc.d.
+# The script keeps services from starting.
+LEFTOVER_POLICY = "#!/bin/sh\nexit 101\n"
+UNFINISHED_STATES = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
 BUILT_IN_LOCALES = ("C", "C.utf8", "POSIX")
-UTC = ("UTC", "Etc/UTC", "Universal", "Zulu")
-ZONES = "/usr/share/zoneinfo"
+UTC_ZONES = ("UTC", "Etc/UTC", "Universal", "Zulu")
+ZONEINFO_DIR = "/usr/share/zoneinfo"
 MB = 1024 * 1024
 MIN_INODES = 5000
 UNIT_FILES = "/etc/systemd/system"
-RECORD = "/var/lib/cluster/files.json"  # all files that cluster has written
+MANAGED_FILES_RECORD = "/var/lib/cluster/files.json"  # all files that cluster has written
 # Units that are stopped if a node no longer needs them. Those that receive client traffic come first. Services can
-# declare more with `stop_if_removed`. Database servers are not listed, because role spare handles them.
-REMOVABLE = (
+# declare more with `stop_if_removed`. Database servers are not listed, because the role spare handles them.
+REMOVABLE_UNITS = (
     "keepalived", "haproxy", "nginx", "apache2", "garb", "cluster-standby@", "mariadb@",
     "cluster-backup.target", "cluster-backup-source", "cluster-backup-files",
     "prometheus", "prometheus-alertmanager", "prometheus-blackbox-exporter", "grafana-server",
@@ -41,28 +42,28 @@ REMOVABLE = (
 )  # fmt: skip
 REPOSITORY = re.compile(r"cluster-[a-z0-9-]+\.sources")
 
-Packages = Mapping[str, tuple[str, str]]  # error flag and status by name
+Packages = Mapping[str, tuple[str, str]]  # maps a package's name to its error flag and its status
 Change = tuple[str, Callable[[], None]]  # a description, and the function that makes the change
 
 
 def main() -> None:
-    """Execute the verb on the command line."""
+    """Run the verb that is given on the command line."""
     verb, request = sys.argv[1], json.loads(sys.argv[2])
     if verb == "look":
-        print(json.dumps(report(request)))
+        print(json.dumps(inspect_node(request)))
         return
-    for text, change in live_changes(request):
+    for description, change in live_changes(request):
         if verb == "apply":
             change()
-        print(text)
+        print(description)
 
 
-def report(request: Mapping[str, Any]) -> dict[str, Any]:
+def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
     """Return what the tasks of the role need to know."""
-    code, message, listing = packages()
+    code, message, listing = query_packages()
     missing = [name for name in request["packages"] if listing.get(name, ("", ""))[1] != "installed"]
     needed_mb = request["install_mb"] if missing else request["spare_mb"]
-    admin = account(request["admin_user"])
+    admin = account_state(request["admin_user"])
     return {
         "problems": [
             *package_problems(code, message),
@@ -70,20 +71,20 @@ def report(request: Mapping[str, Any]) -> dict[str, Any]:
             *clock_problems(request["now"], request["clock_tolerance"]),
         ],
         "missing": missing,
-        "repositories": repositories(names_in("/etc/apt/sources.list.d")),
+        "repositories": added_repositories(list_directory("/etc/apt/sources.list.d")),
         "unfinished": code == 0 and is_interrupted(listing),
-        "hostname": own_hostname(socket.gethostname(), request["hostname"], request["hosts"]),
-        "hosts": merged_hosts(read("/etc/hosts"), request["hosts"], request["hostname"], request["domain"]),
+        "hostname": choose_hostname(socket.gethostname(), request["hostname"], request["hosts"]),
+        "hosts": merged_hosts(read_text("/etc/hosts"), request["hosts"], request["hostname"], request["domain"]),
         "admin": admin,
-        "authorized_keys": merged_keys(read(f"{admin['home']}/.ssh/authorized_keys"), request["admin_keys"]),
+        "authorized_keys": merged_keys(read_text(f"{admin['home']}/.ssh/authorized_keys"), request["admin_keys"]),
         "locale_path": os.path.realpath("/etc/default/locale"),
         "leftovers": unneeded_units(request["units"], request["removable_units"]),
-        "live": [text for text, _ in live_changes(request)],
+        "live": [description for description, _ in live_changes(request)],
     }
 
 
-def read(path: str) -> str:
-    """Return the text of a file; empty if it is missing."""
+def read_text(path: str) -> str:
+    """Return the text of a file, or "" if the file is missing."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             return file.read()
@@ -91,19 +92,19 @@ def read(path: str) -> str:
         return ""
 
 
-def names_in(folder: str) -> list[str]:
-    """Return the names in a directory; none if it is missing."""
+def list_directory(folder: str) -> list[str]:
+    """Return the names in a directory, or [] if the directory is missing."""
     return os.listdir(folder) if os.path.isdir(folder) else []
 
 
-def run(*words: str) -> tuple[int, str, str]:
-    """Run a program. Return its exit code, output and errors."""
-    plain = {**os.environ, "LC_ALL": "C"}
-    done = subprocess.run(words, capture_output=True, text=True, errors="replace", env=plain, check=False)
-    return done.returncode, done.stdout, done.stderr.strip()
+def run(*args: str) -> tuple[int, str, str]:
+    """Run a program. Return its exit code, stdout and stderr."""
+    env = {**os.environ, "LC_ALL": "C"}
+    result = subprocess.run(args, capture_output=True, text=True, errors="replace", env=env, check=False)
+    return result.returncode, result.stdout, result.stderr.strip()
 
 
-# --- problems that prevent a run; each is a message ------------------------------------------------
+# --- messages about problems that prevent a run ----------------------------------------------------
 
 
 def disk_problems(needed_mb: int) -> Iterator[str]:
@@ -122,18 +123,18 @@ def disk_problem(path: str, needed_mb: int) -> Iterator[str]:
     if disk.f_flag & os.ST_RDONLY:
         yield (
             f"{path} is mounted read-only, so nothing can be installed or configured. "
-            "Find the cause in dmesg, then: mount -o remount,rw " + path
+            "Find the cause with `dmesg`, then run: mount -o remount,rw " + path
         )
     elif free < needed_mb:
         yield (
             f"The disk is nearly full: {path} has {free} MB of free space, and {needed_mb} MB are needed. "
             "A full disk would leave incomplete packages and files. Remove files "
-            "(apt-get clean; journalctl --vacuum-size=100M) or enlarge the disk."
+            "(`apt-get clean`, `journalctl --vacuum-size=100M`) or enlarge the disk."
         )
     elif disk.f_files and disk.f_favail < MIN_INODES:
         yield (
-            f"The disk is nearly full: {path} has only {disk.f_favail} free inodes (df -i shows them). "
-            "Remove files that are not needed, often old sessions or mail queues."
+            f"The disk is nearly full: {path} has only {disk.f_favail} free inodes (see `df -i`). "
+            "Remove files that are not needed. Old session files and mail queues are common causes."
         )
 
 
@@ -143,16 +144,16 @@ def clock_problems(controller_now: float, tolerance: int) -> Iterator[str]:
     if abs(ahead) > tolerance:
         hours, minutes = abs(ahead) // 3600, abs(ahead) % 3600 // 60
         yield (
-            f"The clock is {hours} h {minutes} min {'ahead of' if ahead > 0 else 'behind'} that of the control "
-            "machine, so certificates would be refused. Find out which of the two is wrong, and set it "
-            f"(date -s @{int(controller_now)} sets this node's clock to that of the control machine)."
+            f"The clock is {hours} h {minutes} min {'ahead of' if ahead > 0 else 'behind'} the control machine's "
+            "clock, so certificates would be rejected. Find out which clock is wrong, and correct it. "
+            f"To set this node to the control machine's time, run: date -s @{int(controller_now)}"
         )
 
 
 def package_problems(code: int, message: str) -> Iterator[str]:
     """Yield a message if dpkg is missing or its database is unreadable. `code` is dpkg-query's exit code."""
     if code == 127:
-        yield "This is not Debian or Ubuntu: there is no dpkg. Use a node with a supported system."
+        yield "This node has no dpkg, so it is not Debian or Ubuntu. Use a node with a supported system."
     elif code != 0:
         yield (
             f"The package database cannot be read: {message[:200]}. "
@@ -163,7 +164,7 @@ def package_problems(code: int, message: str) -> Iterator[str]:
 # --- packages --------------------------------------------------------------------------------------
 
 
-def packages() -> tuple[int, str, Packages]:
+def query_packages() -> tuple[int, str, Packages]:
     """Return the exit code of dpkg-query, its errors, and the state of all packages."""
     try:
         code, out, message = run("dpkg-query", "-W", "-f", "${Package} ${db:Status-Eflag} ${db:Status-Status}\n")
@@ -173,21 +174,21 @@ def packages() -> tuple[int, str, Packages]:
     return code, message, {row[0]: (row[1], row[2]) for row in rows if len(row) == 3}
 
 
-def repositories(names: Iterable[str]) -> list[str]:
+def added_repositories(names: Iterable[str]) -> list[str]:
     """Return the package repositories that cluster has added, given the file names in sources.list.d."""
     return sorted(name[len("cluster-") : -len(".sources")] for name in names if REPOSITORY.fullmatch(name))
 
 
 def is_interrupted(listing: Packages) -> bool:
     """Return whether an installation of packages was interrupted."""
-    if any(name.isdigit() for name in names_in("/var/lib/dpkg/updates")):
+    if any(name.isdigit() for name in list_directory("/var/lib/dpkg/updates")):
         return True
-    if read("/usr/sbin/policy-rc.d") == LEFT_POLICY:
+    if read_text("/usr/sbin/policy-rc.d") == LEFTOVER_POLICY:
         return True
-    return any(flag != "ok" or status in UNFINISHED for flag, status in listing.values())
+    return any(flag != "ok" or status in UNFINISHED_STATES for flag, status in listing.values())
 
 
-# --- files of which the role manages a part --------------------------------------------------------
+# --- files that the role manages only in part ------------------------------------------------------
 
 
 def merged_hosts(text: str, hosts: Sequence[Mapping[str, Any]], own_name: str, cluster: str) -> str:
@@ -209,34 +210,34 @@ def merged_hosts(text: str, hosts: Sequence[Mapping[str, Any]], own_name: str, c
 
 def without_names(line: str, names: Collection[str]) -> str | None:
     """Remove these names from a line of a hosts file, ignoring case. Return None if no name is left."""
-    words = line.partition("#")[0].split()
-    left = [word for word in words[1:] if word.lower() not in names]
-    if len(left) == len(words[1:]):
+    fields = line.partition("#")[0].split()
+    remaining = [name for name in fields[1:] if name.lower() not in names]
+    if len(remaining) == len(fields[1:]):
         return line
-    return "\t".join([words[0], " ".join(left)]) if left else None
+    return "\t".join([fields[0], " ".join(remaining)]) if remaining else None
 
 
 def merged_keys(text: str, keys: Sequence[str]) -> str:
-    """Return the text of authorized_keys with these keys added.
+    """Return the text of authorized_keys with the given keys added.
 
-    Other keys are kept, except earlier keys of the lab's operator that a new key replaces.
+    Existing keys are kept, with one exception: a new key for the lab's operator replaces the operator's old keys.
     """
-    wanted = {key.split()[1] for key in keys}
+    new_keys = {key.split()[1] for key in keys}
     comments = {" ".join(key.split()[2:]) for key in keys}
-    replaced = {comment for comment in comments if comment.startswith("operator of ")}
-    lines = [line for line in text.splitlines() if not is_replaced(line, wanted, replaced)]
+    replaced_comments = {comment for comment in comments if comment.startswith("operator of ")}
+    lines = [line for line in text.splitlines() if not is_replaced(line, new_keys, replaced_comments)]
     present = {word for line in lines if not line.startswith("#") for word in line.split()}
     missing = [key.strip() for key in keys if key.split()[1] not in present]
     return "".join(line + "\n" for line in [*lines, *missing])
 
 
-def is_replaced(line: str, wanted: Collection[str], comments: Collection[str]) -> bool:
-    """Return whether a line of authorized_keys has one of the comments, and a key that is not wanted."""
-    words = line.split()
-    return len(words) > 2 and words[1] not in wanted and " ".join(words[2:]) in comments
+def is_replaced(line: str, new_keys: Collection[str], comments: Collection[str]) -> bool:
+    """Return whether a line of authorized_keys has one of the comments, and a key that is not in `new_keys`."""
+    fields = line.split()
+    return len(fields) > 2 and fields[1] not in new_keys and " ".join(fields[2:]) in comments
 
 
-def account(name: str) -> dict[str, Any]:
+def account_state(name: str) -> dict[str, Any]:
     """Return the state of the administrator's account."""
     try:
         entry = pwd.getpwnam(name)
@@ -258,16 +259,16 @@ def account(name: str) -> dict[str, Any]:
 
 def live_changes(request: Mapping[str, Any]) -> Iterator[Change]:
     """Yield each setting of the running system that differs."""
-    yield from hostname_changes(own_hostname(socket.gethostname(), request["hostname"], request["hosts"]))
+    yield from hostname_changes(choose_hostname(socket.gethostname(), request["hostname"], request["hosts"]))
     yield from sysctl_changes(request["sysctl"])
     yield from timezone_changes(request["timezone"])
     yield from locale_changes(request["locale"])
 
 
-def own_hostname(current: str, wanted: str, hosts: Sequence[Mapping[str, Any]]) -> str:
-    """Return the current hostname if it is one of the node's names (ignoring case), otherwise `wanted`."""
-    names: Sequence[str] = next((host["names"] for host in hosts if wanted in host["names"]), ())
-    return current if current.lower() in names else wanted
+def choose_hostname(current: str, configured: str, hosts: Sequence[Mapping[str, Any]]) -> str:
+    """Return the current hostname if it is one of the node's names (ignoring case), otherwise `configured`."""
+    names: Sequence[str] = next((host["names"] for host in hosts if configured in host["names"]), ())
+    return current if current.lower() in names else configured
 
 
 def hostname_changes(name: str) -> Iterator[Change]:
@@ -277,7 +278,7 @@ def hostname_changes(name: str) -> Iterator[Change]:
 
 
 def sysctl_path(key: str) -> str:
-    """Return the file of a kernel setting. Dots are separators unless a slash comes first (sysctl(8))."""
+    """Return a kernel setting's file. Dots are separators unless the first separator is a slash (sysctl(8))."""
     first = next((char for char in key if char in "./"), ".")
     return "/proc/sys/" + (key if first == "/" else key.translate(str.maketrans("./", "/.")))
 
@@ -285,7 +286,7 @@ def sysctl_path(key: str) -> str:
 def sysctl_changes(settings: Mapping[str, Any]) -> Iterator[Change]:
     """Yield the kernel settings that differ."""
     for key, value in settings.items():
-        live = read(sysctl_path(key)).split()
+        live = read_text(sysctl_path(key)).split()
         if live != str(value).split():
             yield f"{key}: {' '.join(live) or 'unset'} -> {value}", partial(set_sysctl, key, value)
 
@@ -300,49 +301,49 @@ def set_sysctl(key: str, value: object) -> None:
     except OSError as error:
         sys.exit(
             f"{key} cannot be set to {value}: {error.strerror}. Many settings cannot be changed inside a "
-            "container: set it on the host, or with the container engine (--sysctl)."
+            "container. In that case, change the setting on the host, or with the container engine (--sysctl)."
         )
 
 
 def timezone_changes(zone: str) -> Iterator[Change]:
     """Yield a change if the timezone differs."""
     current = os.path.realpath("/etc/localtime")
-    if not os.path.exists("/etc/localtime") and zone in UTC:
+    if not os.path.exists("/etc/localtime") and zone in UTC_ZONES:
         return  # without the file, the timezone is UTC
-    if current != os.path.realpath(f"{ZONES}/{zone}"):
-        shown = os.path.relpath(current, ZONES) if os.path.exists(current) else "UTC"
+    if current != os.path.realpath(f"{ZONEINFO_DIR}/{zone}"):
+        shown = os.path.relpath(current, ZONEINFO_DIR) if os.path.exists(current) else "UTC"
         yield f"timezone: {shown} -> {zone}", lambda: set_timezone(zone)
 
 
 def set_timezone(zone: str) -> None:
     """Set the timezone."""
-    path = f"{ZONES}/{zone}"
-    if not os.path.exists(path) and zone in UTC:
+    path = f"{ZONEINFO_DIR}/{zone}"
+    if not os.path.exists(path) and zone in UTC_ZONES:
         os.unlink("/etc/localtime")
         return
     if not os.path.exists(path):
-        sys.exit(f"There is no timezone {zone}. {ZONES} has the valid names.")
+        sys.exit(f"There is no timezone {zone}. See {ZONEINFO_DIR} for the valid names.")
     os.symlink(path, "/etc/localtime.cluster")
     os.rename("/etc/localtime.cluster", "/etc/localtime")
 
 
 def locale_changes(name: str) -> Iterator[Change]:
     """Yield a change if the locale does not exist."""
-    plain = name.replace("UTF-8", "utf8")
-    if plain not in BUILT_IN_LOCALES and plain not in run("locale", "-a")[1].split():
+    normalized = name.replace("UTF-8", "utf8")
+    if normalized not in BUILT_IN_LOCALES and normalized not in run("locale", "-a")[1].split():
         yield f"locale: {name} must be generated", lambda: generate_locale(name)
 
 
 def generate_locale(name: str) -> None:
     """Generate a locale."""
-    supported = read("/usr/share/i18n/SUPPORTED").splitlines()
+    supported = read_text("/usr/share/i18n/SUPPORTED").splitlines()
     line = next((row for row in supported if row.split()[:1] == [name]), None)
     if line is None:
-        sys.exit(f"There is no locale {name}. /usr/share/i18n/SUPPORTED has the valid names.")
-    wanted = read("/etc/locale.gen")
-    if line not in wanted.splitlines():
+        sys.exit(f"There is no locale {name}. See /usr/share/i18n/SUPPORTED for the valid names.")
+    locale_gen = read_text("/etc/locale.gen")
+    if line not in locale_gen.splitlines():
         with open("/etc/locale.gen", "w", encoding="utf-8") as file:
-            file.write(wanted.rstrip("\n") + f"\n{line}\n")
+            file.write(locale_gen.rstrip("\n") + f"\n{line}\n")
     code, out, message = run("locale-gen")
     if code != 0:
         sys.exit(f"The locale {name} could not be generated: {message or out}")
@@ -351,22 +352,24 @@ def generate_locale(name: str) -> None:
 # --- services that the node no longer needs --------------------------------------------------------
 
 
-def unneeded_units(needed: Collection[str], more: Sequence[str] = ()) -> list[str]:
+def unneeded_units(needed: Collection[str], extra_units: Sequence[str] = ()) -> list[str]:
     """Return the units that cluster has set up and the node no longer needs.
 
     Args:
         needed: The units that the node needs. If this is empty, no unit is returned.
-        more: Other units to consider, in addition to those in REMOVABLE.
+        extra_units: Units to consider in addition to those in REMOVABLE_UNITS.
     """
-    written = json.loads(read(RECORD) or "{}") if needed else {}
+    managed_paths = json.loads(read_text(MANAGED_FILES_RECORD) or "{}") if needed else {}
     candidates = [
-        each for each in (*REMOVABLE, *more) if any(path.startswith(f"{UNIT_FILES}/{each}") for path in written)
+        unit
+        for unit in (*REMOVABLE_UNITS, *extra_units)
+        if any(path.startswith(f"{UNIT_FILES}/{unit}") for path in managed_paths)
     ]
-    names = [name for each in candidates for name in instances(each)]
-    return [name for name in names if name not in needed and is_managed(name, written) and is_used(name)]
+    names = [name for unit in candidates for name in unit_instances(unit)]
+    return [name for name in names if name not in needed and is_managed(name, managed_paths) and is_used(name)]
 
 
-def instances(unit: str) -> list[str]:
+def unit_instances(unit: str) -> list[str]:
     """Return the instances of a template unit. For any other unit, return a list with just its name."""
     if not unit.endswith("@"):
         return [unit]
@@ -374,15 +377,15 @@ def instances(unit: str) -> list[str]:
     return [line.split()[0].removesuffix(".service") for line in out.splitlines()]
 
 
-def is_managed(unit: str, written: Iterable[str]) -> bool:
+def is_managed(unit: str, managed_paths: Iterable[str]) -> bool:
     """Return whether cluster has written a unit file or a drop-in for the unit or for its template."""
     names = {unit, f"{unit.partition('@')[0]}@"} if "@" in unit else {unit}
-    begins = tuple(f"{UNIT_FILES}/{name}{'' if name.endswith('.target') else '.service'}" for name in names)
-    return any(path.startswith(begins) for path in written)
+    prefixes = tuple(f"{UNIT_FILES}/{name}{'' if name.endswith('.target') else '.service'}" for name in names)
+    return any(path.startswith(prefixes) for path in managed_paths)
 
 
 def is_used(unit: str) -> bool:
     """Return whether a unit runs, or starts at boot."""
-    active, _, _ = run("systemctl", "-q", "is-active", unit)
+    exit_code, _, _ = run("systemctl", "-q", "is-active", unit)
     _, enabled, _ = run("systemctl", "is-enabled", unit)
-    return active == 0 or enabled.strip() in ("enabled", "enabled-runtime")
+    return exit_code == 0 or enabled.strip() in ("enabled", "enabled-runtime")

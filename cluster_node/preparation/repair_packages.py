@@ -1,4 +1,4 @@
-"""Finish an interrupted installation of packages.
+"""Finish an interrupted package installation.
 
 Usage: python3 - PACKAGES [renew]
 
@@ -19,24 +19,24 @@ from collections.abc import Iterator
 LOCK_SECONDS = 120
 POLICY = "/usr/sbin/policy-rc.d"
 SAVED_POLICY = "/usr/sbin/policy-rc.d.before-cluster"  # the user's own policy, during an installation
-NO_START = "#!/bin/sh\nexit 101\n"
+NO_START_POLICY = "#!/bin/sh\nexit 101\n"
 KEEP_CONFIG = ("--force-confdef", "--force-confold")
 APT = (
     "apt-get", "-y", "-q", "--no-install-recommends",
     "-o", f"DPkg::Lock::Timeout={LOCK_SECONDS}",
     *(word for option in KEEP_CONFIG for word in ("-o", f"Dpkg::Options::={option}")),
 )  # fmt: skip
-QUIET = {**os.environ, "DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C"}
+NONINTERACTIVE_ENV = {**os.environ, "DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C"}
 
 
 def main() -> None:
     """Repair the packages."""
     packages, renew = json.loads(sys.argv[1]), sys.argv[2:] == ["renew"]
     wait_for_lock()
-    index_error = renew_index() if renew else ""
-    with services_stopped():
-        if broken() or any(name.isdigit() for name in os.listdir("/var/lib/dpkg/updates")):
-            error = finish()
+    index_error = refresh_index() if renew else ""
+    with block_service_starts():
+        if broken_packages() or any(name.isdigit() for name in os.listdir("/var/lib/dpkg/updates")):
+            error = finish_installation()
             print("finished an interrupted package installation")
             if error:
                 sys.exit(f"The packages could not be repaired: {error}")
@@ -49,19 +49,19 @@ def main() -> None:
             )
 
 
-def run(*words: str) -> tuple[int, str]:
+def run(*args: str) -> tuple[int, str]:
     """Run a program non-interactively. Return its exit code and its error messages."""
-    done = subprocess.run(
-        words,
+    result = subprocess.run(
+        args,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
-        env=QUIET,
+        env=NONINTERACTIVE_ENV,
         check=False,
     )
-    errors = [line for line in done.stdout.splitlines() if line.startswith(("E:", "W:", "dpkg:"))]
-    return done.returncode, " ".join(errors) or done.stdout[-500:].strip()
+    errors = [line for line in result.stdout.splitlines() if line.startswith(("E:", "W:", "dpkg:"))]
+    return result.returncode, " ".join(errors) or result.stdout[-500:].strip()
 
 
 def wait_for_lock() -> None:
@@ -75,7 +75,7 @@ def wait_for_lock() -> None:
                 if time.monotonic() > deadline:
                     sys.exit(
                         f"Another program has held dpkg's lock for more than {LOCK_SECONDS} s. "
-                        "Wait until it ends (ps aux | grep -E 'apt|dpkg'), then run again."
+                        "Wait until it exits (see `ps aux | grep -E 'apt|dpkg'`), then run the command again."
                     )
                 time.sleep(1)
             else:
@@ -83,19 +83,19 @@ def wait_for_lock() -> None:
 
 
 @contextlib.contextmanager
-def services_stopped() -> Iterator[None]:
+def block_service_starts() -> Iterator[None]:
     """Keep newly installed services from starting during the block. A leftover policy-rc.d is removed first."""
     with contextlib.suppress(FileNotFoundError), open(POLICY, encoding="utf-8") as file:
-        if file.read() == NO_START:
+        if file.read() == NO_START_POLICY:
             os.unlink(POLICY)
-            print(f"removed {POLICY}, which an interrupted package installation had left")
+            print(f"removed {POLICY}, which an interrupted package installation had left behind")
     if os.path.lexists(SAVED_POLICY) and not os.path.lexists(POLICY):
         os.rename(SAVED_POLICY, POLICY)
     if os.path.exists(POLICY):  # the user's own policy-rc.d is not changed
         yield
         return
     with open(POLICY, "w", encoding="ascii") as file:
-        file.write(NO_START)
+        file.write(NO_START_POLICY)
     os.chmod(POLICY, 0o755)
     try:
         yield
@@ -103,51 +103,51 @@ def services_stopped() -> Iterator[None]:
         os.unlink(POLICY)
 
 
-def states() -> list[list[str]]:
+def package_states() -> list[list[str]]:
     """Return the name, the error flag and the status of all packages."""
-    listing = ("dpkg-query", "-W", "-f", "${binary:Package} ${db:Status-Eflag} ${db:Status-Status}\n")
-    out = subprocess.run(listing, capture_output=True, text=True, check=True).stdout
-    return [line.split() for line in out.splitlines()]
+    command = ("dpkg-query", "-W", "-f", "${binary:Package} ${db:Status-Eflag} ${db:Status-Status}\n")
+    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    return [line.split() for line in output.splitlines()]
 
 
-def broken() -> list[str]:
-    """Return the packages that are installed or removed incompletely."""
+def broken_packages() -> list[str]:
+    """Return the packages whose installation or removal is incomplete."""
     complete = ("installed", "config-files", "not-installed")
-    return [name for name, flag, status in states() if flag != "ok" or status not in complete]
+    return [name for name, flag, status in package_states() if flag != "ok" or status not in complete]
 
 
-def half_unpacked() -> list[str]:
+def half_unpacked_packages() -> list[str]:
     """Return the packages with missing files, which must be unpacked again."""
-    return [name for name, flag, status in states() if flag != "ok" or status == "half-installed"]
+    return [name for name, flag, status in package_states() if flag != "ok" or status == "half-installed"]
 
 
-def finish() -> str:
-    """Finish the interrupted installation. Return the remaining error, or an empty text."""
+def finish_installation() -> str:
+    """Finish the interrupted installation. Return the remaining error, or "" on success."""
     run("dpkg", "--configure", "-a", *KEEP_CONFIG)
-    if names := half_unpacked():
+    if names := half_unpacked_packages():
         run(*APT, "install", "--reinstall", *names)
     code, error = run(*APT, "-f", "install")
-    if code == 0 and not broken():
+    if code == 0 and not broken_packages():
         return ""
-    return f"{' '.join(broken()) or 'apt-get -f install fails'}: {error}"
+    return f"{' '.join(broken_packages()) or '`apt-get -f install` failed'}: {error}"
 
 
-def renew_index() -> str:
+def refresh_index() -> str:
     """Download the whole package index, because apt does not detect a damaged one. Return the error, if any.
 
     If the mirror is unreachable, the old index remains.
     """
-    lists, aside = "/var/lib/apt/lists", "/var/lib/apt/lists.cluster"
-    shutil.rmtree(aside, ignore_errors=True)
-    shutil.move(lists, aside)  # copies if a container's file system cannot rename a directory of its image
+    lists, backup = "/var/lib/apt/lists", "/var/lib/apt/lists.cluster"
+    shutil.rmtree(backup, ignore_errors=True)
+    shutil.move(lists, backup)  # falls back to copying if a container cannot rename a directory from its image
     os.makedirs(f"{lists}/partial")
     code, error = run(
         "apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "-o", "Acquire::http::Timeout=20", "update"
     )
     if code != 0:
         shutil.rmtree(lists)
-        shutil.move(aside, lists)
+        shutil.move(backup, lists)
         return error
-    shutil.rmtree(aside)
+    shutil.rmtree(backup)
     print("downloaded the package index again")
     return ""

@@ -1,1 +1,1 @@
-"""Redis and Valkey with Sentinel on a node."""
+"""Manage Redis or Valkey, and Sentinel, on a node."""

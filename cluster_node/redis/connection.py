@@ -1,4 +1,4 @@
-"""A connection to a server or a Sentinel (https://redis.io/docs/latest/develop/reference/protocol-spec/)."""
+"""Connect to a server or a Sentinel (https://redis.io/docs/latest/develop/reference/protocol-spec/)."""
 
 import socket
 import ssl
@@ -8,17 +8,17 @@ from typing import Any, NamedTuple
 
 from cluster_node.base.errors import RefusedError
 
-SECONDS = 2.0
-ANY_BYTES = "surrogateescape"  # preserves bytes in keys and values that are not valid UTF-8
+TIMEOUT_SECONDS = 2.0
+ENCODING_ERRORS = "surrogateescape"  # preserves bytes in keys and values that are not valid UTF-8
 
 
 class Login(NamedTuple):
-    """What a client needs to log in.
+    """The CA certificate and the credentials with which a client logs in.
 
     Attributes:
-        authority: The file with the root certificate.
+        authority: The file with the root CA certificate.
         user: The name of the account.
-        passwords: The passwords to try in turn. During a rotation, there are two.
+        passwords: The passwords to try, in order. During a rotation, there are two.
     """
 
     authority: str
@@ -31,15 +31,15 @@ class AnswerError(RefusedError):
 
 
 class UnreachableError(OSError):
-    """A node neither accepts nor refuses a connection: it is off or disconnected."""
+    """A node neither accepts nor refuses a connection, because it is powered off or disconnected."""
 
 
 class Client:
-    """Commands over a connected socket."""
+    """Sends commands through a connected socket."""
 
-    def __init__(self, connected: socket.socket) -> None:
-        self._socket = connected
-        self._file = connected.makefile("rb")
+    def __init__(self, sock: socket.socket) -> None:
+        self._socket = sock
+        self._file = sock.makefile("rb")
 
     def __enter__(self) -> "Client":
         return self
@@ -54,9 +54,9 @@ class Client:
         self._file.close()
         self._socket.close()
 
-    def call(self, *words: object) -> Any:
-        """Return the result of a command: text, a number, None, or a list of these. Raises AnswerError."""
-        parts = [str(word).encode(errors=ANY_BYTES) for word in words]
+    def call(self, *args: object) -> Any:
+        """Run a command. Return text, a number, None, or a list of these. Raises AnswerError if it fails."""
+        parts = [str(arg).encode(errors=ENCODING_ERRORS) for arg in args]
         request = b"".join([b"*%d\r\n" % len(parts), *(b"$%d\r\n%b\r\n" % (len(part), part) for part in parts)])
         self._socket.sendall(request)
         return self._read()
@@ -70,20 +70,23 @@ class Client:
         line = self._file.readline()
         if not line.endswith(b"\r\n"):
             raise ConnectionError("the connection was closed")
-        kind, text = line[:1], line[1:-2].decode(errors=ANY_BYTES)
+        kind, text = line[:1], line[1:-2].decode(errors=ENCODING_ERRORS)
         if kind == b"-":
             raise AnswerError(text)
         if kind == b":":
             return int(text)
         if kind == b"$":
-            return None if text == "-1" else self._file.read(int(text) + 2)[:-2].decode(errors=ANY_BYTES)
+            return None if text == "-1" else self._file.read(int(text) + 2)[:-2].decode(errors=ENCODING_ERRORS)
         if kind == b"*":
             return None if text == "-1" else [self._read() for _ in range(int(text))]
         return text
 
 
 def connect(address: str, port: int, seconds: float) -> socket.socket:
-    """Return a TCP connection. Raises ConnectionRefusedError if no program listens, or UnreachableError."""
+    """Return a TCP connection.
+
+    Raises ConnectionRefusedError if no program listens, and UnreachableError for any other failure.
+    """
     try:
         return socket.create_connection((address, port), seconds)
     except ConnectionRefusedError:
@@ -95,16 +98,16 @@ def connect(address: str, port: int, seconds: float) -> socket.socket:
 class Connection(Client):
     """An authenticated TLS connection.
 
-    Raises OSError if the server does not answer, and AnswerError if it refuses the login.
+    Raises OSError if the server does not respond, and AnswerError if it refuses the login.
     """
 
-    def __init__(self, login: Login, address: str, port: int, seconds: float = SECONDS) -> None:
+    def __init__(self, login: Login, address: str, port: int, seconds: float = TIMEOUT_SECONDS) -> None:
         context = ssl.create_default_context(cafile=login.authority)
-        plain = connect(address, port, seconds)
+        tcp_socket = connect(address, port, seconds)
         try:
-            super().__init__(context.wrap_socket(plain, server_hostname=address))
+            super().__init__(context.wrap_socket(tcp_socket, server_hostname=address))
         except OSError:
-            plain.close()
+            tcp_socket.close()
             raise
         self._log_in(login)
 
@@ -113,12 +116,12 @@ class Connection(Client):
 
     def _log_in(self, login: Login) -> None:
         """Log in with the first password that is accepted."""
-        refusal = AnswerError("there is no password")
+        last_error = AnswerError("no password is configured")
         for password in login.passwords:
             try:
                 self.call("AUTH", login.user, password)
                 return
             except AnswerError as error:
-                refusal = error
+                last_error = error
         self.close()
-        raise refusal
+        raise last_error

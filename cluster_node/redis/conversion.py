@@ -1,8 +1,9 @@
-"""Change a server from Redis to Valkey, or back, with its data.
+"""Convert a server from Redis to Valkey, or back, and keep its data.
 
 Redis 7.4 and newer write version 12 of the snapshot format. Valkey 8 refuses that version, even from a primary.
 Unless there are hashes with expiring fields, the content is the same as in version 11. The old server therefore
-saves a snapshot with its replication offset. The new server reads it as version 11, and continues at that offset.
+saves a snapshot with its replication offset. The new server reads the snapshot as version 11, and continues
+replication at that offset.
 """
 
 import os
@@ -10,13 +11,13 @@ import pwd
 from pathlib import Path
 
 from cluster_node.redis.connection import Connection
-from cluster_node.redis.saving import save
+from cluster_node.redis.saving import save_snapshot
 from cluster_node.redis.settings import Settings
 from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
 
-NEWER, KNOWN = b"REDIS0012", b"REDIS0011"
-DIGEST = 8  # size of the checksum at the end of a snapshot; a checksum of zeros is not verified
-ANSWER_SECONDS, PAUSE_SECONDS = 60.0, 3600
+RDB_12_HEADER, RDB_11_HEADER = b"REDIS0012", b"REDIS0011"
+CHECKSUM_BYTES = 8  # a snapshot ends with a checksum; the server does not verify a checksum of zeros
+REPLY_SECONDS, PAUSE_SECONDS = 60.0, 3600
 
 
 def save_for_other_engine(settings: Settings) -> None:
@@ -24,15 +25,15 @@ def save_for_other_engine(settings: Settings) -> None:
 
     Writes are paused first. The append-only log is turned off, because it does not record the replication offset.
     """
-    with Connection(settings.login, settings.address, settings.port, ANSWER_SECONDS) as server:
+    with Connection(settings.login, settings.address, settings.port, REPLY_SECONDS) as server:
         if ("valkey_version" in server.info("server")) != (settings.engine == "valkey"):
             server.call("CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
             server.call("CONFIG", "SET", "appendonly", "no")
             server.call("CONFIG", "REWRITE")
-            save(server)
+            save_snapshot(server)
 
 
-def take_over(settings: Settings) -> None:
+def adopt_data_files(settings: Settings) -> None:
     """Make the server's files readable for the configured engine, even if the other engine wrote them."""
     account, folder = pwd.getpwnam(settings.engine), Path(settings.state)
     for path in (*folder.parent.rglob("*"), folder.parent):
@@ -41,14 +42,14 @@ def take_over(settings: Settings) -> None:
     if settings.engine == "valkey":
         for path in (folder / SNAPSHOT, *(folder / LOG_FOLDER).glob("*.rdb")):
             if path.exists():
-                make_readable(path)
+                downgrade_snapshot(path)
 
 
-def make_readable(path: Path) -> None:
-    """Change the version of a snapshot to one that Valkey knows."""
+def downgrade_snapshot(path: Path) -> None:
+    """Change the format version of a snapshot from 12 to 11, so that Valkey can read it."""
     with path.open("r+b") as file:
-        if file.read(len(NEWER)) == NEWER:
-            file.seek(-DIGEST, os.SEEK_END)
-            file.write(bytes(DIGEST))
+        if file.read(len(RDB_12_HEADER)) == RDB_12_HEADER:
+            file.seek(-CHECKSUM_BYTES, os.SEEK_END)
+            file.write(bytes(CHECKSUM_BYTES))
             file.seek(0)
-            file.write(KNOWN)
+            file.write(RDB_11_HEADER)

@@ -1,4 +1,4 @@
-"""The loop in which a guard checks this node's server."""
+"""Check this node's server periodically. Both replica_guard.py and site_guard.py use this loop."""
 
 import time
 from collections.abc import Callable

@@ -9,21 +9,23 @@ from cluster_node.redis.settings import Settings
 
 # Settings that name certificate files. They are always set again, because the files change while their names do
 # not.
-CERTIFICATE = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
-MIN_REPLICAS, TOO_MANY = "min-replicas-to-write", 1000  # site_guard.py stops writes with this value
-# replica_guard.py keeps a replica disconnected with an account named EXCEPT plus the address of the primary.
-ACCOUNT, EXCEPT = "masteruser", "cluster_except_"
+CERTIFICATE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
+# site_guard.py blocks writes by requiring more replicas than any cache has.
+MIN_REPLICAS, TOO_MANY_REPLICAS = "min-replicas-to-write", 1000
+# To keep a replica disconnected, replica_guard.py switches it to an account that does not exist on the primary.
+# That account's name is this prefix followed by the primary's address.
+ACCOUNT_SETTING, EXCEPT_PREFIX = "masteruser", "cluster_except_"
 
 
-def wanted(path: str) -> dict[str, str]:
-    """Return the settings in a configuration file and in those that it includes."""
+def read_config(path: str) -> dict[str, str]:
+    """Return the settings in a configuration file and in the files that it includes."""
     settings: dict[str, str] = {}
-    for name, value in lines(path):
-        settings |= wanted(value) if name == "include" else {name: value}
+    for name, value in read_directives(path):
+        settings |= read_config(value) if name == "include" else {name: value}
     return settings
 
 
-def lines(path: str) -> Iterator[tuple[str, str]]:
+def read_directives(path: str) -> Iterator[tuple[str, str]]:
     """Yield (name, value) for each line of a configuration file."""
     for line in Path(path).read_text(encoding="utf-8").splitlines():
         if words := shlex.split(line, comments=True):
@@ -33,31 +35,33 @@ def lines(path: str) -> Iterator[tuple[str, str]]:
 def apply_settings(settings: Settings) -> None:
     """Apply changed settings, accounts and certificates.
 
-    `appendonly` is only ever changed on the running server. A server that started with `appendonly yes` but had no
-    append-only log would begin empty instead of loading its snapshot.
+    `appendonly` is changed only while the server is running. If a server started with `appendonly yes` but had no
+    append-only log, it would start empty instead of loading its snapshot.
     """
-    by_name = {**wanted(settings.live), "appendonly": "yes" if settings.append_only else "no"}
+    desired = {**read_config(settings.live), "appendonly": "yes" if settings.append_only else "no"}
     with Connection(settings.login, settings.address, settings.port) as server:
-        for name, value in by_name.items():
+        for name, value in desired.items():
             current = server.call("CONFIG", "GET", name)[1:]
             if current != [value] and not is_set_by_a_guard(settings, name, "".join(current)):
                 server.call("CONFIG", "SET", name, value)
-        server.call("CONFIG", "SET", *(word for name in CERTIFICATE for word in (name, by_name[name])))
+        server.call("CONFIG", "SET", *(word for name in CERTIFICATE_SETTINGS for word in (name, desired[name])))
         server.call("CONFIG", "REWRITE")
-        apply_accounts(server, by_name["aclfile"])
+        apply_accounts(server, desired["aclfile"])
 
 
 def is_set_by_a_guard(settings: Settings, name: str, value: str) -> bool:
-    """Return whether a setting has a value with which a guard stops writes or replication."""
-    if name == ACCOUNT:
-        return value.startswith(EXCEPT)
-    return bool(settings.site) and name == MIN_REPLICAS and value == str(TOO_MANY)
+    """Return whether a guard has set this value to block writes or replication."""
+    if name == ACCOUNT_SETTING:
+        return value.startswith(EXCEPT_PREFIX)
+    return bool(settings.site) and name == MIN_REPLICAS and value == str(TOO_MANY_REPLICAS)
 
 
 def apply_accounts(server: Connection, path: str) -> None:
-    """Apply the accounts in an ACL file one by one. ACL LOAD would disconnect all clients and replicas."""
-    rows = {words[1]: words[2:] for words in map(str.split, Path(path).read_text(encoding="utf-8").splitlines())}
-    for name, rights in rows.items():
-        server.call("ACL", "SETUSER", name, "reset", *rights)
-    if removed := set(server.call("ACL", "USERS")) - rows.keys():
+    """Apply the accounts in an ACL file one by one, because ACL LOAD would disconnect all clients and replicas."""
+    accounts = {
+        words[1]: words[2:] for words in map(str.split, Path(path).read_text(encoding="utf-8").splitlines())
+    }
+    for name, rules in accounts.items():
+        server.call("ACL", "SETUSER", name, "reset", *rules)
+    if removed := set(server.call("ACL", "USERS")) - accounts.keys():
         server.call("ACL", "DELUSER", *removed)

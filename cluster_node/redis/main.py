@@ -4,16 +4,16 @@
   create PRIMARY          write the missing configuration files
   choose_role             before the server starts, configure it to follow the current primary
   forget_removed_nodes    remove the nodes that left the topology from Sentinel's file
-  set_sentinel_timing     let Sentinel notice a failure sooner, and resume its work soon after it was blocked
+  set_sentinel_timing     make Sentinel detect failures sooner, and resume sooner after it was blocked
   apply_settings          apply changed settings to the running server
   hand_over               before the server stops, make a replica the primary
-  switch_over [PRIMARY]   make the replica at that address the primary; without an address, any suitable replica
+  switch_over [PRIMARY]   promote the replica at that address (default: any suitable replica)
   take_over               make this replica the primary, after the primary at the other site was lost
-  guard_replica           disconnect a replica from a silent primary; this runs until it is stopped
-  guard_site              keep the writes at one site; this runs until it is stopped
+  guard_replica           disconnect a replica from an unresponsive primary; this runs until it is stopped
+  guard_site              allow writes at only one site; this runs until it is stopped
   state                   print the state of the server and of Sentinel
-  check_server            fail if the server does not work
-  check_sentinel          fail if Sentinel does not work
+  check_server            fail if the server is unhealthy
+  check_sentinel          fail if Sentinel is unhealthy
   is_primary              fail if the server is a replica
 
 The result is JSON. On failure, the program prints the reason and exits with code 1.
@@ -40,15 +40,15 @@ from cluster_node.redis.sentinel_timing import set_sentinel_timing
 from cluster_node.redis.settings import Settings, read_settings
 
 
-def is_primary(settings: Settings) -> None:
+def check_is_primary(settings: Settings) -> None:
     """Raise RefusedError if this node's server is a replica."""
-    if servers.server(settings, settings.address).follows:
+    if servers.query_server(settings, settings.address).follows:
         raise RefusedError("the server is a replica")
 
 
 STEPS: Mapping[str, Callable[..., Any]] = {
     "look": create.configuration_state,
-    "create": create.create,
+    "create": create.create_files,
     "choose_role": start.choose_role,
     "forget_removed_nodes": start.forget_removed_nodes,
     "set_sentinel_timing": set_sentinel_timing,
@@ -61,12 +61,12 @@ STEPS: Mapping[str, Callable[..., Any]] = {
     "state": state.node_state,
     "check_server": state.check_server,
     "check_sentinel": state.check_sentinel,
-    "is_primary": is_primary,
+    "is_primary": check_is_primary,
 }
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
+    """Run the step that is given on the command line."""
     if len(sys.argv) < 2 or sys.argv[1] not in STEPS:
         sys.exit(__doc__)
     try:

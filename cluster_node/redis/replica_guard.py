@@ -1,44 +1,46 @@
-"""Stop a replica from confirming the writes of a primary that may be replaced. This runs beside every server.
+"""Stop a replica from acknowledging the writes of a primary that the Sentinels might replace.
 
-If a primary returns while the Sentinels replace it, its replicas would confirm new writes until Sentinel
-reconfigures them. The promoted replica would never get these writes. So a replica disconnects from a silent
-primary before the Sentinels consider it down, and reconnects only when they keep it.
+This guard runs on every node that has a server.
 
-To stay disconnected, the replica switches to an account that exists on every server except that primary. It can
-therefore follow a new primary without delay.
+If a primary comes back during a failover, its replicas would acknowledge new writes until Sentinel reconfigures
+them. The promoted replica would never get these writes. So a replica disconnects from an unresponsive primary
+before the Sentinels consider that primary down. The replica reconnects only if the Sentinels keep the primary.
+
+To stay disconnected, the replica switches to an account that exists on every server except that primary. The
+replica can therefore follow a new primary without delay.
 """
 
 import time
 
 from cluster_node.redis.connection import AnswerError, Connection, UnreachableError
 from cluster_node.redis.guard_loop import check_forever
-from cluster_node.redis.live_settings import ACCOUNT, EXCEPT
+from cluster_node.redis.live_settings import ACCOUNT_SETTING, EXCEPT_PREFIX
 from cluster_node.redis.sentinels import is_undisputed
-from cluster_node.redis.servers import read
+from cluster_node.redis.servers import read_state
 from cluster_node.redis.settings import Settings
 
-# SILENT_SECONDS + PERIOD must be less than the three seconds after which the Sentinels consider a primary down.
-SILENT_SECONDS, PERIOD = 2.0, 0.25
+# The sum of these two times must be less than the three seconds after which the Sentinels consider a primary down.
+PING_TIMEOUT, PERIOD = 2.0, 0.25
 
 
-class Pings:
-    """Pings to a primary, over one connection while it works."""
+class Pinger:
+    """Sends pings to a primary. The connection is reused until it fails."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings, self.address = settings, ""
         self.connection: Connection | None = None
 
-    def fail(self, address: str) -> bool:
-        """Return whether a server is silent, or answers a ping with an error, as it does when its disk is full.
+    def ping_fails(self, address: str) -> bool:
+        """Return whether a ping gets no reply, or an error reply (for example, because the server's disk is full).
 
-        A refused connection, certificate or login does not count: the existing replication link may still work,
-        and the replica could not open a new one.
+        A refused connection, certificate or login does not count as a failure. The existing replication link may
+        still work, and the replica could not open a new link after it was disconnected.
         """
         if address != self.address:
             self.close()
         try:
             if self.connection is None:
-                self.connection = Connection(self.settings.login, address, self.settings.port, SILENT_SECONDS)
+                self.connection = Connection(self.settings.login, address, self.settings.port, PING_TIMEOUT)
                 self.address = address
             self.connection.call("PING")
         except AnswerError:
@@ -55,44 +57,44 @@ class Pings:
         self.connection = None
 
 
-def check(settings: Settings, server: Connection, pings: Pings) -> None:
+def check(settings: Settings, server: Connection, pinger: Pinger) -> None:
     """Disconnect this node's server from a failing primary, or allow it to connect again."""
-    primary, account = read(server).follows, server.call("CONFIG", "GET", ACCOUNT)[1]
-    if account.startswith(EXCEPT) and account != EXCEPT + primary:
-        server.call("CONFIG", "SET", ACCOUNT, settings.user)
+    primary, account = read_state(server).follows, server.call("CONFIG", "GET", ACCOUNT_SETTING)[1]
+    if account.startswith(EXCEPT_PREFIX) and account != EXCEPT_PREFIX + primary:
+        server.call("CONFIG", "SET", ACCOUNT_SETTING, settings.user)
         print(f"{primary or settings.address} is the new primary", flush=True)
     if not primary:
-        pings.close()
-    elif account == EXCEPT + primary:
-        disconnect_from(server, primary)  # again, because a full sync that began earlier needs no new login
-        if stays_primary(settings, primary, pings):
-            server.call("CONFIG", "SET", ACCOUNT, settings.user)
+        pinger.close()
+    elif account == EXCEPT_PREFIX + primary:
+        disconnect_from(server, primary)  # repeat this, because a full sync in progress needs no new login
+        if stays_primary(settings, primary, pinger):
+            server.call("CONFIG", "SET", ACCOUNT_SETTING, settings.user)
             print(f"reconnecting to {primary}: the Sentinels keep it as the primary", flush=True)
-    elif pings.fail(primary):
-        server.call("CONFIG", "SET", ACCOUNT, EXCEPT + primary)
+    elif pinger.ping_fails(primary):
+        server.call("CONFIG", "SET", ACCOUNT_SETTING, EXCEPT_PREFIX + primary)
         disconnect_from(server, primary)
         print(f"disconnected from {primary} until a majority of the Sentinels keeps or replaces it", flush=True)
 
 
 def disconnect_from(server: Connection, primary: str) -> None:
-    """End replication from this primary, unless the server now follows another one."""
-    if read(server).follows == primary:
+    """Close the replication link to this primary, unless the server already follows another primary."""
+    if read_state(server).follows == primary:
         server.call("CLIENT", "KILL", "TYPE", "master")
 
 
-def stays_primary(settings: Settings, primary: str, pings: Pings) -> bool:
-    """Return whether a primary works and the Sentinels keep it.
+def stays_primary(settings: Settings, primary: str, pinger: Pinger) -> bool:
+    """Return whether a primary is healthy and the Sentinels keep it.
 
-    The Sentinels are asked twice, because a vote may still be under way. The ping comes last, because the primary
-    can fail again in the meantime.
+    The Sentinels are queried twice, because a vote may still be under way. The ping comes last, because the
+    primary can fail again in the meantime.
     """
     if not is_undisputed(settings, primary):
         return False
     time.sleep(PERIOD)
-    return is_undisputed(settings, primary) and not pings.fail(primary)
+    return is_undisputed(settings, primary) and not pinger.ping_fails(primary)
 
 
 def run(settings: Settings) -> None:
     """Check the server in an endless loop."""
-    pings = Pings(settings)
-    check_forever(settings, lambda server: check(settings, server, pings), PERIOD)
+    pinger = Pinger(settings)
+    check_forever(settings, lambda server: check(settings, server, pinger), PERIOD)

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from cluster_node.base.reporter import report
+from cluster_node.base.reporter import report_periodically
 from cluster_node.redis.settings import Settings, read_settings
 from cluster_node.redis.state import node_state
 
@@ -16,25 +16,25 @@ def main() -> None:
     """Write the metrics periodically."""
     seconds, path = int(sys.argv[1]), sys.argv[2]
     settings = read_settings()
-    report(path, seconds, lambda: text(settings, node_state(settings)))
+    report_periodically(path, seconds, lambda: format_metrics(settings, node_state(settings)))
 
 
-def text(settings: Settings, state: Mapping[str, Any]) -> str:
+def format_metrics(settings: Settings, state: Mapping[str, Any]) -> str:
     """Return the metrics in the Prometheus text format."""
-    rows = [*server_rows(state["server"])] if "server" in state else []
-    rows += [("majority", int(bool((state["sentinel"] or {}).get("majority"))))] if "sentinel" in state else []
-    return "".join(f'cluster_cache_{name}{{cache="{settings.cache}"}} {value}\n' for name, value in rows)
+    metrics = [*server_metrics(state["server"])] if "server" in state else []
+    metrics += [("majority", int(bool((state["sentinel"] or {}).get("majority"))))] if "sentinel" in state else []
+    return "".join(f'cluster_cache_{name}{{cache="{settings.cache}"}} {value}\n' for name, value in metrics)
 
 
-def server_rows(row: Mapping[str, Any] | None) -> Iterator[tuple[str, object]]:
-    """Yield the metrics of a server. `row` is its state, or None if it does not answer."""
-    yield "up", int(row is not None)
-    if row is None:
+def server_metrics(state: Mapping[str, Any] | None) -> Iterator[tuple[str, object]]:
+    """Yield the metrics of a server. `state` is None if the server does not respond."""
+    yield "up", int(state is not None)
+    if state is None:
         return
-    yield "primary", int(row["primary"])
-    if row["primary"]:
-        yield "replicas", row["replicas"]
+    yield "primary", int(state["primary"])
+    if state["primary"]:
+        yield "replicas", state["replicas"]
     else:
-        yield "connected", int(row["linked"])
-    yield "memory_share", round(row["used_bytes"] / max(1, row["limit_bytes"]), 4)
-    yield from row["counters"].items()
+        yield "connected", int(state["linked"])
+    yield "memory_share", round(state["used_bytes"] / max(1, state["limit_bytes"]), 4)
+    yield from state["counters"].items()

@@ -1,4 +1,4 @@
-"""Samples of the data of a server, which are compared after a restore."""
+"""Take samples of a server's data, so that they can be compared after a restore."""
 
 import hashlib
 import time
@@ -7,13 +7,13 @@ from typing import Any
 
 from cluster_node.redis.connection import AnswerError, Client
 
-MOST_KEYS = 1000  # size of the sample from each numbered database
-MOST_BYTES = 1_000_000  # larger values are left out
+MAX_KEYS = 1000  # size of the sample from each numbered database
+MAX_VALUE_BYTES = 1_000_000  # larger values are left out of the sample
 Sample = dict[str, tuple[str, float]]  # maps a key to the digest of its value and its expiry time (0 for none)
 
 # For each type, the command that reads a value, and a function that normalises the result. Results must be
 # normalised because the order of elements in memory differs between servers.
-READ: Mapping[str, tuple[tuple[object, ...], Callable[[Any], Any]]] = {
+VALUE_READERS: Mapping[str, tuple[tuple[object, ...], Callable[[Any], Any]]] = {
     "string": (("GET",), str),
     "list": (("LRANGE", 0, -1), list),
     "set": (("SMEMBERS",), sorted),
@@ -23,43 +23,43 @@ READ: Mapping[str, tuple[tuple[object, ...], Callable[[Any], Any]]] = {
 }
 
 
-def databases(server: Client) -> dict[str, int]:
+def key_counts(server: Client) -> dict[str, int]:
     """Return the number of keys in each numbered database that has any."""
     rows = {name[2:]: text for name, text in server.info("keyspace").items() if name[2:].isdigit()}
     return {number: int(text.split(",")[0].split("=")[1]) for number, text in rows.items()}
 
 
-def each_database(server: Client, numbers: Iterable[str]) -> Iterator[str]:
-    """Select one numbered database after the other, and yield their numbers."""
+def select_databases(server: Client, numbers: Iterable[str]) -> Iterator[str]:
+    """Select each of the numbered databases, and yield its number while it is selected."""
     for number in numbers:
         server.call("SELECT", number)
         yield number
 
 
-def some_keys(server: Client) -> list[str]:
-    """Return keys of the selected database, all of them if there are few."""
-    found, cursor = list[str](), "0"
-    while len(found) < MOST_KEYS:
-        cursor, page = server.call("SCAN", cursor, "COUNT", MOST_KEYS)
-        found += page
+def sample_keys(server: Client) -> list[str]:
+    """Return about MAX_KEYS keys of the selected database, or all keys if it has fewer. Skip large values."""
+    keys, cursor = list[str](), "0"
+    while len(keys) < MAX_KEYS:
+        cursor, page = server.call("SCAN", cursor, "COUNT", MAX_KEYS)
+        keys += page
         if cursor == "0":
             break
-    return [key for key in found if (server.call("MEMORY", "USAGE", key) or 0) < MOST_BYTES]
+    return [key for key in keys if (server.call("MEMORY", "USAGE", key) or 0) < MAX_VALUE_BYTES]
 
 
-def sample(server: Client, keys: Iterable[str]) -> Sample:
+def sample_values(server: Client, keys: Iterable[str]) -> Sample:
     """Return digests of the values of these keys in the selected database. Keys that do not exist are left out."""
-    found = {}
+    digests = {}
     for key in keys:
         kind = server.call("TYPE", key)
-        if kind not in READ:
+        if kind not in VALUE_READERS:
             continue
-        (command, *rest), normal = READ[kind]
+        (command, *args), normalise = VALUE_READERS[kind]
         try:
-            value, left = server.call(command, key, *rest), server.call("PTTL", key)
+            value, ttl_ms = server.call(command, key, *args), server.call("PTTL", key)
         except AnswerError:  # the value was replaced by a value of another type
             continue
         if value:
-            digest = hashlib.sha256(repr(normal(value)).encode()).hexdigest()
-            found[key] = (digest[:16], round(time.time() + left / 1000, 1) if left >= 0 else 0)
-    return found
+            digest = hashlib.sha256(repr(normalise(value)).encode()).hexdigest()
+            digests[key] = (digest[:16], round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0)
+    return digests

@@ -7,10 +7,10 @@ from cluster_node.redis.connection import AnswerError, Client
 
 SAVE_SECONDS, PERIOD = 3600.0, 0.2
 # These errors mean that a child process of the server is already writing the data to a file or to a replica.
-BUSY = ("already in progress", "can't BGSAVE right now")
+BUSY_ERRORS = ("already in progress", "can't BGSAVE right now")
 
 
-def save(server: Client) -> None:
+def save_snapshot(server: Client) -> None:
     """Save a new snapshot. Raises RefusedError if saving fails."""
     deadline = time.monotonic() + SAVE_SECONDS
     while True:
@@ -18,7 +18,7 @@ def save(server: Client) -> None:
             server.call("BGSAVE")
             break
         except AnswerError as error:
-            if time.monotonic() > deadline or not any(text in str(error) for text in BUSY):
+            if time.monotonic() > deadline or not any(text in str(error) for text in BUSY_ERRORS):
                 raise RefusedError(f"the server could not save a snapshot: {error}") from error
             time.sleep(PERIOD)
     while (state := server.info("persistence"))["rdb_bgsave_in_progress"] == "1":

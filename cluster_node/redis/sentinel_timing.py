@@ -1,17 +1,17 @@
-"""Set the periods of Sentinel that its configuration file cannot contain."""
+"""Set Sentinel's TILT period and ping period, which cannot be set in its configuration file."""
 
 from contextlib import suppress
 
 from cluster_node.redis.connection import AnswerError, Connection
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
 
-# Sentinel starts no failover in TILT mode, which it enters after it was blocked, for example by a busy disk. The
-# default is 30 s. Four seconds are still longer than the time after which a server counts as down, so Sentinel
+# After Sentinel was blocked, for example by a busy disk, it enters TILT mode and starts no failover for this long.
+# The default is 30 s. Four seconds is still longer than the time after which a server counts as down, so Sentinel
 # hears from all servers before it acts again.
 TILT_MILLISECONDS = 4000
-# A server's silence counts from the first ping that it does not answer, so this period delays a failover. The
-# default is 1 s. It must not be much shorter: Sentinel promotes only a replica that sent its state within five
-# periods, and asks for the state once a second.
+# Sentinel measures a server's downtime from the first unanswered ping, so a longer ping period delays a failover.
+# The default is 1 s. The period must not be much shorter than the value below. Sentinel promotes a replica only if
+# the replica has sent its state within five ping periods, and Sentinel queries that state only once a second.
 PING_MILLISECONDS = 500
 
 

@@ -1,4 +1,4 @@
-"""The state of the servers of a cache."""
+"""Read the replication state of a cache's servers."""
 
 from dataclasses import dataclass
 
@@ -7,7 +7,7 @@ from cluster_node.redis.settings import Settings
 
 
 @dataclass(frozen=True)
-class Server:
+class ServerState:
     """The state of a server.
 
     Attributes:
@@ -16,7 +16,7 @@ class Server:
         synced: Whether the server has been connected to its primary at some time since it started.
         offset: The replication offset, which is the server's position in the stream of writes.
         replicas: The number of connected replicas.
-        silent_seconds: For how long a replica has received nothing from its primary. None if it never did.
+        silent_seconds: The time since a replica last received data from its primary. None if it never has.
     """
 
     follows: str
@@ -27,23 +27,25 @@ class Server:
     silent_seconds: int | None = None
 
 
-def read(connection: Connection) -> Server:
+def read_state(connection: Connection) -> ServerState:
     """Return the state of a server from INFO."""
-    row = connection.info("replication")
-    is_primary = row["role"] == "master"
-    linked = row.get("master_link_status") == "up"
-    silent = int(row.get("master_last_io_seconds_ago" if linked else "master_link_down_since_seconds", -1))
-    return Server(
-        follows="" if is_primary else row["master_host"],
+    info = connection.info("replication")
+    is_primary = info["role"] == "master"
+    linked = info.get("master_link_status") == "up"
+    silent_seconds = int(
+        info.get("master_last_io_seconds_ago" if linked else "master_link_down_since_seconds", -1)
+    )
+    return ServerState(
+        follows="" if is_primary else info["master_host"],
         linked=linked,
-        synced=linked or silent >= 0,
-        offset=int(row["master_repl_offset" if is_primary else "slave_repl_offset"]),
-        replicas=sum(1 for name, text in row.items() if name[:5] == "slave" and "state=online" in text),
-        silent_seconds=silent if silent >= 0 else None,
+        synced=linked or silent_seconds >= 0,
+        offset=int(info["master_repl_offset" if is_primary else "slave_repl_offset"]),
+        replicas=sum(1 for name, text in info.items() if name[:5] == "slave" and "state=online" in text),
+        silent_seconds=silent_seconds if silent_seconds >= 0 else None,
     )
 
 
-def server(settings: Settings, address: str, seconds: float = 2.0) -> Server:
+def query_server(settings: Settings, address: str, seconds: float = 2.0) -> ServerState:
     """Return the state of the server at this address."""
     with Connection(settings.login, address, settings.port, seconds) as connection:
-        return read(connection)
+        return read_state(connection)

@@ -1,4 +1,4 @@
-"""The settings that role redis writes for this node."""
+"""Read the settings that the role redis writes for this node."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
@@ -17,7 +17,7 @@ class Settings:
 
     Attributes:
         cache: The name of the cache.
-        engine: "redis" or "valkey". This is also the system account of the processes.
+        engine: "redis" or "valkey". This is also the name of the system account that runs the processes.
         address: The address of this node.
         servers: The address of each node with a server, by node name.
         sentinels: The address of each node with a Sentinel, by node name.
@@ -25,8 +25,8 @@ class Settings:
         sentinel_state: The directory with the configuration file that Sentinel rewrites.
         live: The file with the settings that are applied to the running server.
         append_only: Whether the server writes an append-only log.
-        authority: The file with the root certificate.
-        user: The account with which these programs log in.
+        authority: The file with the root CA certificate.
+        user: The account with which this package's programs log in.
         passwords: The passwords of that account. The first is the current one.
         site: If the cache has two sites, the addresses of the servers at this node's site.
     """
@@ -52,7 +52,7 @@ class Settings:
 
     @property
     def login(self) -> Login:
-        """Return the credentials with which these programs log in."""
+        """Return the credentials with which this package's programs log in."""
         return Login(self.authority, self.user, self.passwords)
 
     @property
@@ -63,5 +63,5 @@ class Settings:
 
 def read_settings(path: str = SETTINGS_FILE) -> Settings:
     """Return the settings of this node."""
-    row = read_json(path)
-    return Settings(**{each.name: row[each.name] for each in fields(Settings) if each.name in row})
+    data = read_json(path)
+    return Settings(**{field.name: data[field.name] for field in fields(Settings) if field.name in data})

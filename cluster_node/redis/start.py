@@ -1,4 +1,4 @@
-"""Steps before the server and Sentinel start, so that a returning node never replaces newer data."""
+"""Prepare the server and Sentinel for their start, so that a returning node never overwrites newer data."""
 
 import time
 from collections.abc import Mapping
@@ -7,74 +7,82 @@ from pathlib import Path
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import UnreachableError
-from cluster_node.redis.conversion import take_over
-from cluster_node.redis.sentinels import is_confirmed, on_all, primary, view
-from cluster_node.redis.servers import server
+from cluster_node.redis.conversion import adopt_data_files
+from cluster_node.redis.sentinels import is_confirmed, primary, query_all, read_view
+from cluster_node.redis.servers import query_server
 from cluster_node.redis.settings import Settings
-from cluster_node.redis.site_guard import keep_data
+from cluster_node.redis.site_guard import preserve_data
 from cluster_node.redis.state_files import (
     APPEND_ONLY,
-    SENTINEL,
-    SERVER,
-    current,
-    followed,
-    following,
+    SENTINEL_FILE,
+    SERVER_FILE,
+    followed_primary,
     has_append_only_file,
     read_lines,
+    server_lines,
+    updated_sentinel_lines,
     write_lines,
 )
 
 FAILOVER_SECONDS, PERIOD = 60.0, 0.2
-STARTED = "started-with-two-sites"  # this file is missing at the first start, when no Sentinel runs yet
+# This marker file is missing at the first start. No Sentinel runs yet at that time, so none has to confirm the
+# primary.
+STARTED_MARKER = "started-with-two-sites"
 
 
-class Peer(Enum):
-    """The state of another server, seen from a former primary. The values are for messages."""
+class PeerState(Enum):
+    """The state of another server, as a former primary sees it. The values are used in messages."""
 
-    NOT_AHEAD = "is stopped, follows another server, or has not connected to this one since it started"
+    NOT_AHEAD = "is stopped, replicates from another server, or has not connected to this server since its start"
     AHEAD = "is a replica of this server"
-    SILENT = "runs and does not answer"
+    SILENT = "is running but does not answer"
     UNREACHABLE = "is unreachable"
 
 
 def choose_role(settings: Settings) -> None:
     """Make the server a replica if another node is the primary."""
-    path = Path(settings.state, SERVER)
-    last = followed(read_lines(path)) or settings.address
-    chosen = wait_for_primary(settings, last)
+    path = Path(settings.state, SERVER_FILE)
+    last_primary = followed_primary(read_lines(path)) or settings.address
+    new_primary = wait_for_primary(settings, last_primary)
     if settings.site:
-        check_site(settings, last, chosen)
-    take_over(settings)
+        check_site(settings, last_primary, new_primary)
+    adopt_data_files(settings)
     lines = read_lines(path)
-    kept = (
+    kept_lines = (
         lines if has_append_only_file(settings) else [line for line in lines if not line.startswith(APPEND_ONLY)]
     )
-    wanted = following(kept, settings, chosen)
-    if wanted != lines:
-        write_lines(settings, path, wanted)
+    new_lines = server_lines(kept_lines, settings, new_primary)
+    if new_lines != lines:
+        write_lines(settings, path, new_lines)
 
 
-def check_site(settings: Settings, last: str, chosen: str) -> None:
-    """Keep a copy of the data if this server was the primary and the other site has taken over.
+def check_site(settings: Settings, last_primary: str, new_primary: str) -> None:
+    """If this server was the primary and the other site has taken over, keep a copy of the data.
 
-    Raises RefusedError if the server would restart as the primary, but no majority of the Sentinels confirms it.
+    Raises RefusedError if the server would restart as the primary without the confirmation of a Sentinel majority.
     """
-    if last == settings.address and not settings.is_at_own_site(chosen):
-        keep_data(settings)
-    if chosen == settings.address and Path(settings.state, STARTED).exists() and not is_confirmed(settings):
+    if last_primary == settings.address and not settings.is_at_own_site(new_primary):
+        preserve_data(settings)
+    if (
+        new_primary == settings.address
+        and Path(settings.state, STARTED_MARKER).exists()
+        and not is_confirmed(settings)
+    ):
         raise RefusedError("the other site may have taken over. Waiting for a majority of the Sentinels")
-    Path(settings.state, STARTED).touch()
+    Path(settings.state, STARTED_MARKER).touch()
 
 
-def wait_for_primary(settings: Settings, last: str) -> str:
-    """Return the address of the primary. If no Sentinel answers, the address `last` is assumed.
+def wait_for_primary(settings: Settings, last_primary: str) -> str:
+    """Return the address of the primary. If no Sentinel responds, assume that it is still `last_primary`.
 
-    A primary that crashed waits for the failover, because its replicas can have writes that are not on its disk.
-    If it started as the primary, the replicas would copy its older data. Raises RefusedError if no failover
-    happens within a minute.
+    After a crash, a primary waits for the failover, because its replicas may have writes that never reached its
+    disk. If it restarted as the primary, the replicas would copy its older data. Raises RefusedError if no
+    failover happens within a minute.
     """
     deadline = time.monotonic() + FAILOVER_SECONDS
-    while (chosen := primary(settings) or last) == settings.address and (peers := possibly_ahead(settings)):
+    while (new_primary := primary(settings) or last_primary) == settings.address and (
+        peers := peers_possibly_ahead(settings)
+    ):
         if time.monotonic() > deadline:
             states = "; ".join(f"{node} {state.value}" for node, state in peers.items())
             raise RefusedError(
@@ -82,47 +90,50 @@ def wait_for_primary(settings: Settings, last: str) -> str:
                 "not chosen another primary. Next: start cluster-cache and cluster-sentinel on the other nodes"
             )
         time.sleep(PERIOD)
-    return chosen
+    return new_primary
 
 
-def possibly_ahead(settings: Settings) -> dict[str, Peer]:
-    """Return the other servers that may have writes that this one lacks, by node.
+def peers_possibly_ahead(settings: Settings) -> dict[str, PeerState]:
+    """Return the state of each other server that may have newer writes than this server, by node.
 
-    Unreachable servers count only if this node reaches no other node at all. If they always counted, one lost
-    node would stop the cache.
+    Unreachable servers are included only if this node cannot reach any other node. If they were always included,
+    the loss of one node would stop the cache.
     """
-    peers = on_all(others(settings, settings.servers), lambda address: peer(settings, address))
-    if set(peers.values()) == {Peer.UNREACHABLE} and not reaches_a_sentinel(settings):
+    peers = query_all(other_nodes(settings, settings.servers), lambda address: peer_state(settings, address))
+    if set(peers.values()) == {PeerState.UNREACHABLE} and not reaches_a_sentinel(settings):
         return peers
-    return {node: state for node, state in peers.items() if state in (Peer.AHEAD, Peer.SILENT)}
+    return {node: state for node, state in peers.items() if state in (PeerState.AHEAD, PeerState.SILENT)}
 
 
-def peer(settings: Settings, address: str) -> Peer:
-    """Return the state of another server. An overloaded one is SILENT: its kernel still accepts connections."""
+def peer_state(settings: Settings, address: str) -> PeerState:
+    """Return the state of another server.
+
+    An overloaded server is SILENT, not UNREACHABLE, because its kernel still accepts connections.
+    """
     try:
-        state = server(settings, address)
+        state = query_server(settings, address)
     except ConnectionRefusedError:
-        return Peer.NOT_AHEAD
+        return PeerState.NOT_AHEAD
     except UnreachableError:
-        return Peer.UNREACHABLE
+        return PeerState.UNREACHABLE
     except (OSError, RefusedError):
-        return Peer.SILENT
-    return Peer.AHEAD if state.follows == settings.address and state.synced else Peer.NOT_AHEAD
+        return PeerState.SILENT
+    return PeerState.AHEAD if state.follows == settings.address and state.synced else PeerState.NOT_AHEAD
 
 
 def reaches_a_sentinel(settings: Settings) -> bool:
-    """Return whether the Sentinel of another node answers."""
-    return bool(on_all(others(settings, settings.sentinels), lambda address: view(settings, address)))
+    """Return whether the Sentinel of another node responds."""
+    return bool(query_all(other_nodes(settings, settings.sentinels), lambda address: read_view(settings, address)))
 
 
-def others(settings: Settings, addresses: Mapping[str, str]) -> dict[str, str]:
+def other_nodes(settings: Settings, addresses: Mapping[str, str]) -> dict[str, str]:
     """Return the given addresses by node, without this node's own address."""
     return {node: address for node, address in addresses.items() if address != settings.address}
 
 
 def forget_removed_nodes(settings: Settings) -> None:
-    """Remove nodes that left the topology from Sentinel's file. They would still count towards its majority."""
-    path = Path(settings.sentinel_state, SENTINEL)
+    """Delete removed nodes from Sentinel's file. Otherwise Sentinel would count them when it needs a majority."""
+    path = Path(settings.sentinel_state, SENTINEL_FILE)
     lines = read_lines(path)
-    if list(current(lines, settings)) != lines:
-        write_lines(settings, path, current(lines, settings))
+    if list(updated_sentinel_lines(lines, settings)) != lines:
+        write_lines(settings, path, updated_sentinel_lines(lines, settings))

@@ -1,11 +1,11 @@
-"""The state of this node for `cluster status`, for health checks and for metrics."""
+"""Report the state of this node for `cluster status`, health checks and metrics."""
 
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import Connection
-from cluster_node.redis.sentinels import has_majority, view
-from cluster_node.redis.servers import read, server
+from cluster_node.redis.sentinels import has_majority, read_view
+from cluster_node.redis.servers import query_server, read_state
 from cluster_node.redis.settings import Settings
 
 COUNTERS = {  # maps each metric to its field in INFO
@@ -18,55 +18,58 @@ COUNTERS = {  # maps each metric to its field in INFO
 
 
 def node_state(settings: Settings) -> dict[str, Any]:
-    """Return the state of the server and of Sentinel. A part is None if its program does not answer."""
+    """Return the state of the server and of Sentinel. If one of the two does not respond, its entry is None."""
     state: dict[str, Any] = {}
     if settings.address in settings.servers.values():
-        state["server"] = answer_or_none(lambda: server_row(settings))
+        state["server"] = query_or_none(lambda: server_status(settings))
     if settings.address in settings.sentinels.values():
-        state["sentinel"] = answer_or_none(lambda: sentinel_row(settings))
+        state["sentinel"] = query_or_none(lambda: sentinel_status(settings))
     return state
 
 
-def answer_or_none(ask: Any) -> Any:
-    """Return the result of `ask`; None if the program does not answer."""
+def query_or_none(query: Any) -> Any:
+    """Return the result of `query`, or None if the queried server or Sentinel does not respond."""
     try:
-        return ask()
+        return query()
     except (OSError, RefusedError):
         return None
 
 
-def server_row(settings: Settings) -> dict[str, Any]:
+def server_status(settings: Settings) -> dict[str, Any]:
     """Return the state of this node's server."""
     with Connection(settings.login, settings.address, settings.port) as connection:
-        state, row = read(connection), connection.info("all")
+        state, info = read_state(connection), connection.info("all")
     return {
         "primary": not state.follows,
-        "follows": names(settings).get(state.follows),
+        "follows": names_by_address(settings).get(state.follows),
         "linked": state.linked,
         "replicas": state.replicas,
         "offset": state.offset,
         "silent_seconds": state.silent_seconds,
-        "used_bytes": int(row["used_memory"]),
-        "limit_bytes": int(row["maxmemory"]),
-        "counters": {name: int(row[field]) for name, field in COUNTERS.items()},
+        "used_bytes": int(info["used_memory"]),
+        "limit_bytes": int(info["maxmemory"]),
+        "counters": {name: int(info[field]) for name, field in COUNTERS.items()},
     }
 
 
-def sentinel_row(settings: Settings) -> dict[str, Any]:
-    """Return what this node's Sentinel reports."""
-    chosen = view(settings, settings.address).primary
-    return {"primary": names(settings).get(chosen), "majority": has_majority(settings, settings.address)}
+def sentinel_status(settings: Settings) -> dict[str, Any]:
+    """Return the primary according to this node's Sentinel, and whether that Sentinel reaches a majority."""
+    primary = read_view(settings, settings.address).primary
+    return {
+        "primary": names_by_address(settings).get(primary),
+        "majority": has_majority(settings, settings.address),
+    }
 
 
-def names(settings: Settings) -> dict[str, str]:
-    """Return the nodes by their addresses."""
+def names_by_address(settings: Settings) -> dict[str, str]:
+    """Return the node name for each server address."""
     return {address: node for node, address in settings.servers.items()}
 
 
 def check_server(settings: Settings) -> None:
-    """Raise RefusedError if this node's server does not answer, or is a disconnected replica."""
+    """Raise RefusedError if this node's server does not respond, or is a disconnected replica."""
     try:
-        state = server(settings, settings.address)
+        state = query_server(settings, settings.address)
     except OSError as error:
         raise RefusedError(f"the server does not answer: {error}") from error
     if state.follows and not state.linked:
@@ -74,10 +77,10 @@ def check_server(settings: Settings) -> None:
 
 
 def check_sentinel(settings: Settings) -> None:
-    """Raise RefusedError if this node's Sentinel does not reach a majority."""
+    """Raise RefusedError if this node's Sentinel cannot reach a majority of the Sentinels."""
     try:
         if has_majority(settings, settings.address):
             return
     except OSError as error:
         raise RefusedError(f"Sentinel does not answer: {error}") from error
-    raise RefusedError("Sentinel reaches no majority of the Sentinels")
+    raise RefusedError("this node's Sentinel cannot reach a majority of the Sentinels")

@@ -1,7 +1,7 @@
 """Make a replica the primary without losing a write.
 
-With Sentinel alone, the old primary would accept writes until the replica has taken over, and then drop them.
-Writes are therefore paused during the switchover, and resume only after the old primary follows the new one.
+With Sentinel alone, the old primary would accept writes until the replica has taken over, and then lose them.
+This module therefore pauses writes during the switchover, until the old primary is a replica of the new primary.
 """
 
 from collections.abc import Iterator, Mapping
@@ -11,110 +11,126 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 from cluster_node.redis.connection import AnswerError, Connection
 from cluster_node.redis.conversion import save_for_other_engine
-from cluster_node.redis.sentinels import on_all, primary
-from cluster_node.redis.servers import Server, server
+from cluster_node.redis.sentinels import primary, query_all
+from cluster_node.redis.servers import ServerState, query_server
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
 
-PAUSE_SECONDS = 10  # after this time, the primary answers writes again, whatever happens to this program
+PAUSE_SECONDS = 10  # the primary accepts writes again after this time, even if this program hangs or dies
 CATCH_UP_SECONDS, TAKE_OVER_SECONDS = 3.0, 6.0
-NOTICE_SECONDS = 15.0  # Sentinel reads the priorities of replicas every 10 seconds
+NOTICE_SECONDS = 15.0  # must exceed the 10-second interval at which Sentinel reads replica priorities
 PERIOD = 0.05
-USUAL, PREFERRED, NEVER = 100, 1, 0  # values of replica-priority; Sentinel chooses the lowest above 0
+# Values of replica-priority. Sentinel promotes the replica with the lowest value above 0.
+DEFAULT_PRIORITY, PREFERRED_PRIORITY, NEVER_PROMOTE = 100, 1, 0
 
 
 def hand_over(settings: Settings) -> None:
-    """Prepare the stop of this node's server: make a replica the primary if there is a suitable one."""
+    """Prepare this node's server for shutdown. If it has a suitable replica, make that replica the primary."""
     with suppress(RefusedError, OSError):
-        if server(settings, settings.address).replicas:
+        if query_server(settings, settings.address).replicas:
             switch_over(settings)
     with suppress(RefusedError, OSError):
         save_for_other_engine(settings)
 
 
-def switch_over(settings: Settings, new: str = "") -> str:
-    """Promote the replica at the address `new`, or the most suitable one if `new` is empty. Return its address.
+def switch_over(settings: Settings, new_primary: str = "") -> str:
+    """Promote the replica at the address `new_primary`, and return the address of the promoted replica.
 
-    Raises RefusedError if that fails. A failover that Sentinel has already begun can still complete.
+    If `new_primary` is empty, Sentinel chooses the most suitable replica. Raises RefusedError if the switchover
+    fails. Even then, a failover that Sentinel has already begun may still complete.
     """
-    old = primary(settings)
-    ready = replicas(settings, old)
-    if not ready:
-        raise RefusedError(f"{old or 'the cache'} has no connected replica")
-    if new and new not in ready.values():
-        raise RefusedError(f"{new} is not a connected replica of {old}")
-    with preferred(settings, new), paused(settings, old):
-        wait_until_equal(settings, server(settings, old).offset, ready)
-        start_failover(settings, old)
-        chosen = promoted(settings, ready)
-        call(settings, old, "REPLICAOF", chosen, settings.port)
-        call(settings, old, "CONFIG", "REWRITE")  # so that it is still a replica after a restart
-        call(settings, old, "CLIENT", "KILL", "TYPE", "normal")  # so that clients connect to the new primary
-    return chosen
+    old_primary = primary(settings)
+    candidates = connected_replicas(settings, old_primary)
+    if not candidates:
+        raise RefusedError(f"{old_primary or 'the cache'} has no connected replica")
+    if new_primary and new_primary not in candidates.values():
+        raise RefusedError(f"{new_primary} is not a connected replica of {old_primary}")
+    with prefer_replica(settings, new_primary), pause_writes(settings, old_primary):
+        wait_for_offset(settings, query_server(settings, old_primary).offset, candidates)
+        start_failover(settings, old_primary)
+        promoted_address = wait_for_promotion(settings, candidates)
+        call_server(settings, old_primary, "REPLICAOF", promoted_address, settings.port)
+        call_server(settings, old_primary, "CONFIG", "REWRITE")  # keeps the old primary a replica after a restart
+        call_server(
+            settings, old_primary, "CLIENT", "KILL", "TYPE", "normal"
+        )  # clients reconnect to the new primary
+    return promoted_address
 
 
-def call(settings: Settings, address: str, *words: object) -> None:
-    """Execute a command on a server, over a new connection, because a failover closes existing ones."""
+def call_server(settings: Settings, address: str, *args: object) -> None:
+    """Execute a command on a server. Use a new connection, because a failover closes existing connections."""
     with Connection(settings.login, address, settings.port) as connection:
-        connection.call(*words)
+        connection.call(*args)
 
 
-def replicas(settings: Settings, old: str) -> dict[str, str]:
-    """Return the addresses of the connected replicas of a primary, by node."""
-    others = {node: address for node, address in settings.servers.items() if address != old}
-    servers = on_all(others, lambda address: server(settings, address))
-    return {node: others[node] for node, each in servers.items() if each.follows == old and each.linked}
+def connected_replicas(settings: Settings, old_primary: str) -> dict[str, str]:
+    """Return the addresses of a primary's connected replicas, by node."""
+    others = {node: address for node, address in settings.servers.items() if address != old_primary}
+    servers = query_all(others, lambda address: query_server(settings, address))
+    return {node: others[node] for node, state in servers.items() if state.follows == old_primary and state.linked}
 
 
 @contextmanager
-def preferred(settings: Settings, new: str) -> Iterator[None]:
-    """Make Sentinel prefer the replica at the address `new` during the block. Do nothing if `new` is empty."""
-    if not new:
+def prefer_replica(settings: Settings, new_primary: str) -> Iterator[None]:
+    """Make Sentinel prefer the replica at `new_primary` during the block. Do nothing if that address is empty."""
+    if not new_primary:
         yield
         return
-    call(settings, new, "CONFIG", "SET", "replica-priority", PREFERRED)
+    call_server(settings, new_primary, "CONFIG", "SET", "replica-priority", PREFERRED_PRIORITY)
     try:
-        wait_for(lambda: all_know_priority(settings, new), NOTICE_SECONDS, "the Sentinels do not see the replica")
+        wait_for(
+            lambda: sentinels_know_priority(settings, new_primary),
+            NOTICE_SECONDS,
+            "not all Sentinels have noticed the replica's new priority",
+        )
         yield
     finally:
-        call(settings, new, "CONFIG", "SET", "replica-priority", USUAL)
+        call_server(settings, new_primary, "CONFIG", "SET", "replica-priority", DEFAULT_PRIORITY)
 
 
-def all_know_priority(settings: Settings, new: str) -> bool:
+def sentinels_know_priority(settings: Settings, new_primary: str) -> bool:
     """Return whether all running Sentinels know that a replica is preferred."""
 
     def priority(address: str) -> str:
         with Connection(settings.login, address, SENTINEL_PORT) as sentinel:
             rows = sentinel.call("SENTINEL", "REPLICAS", settings.cache)
         replicas = [dict(zip(row[::2], row[1::2], strict=True)) for row in rows]
-        return next((row["slave-priority"] for row in replicas if row["ip"] == new), "")
+        return next((row["slave-priority"] for row in replicas if row["ip"] == new_primary), "")
 
-    return set(on_all(settings.sentinels, priority).values()) == {str(PREFERRED)}
+    return set(query_all(settings.sentinels, priority).values()) == {str(PREFERRED_PRIORITY)}
 
 
 @contextmanager
-def paused(settings: Settings, address: str) -> Iterator[None]:
-    """Pause the writes of a server's clients during the block."""
-    call(settings, address, "CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
+def pause_writes(settings: Settings, address: str) -> Iterator[None]:
+    """Pause client writes on a server during the block."""
+    call_server(settings, address, "CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
     try:
         yield
     finally:
-        call(settings, address, "CLIENT", "UNPAUSE")
+        call_server(settings, address, "CLIENT", "UNPAUSE")
 
 
-def wait_until_equal(settings: Settings, offset: int, ready: Mapping[str, str]) -> None:
-    """Wait until the replicas have all writes up to this position. One that does not answer may lack some."""
+def wait_for_offset(settings: Settings, offset: int, candidates: Mapping[str, str]) -> None:
+    """Wait until the replicas have all writes up to `offset`. A replica that does not respond counts as behind."""
 
-    def behind() -> bool:
-        servers = on_all(ready, lambda address: server(settings, address)).values()
-        return len(servers) < len(ready) or any(each.offset < offset for each in servers)
+    def is_any_behind() -> bool:
+        servers = query_all(candidates, lambda address: query_server(settings, address)).values()
+        return len(servers) < len(candidates) or any(state.offset < offset for state in servers)
 
-    wait_for(lambda: not behind(), CATCH_UP_SECONDS, "a replica has not received all writes in time", PERIOD)
+    wait_for(
+        lambda: not is_any_behind(),
+        CATCH_UP_SECONDS,
+        "a replica has not received all writes within the time limit",
+        PERIOD,
+    )
 
 
-def start_failover(settings: Settings, old: str) -> None:
-    """Ask a Sentinel for a failover. The one on the primary's node is asked last, as that node may be stopping."""
+def start_failover(settings: Settings, old_primary: str) -> None:
+    """Ask a Sentinel to start a failover.
+
+    The Sentinel on the primary's node is tried last, because that node may be shutting down.
+    """
     refusal = "no Sentinel answers"
-    for address in sorted(settings.sentinels.values(), key=lambda each: each == old):
+    for address in sorted(settings.sentinels.values(), key=lambda candidate: candidate == old_primary):
         try:
             with Connection(settings.login, address, SENTINEL_PORT) as sentinel:
                 sentinel.call("SENTINEL", "FAILOVER", settings.cache)
@@ -126,13 +142,13 @@ def start_failover(settings: Settings, old: str) -> None:
     raise RefusedError(f"Sentinel did not begin a failover: {refusal}")
 
 
-def promoted(settings: Settings, ready: Mapping[str, str]) -> str:
-    """Wait until one of the replicas is a primary, and return its address."""
+def wait_for_promotion(settings: Settings, candidates: Mapping[str, str]) -> str:
+    """Wait until one of the replicas has become the primary, and return its address."""
     primaries: list[str] = []
 
     def has_primary() -> bool:
-        states: dict[str, Server] = on_all(ready, lambda address: server(settings, address))
-        primaries.extend(ready[node] for node, each in states.items() if not each.follows)
+        states: dict[str, ServerState] = query_all(candidates, lambda address: query_server(settings, address))
+        primaries.extend(candidates[node] for node, state in states.items() if not state.follows)
         return bool(primaries)
 
     wait_for(has_primary, TAKE_OVER_SECONDS, "no replica has become the primary in time", PERIOD)

@@ -1,11 +1,11 @@
-"""A temporary server on restored data. It listens only on a Unix socket."""
+"""Run a temporary server on restored data. The server listens only on a Unix socket."""
 
 import math
 import os
 import socket
 import subprocess
 
-from cluster_node.base.commands import stop
+from cluster_node.base.commands import stop_process
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for_start
 from cluster_node.redis.connection import AnswerError, Client
@@ -14,7 +14,7 @@ STOP_SECONDS = 60.0
 
 
 class TemporaryServer:
-    """Runs a server on the snapshot in `folder` until the end of the block. `engine` is "redis" or "valkey"."""
+    """A context manager that runs a server on the snapshot in `folder`. `engine` is "redis" or "valkey"."""
 
     def __init__(self, engine: str, folder: str) -> None:
         self.engine, self.folder, self.socket = engine, folder, f"{folder}/socket"
@@ -24,37 +24,37 @@ class TemporaryServer:
             "port": "0", "unixsocket": self.socket, "dir": self.folder, "logfile": f"{self.folder}/log",
             "save": "", "appendonly": "no", "daemonize": "no",
         }  # fmt: skip
-        words = [word for name, value in options.items() for word in (f"--{name}", value)]
+        args = [arg for name, value in options.items() for arg in (f"--{name}", value)]
         try:
-            self.process = subprocess.Popen([f"{self.engine}-server", *words], stdout=subprocess.DEVNULL)
+            self.process = subprocess.Popen([f"{self.engine}-server", *args], stdout=subprocess.DEVNULL)
         except FileNotFoundError as error:
-            raise RefusedError(f"{self.engine}-server is not installed here: cluster up") from error
-        self.client = wait_for_start(self.process, self.connect, math.inf, self.why_not_started)
+            raise RefusedError(f"{self.engine}-server is not installed on this node. Next: cluster up") from error
+        self.client = wait_for_start(self.process, self.connect, math.inf, self.describe_start_failure)
         return self.client
 
     def __exit__(self, *_: object) -> None:
         self.client.close()
-        stop(self.process, STOP_SECONDS)
+        stop_process(self.process, STOP_SECONDS)
 
     def connect(self) -> Client | None:
-        """Return a connection, or None if the server does not answer yet or is still loading the data."""
+        """Return a connection, or None if the server does not respond yet or is still loading the data."""
         if not os.path.exists(self.socket):
             return None
-        connected = socket.socket(socket.AF_UNIX)
+        sock = socket.socket(socket.AF_UNIX)
         try:
-            connected.connect(self.socket)
-            client = Client(connected)
+            sock.connect(self.socket)
+            client = Client(sock)
             client.call("PING")
         except (OSError, AnswerError):
-            connected.close()
+            sock.close()
             return None
         return client
 
-    def why_not_started(self) -> str:
+    def describe_start_failure(self) -> str:
         """Return why the server did not start, with the last line of its log."""
         try:
             with open(f"{self.folder}/log", encoding="utf-8", errors="replace") as file:
-                last = (file.read().strip().splitlines() or ["its log is empty"])[-1]
+                last_line = (file.read().strip().splitlines() or ["its log is empty"])[-1]
         except FileNotFoundError:
-            last = "it wrote no log"
-        return f"the server does not start on the snapshot: {last}"
+            last_line = "it wrote no log"
+        return f"the server failed to start with the snapshot: {last_line}"

@@ -1,1 +1,1 @@
-"""Replication from a primary to its replicas."""
+"""Manage the replication from a MariaDB or MySQL primary to its replicas."""

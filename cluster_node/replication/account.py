@@ -1,4 +1,4 @@
-"""The account with which nodes replicate from each other."""
+"""Maintain the replication account, with which the nodes log in to each other."""
 
 import time
 
@@ -11,36 +11,36 @@ from cluster_node.replication.writes import promote
 
 
 def update_account() -> dict[str, str]:
-    """Give the account its current passwords and privileges.
+    """Give the replication account its current passwords and privileges.
 
-    In MySQL, an account change that waits for a replica's acknowledgement blocks all logins, including those of
-    replicas. A primary without replicas is therefore made read-only while the account is changed.
+    While an account change waits for a replica's acknowledgement, MySQL blocks all logins, so no replica can
+    connect. A primary without replicas is therefore made read-only while the account is changed.
     """
     settings = read_settings()
     statements = list(engine().account_statements(service.connect(), settings))
     if not statements:
         return {}
-    stopped = stop_writes_without_replicas()
+    was_restarted = stop_writes_without_replicas()
     server = service.connect()
-    if two_sites.follows_other_site(server):  # its replicas get the change from the other site
+    if two_sites.follows_other_site(server):  # the replicas get the change from the other site, so do not log it
         server.execute("SET SESSION sql_log_bin = 0")
-    closed = server.value("SELECT @@read_only")
-    if closed:
+    is_read_only = server.value("SELECT @@read_only")
+    if is_read_only:
         server.execute(engine().let_root_write)
     for sql, *values in statements:
         server.execute(sql, *values)
-    if closed:
+    if is_read_only:
         server.execute(engine().close)
-    if stopped:
+    if was_restarted:
         promote()
     return {}
 
 
 def stop_writes_without_replicas() -> bool:
-    """If this node is a primary without replicas, restart its server read-only. Return whether it was restarted.
+    """If this node is a primary without replicas, restart its server read-only. Return True after a restart.
 
-    Without the restart, its commits would wait forever for an acknowledgement, and would block other statements.
-    The restart does no further harm, because the clients of those commits were getting no answer anyway.
+    Without the restart, commits would wait forever for an acknowledgement, and would block other statements. The
+    restart does no further harm, because the clients that sent those commits are not getting a reply anyway.
     """
     deadline = time.monotonic() + RECONNECT_SECONDS
     while is_primary_without_replicas():
@@ -53,7 +53,7 @@ def stop_writes_without_replicas() -> bool:
 
 
 def is_primary_without_replicas() -> bool:
-    """Return whether the node takes writes that no replica acknowledges."""
+    """Return whether this node is a primary, but has no connected replica to acknowledge its writes."""
     state = node_state()
     is_primary = state.get("site_primary") or (state.get("master") and not state["read_only"])
     return bool(is_primary and not state["clients"])

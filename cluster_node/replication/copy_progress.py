@@ -1,4 +1,4 @@
-"""The progress of a copy to this node."""
+"""Record and read the progress of a copy that this node receives."""
 
 import json
 import os
@@ -8,7 +8,7 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.replication import paths
 
 
-def report(size: int, expected: int, step: str) -> None:
+def record_progress(size: int, expected: int, step: str) -> None:
     """Record the progress of a copy.
 
     Args:
@@ -20,8 +20,11 @@ def report(size: int, expected: int, step: str) -> None:
     write_atomically(progress_file(), json.dumps({"bytes": size, "of": expected, "doing": step}))
 
 
-def progress() -> dict[str, Any]:
-    """Return the last progress as {bytes, of, doing} (see `report`), or {} if there was no copy since boot."""
+def read_progress() -> dict[str, Any]:
+    """Return the latest progress, or {} if this node has not received a copy since boot.
+
+    The keys `bytes`, `of` and `doing` hold the three arguments of `record_progress`.
+    """
     try:
         report: dict[str, Any] = read_json(progress_file())
     except FileNotFoundError:
@@ -30,5 +33,5 @@ def progress() -> dict[str, Any]:
 
 
 def progress_file() -> str:
-    """Return the file with the progress."""
+    """Return the path of the progress file."""
     return os.path.join(paths.RUN, "copy.json")

@@ -1,4 +1,4 @@
-"""Make a replica apply changes with a delay, or pause (hold) it."""
+"""Set a replica's replication delay, or put the replica on hold so that it applies no changes."""
 
 import os
 from contextlib import suppress
@@ -15,14 +15,17 @@ CATCH_UP_SECONDS = 10
 
 
 def set_delay() -> dict[str, str]:
-    """Set the delay that the topology specifies. A replica that had no delay first applies what it received."""
-    server, wanted = service.connect(), read_settings().delay
-    source = engine().replica_status(server)
-    if source is None or source.delay == wanted or paths.is_held():
+    """Set the delay that the topology specifies.
+
+    If the replica has had no delay so far, first give it time to apply the changes that it has received.
+    """
+    server, configured_delay = service.connect(), read_settings().delay
+    status = engine().replica_status(server)
+    if status is None or status.delay == configured_delay or paths.is_held():
         return {}
-    if not source.delay:
-        engine().wait_until_applied(server, source.received, CATCH_UP_SECONDS)
-    engine().change_delay(server, wanted)
+    if not status.delay:
+        engine().wait_until_applied(server, status.received, CATCH_UP_SECONDS)
+    engine().change_delay(server, configured_delay)
     server.execute(engine().start)
     wait_until_receiving(server)
     return {}
@@ -32,7 +35,7 @@ def hold() -> dict[str, str]:
     """Stop applying changes, but keep receiving them. Return the position. The hold survives a restart."""
     server = service.connect()
     if engine().replica_status(server) is None:
-        raise RefusedError("it is not a replica")
+        raise RefusedError("this node is not a replica")
     os.makedirs(os.path.dirname(paths.HELD), exist_ok=True)
     Path(paths.HELD).touch()
     server.execute(engine().stop_applying)
@@ -40,14 +43,14 @@ def hold() -> dict[str, str]:
 
 
 def release() -> dict[str, str]:
-    """Apply changes again, with the delay of the topology."""
+    """End the hold, and apply changes again with the delay that the topology specifies."""
     with suppress(FileNotFoundError):
         os.unlink(paths.HELD)
     set_delay()
     server = service.connect()
-    source = engine().replica_status(server)
-    if source and source.io == source.sql == "No":  # the server was restarted meanwhile
+    status = engine().replica_status(server)
+    if status and status.io == status.sql == "No":  # the server was restarted during the hold
         resume()
-    elif source:
+    elif status:
         server.execute(engine().start)
     return {}

@@ -12,39 +12,42 @@ Statement = tuple[str, ...]  # SQL and its values
 
 
 class Engine(ABC):
-    """Statements and operations of one engine."""
+    """The SQL statements and operations that differ between MariaDB and MySQL."""
 
-    unit: ClassVar[str]
-    fence: ClassVar[str]  # a configuration file that keeps the server read-only
+    unit: ClassVar[str]  # the server's systemd unit
+    fence: ClassVar[str]  # the path of the configuration file that keeps a fenced server read-only
     internal_accounts: ClassVar[tuple[str, ...]]  # accounts whose sessions are never killed
 
-    # The remaining attributes are SQL statements.
+    # The remaining attributes are SQL statements, or sequences of SQL statements.
     start: ClassVar[str]  # starts replication
     stop: ClassVar[str]
     start_applying: ClassVar[str]
     stop_applying: ClassVar[str]
     stop_receiving: ClassVar[str]
     forget_source: ClassVar[str]
-    forget_other_site: ClassVar[Sequence[str]]  # end the replication from the other site
-    kill: ClassVar[str]  # kills a connection; the connection's id is appended
+    forget_other_site: ClassVar[Sequence[str]]  # stops and removes the replication from the other site
+    kill: ClassVar[str]  # kills a connection; the caller appends the connection id
 
     close: ClassVar[str]  # makes the server read-only
     open: ClassVar[str]  # makes the server writable
     let_root_write: ClassVar[str]  # lets root write while applications still cannot
-    wait_for_replicas: ClassVar[Sequence[str]]  # make commits wait for a replica's acknowledgement
-    stop_waiting_for_replicas: ClassVar[Sequence[str]]  # undo that, and acknowledge the writes of the primary
+    wait_for_replicas: ClassVar[Sequence[str]]  # makes commits wait for a replica's acknowledgement
+    stop_waiting_for_replicas: ClassVar[Sequence[str]]  # undoes that, and makes this server send acknowledgements
 
     @abstractmethod
     def state(self, server: Server) -> dict[str, Any]:
-        """Return the state that both engines report (replication_node.NodeState in cluster_cli)."""
+        """Return the server's state, as fields of replication_node.NodeState in cluster_cli."""
 
     @abstractmethod
     def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
-        """Return the state of a replica; None if the server has no source on this channel."""
+        """Return the replica status, or None if the server has no source on this channel."""
 
     @abstractmethod
-    def never_used(self, server: Server, settings: Settings) -> bool:
-        """Return whether the server was never part of a database. It must have no schemas and no source."""
+    def is_unused(self, server: Server, settings: Settings) -> bool:
+        """Return whether the server has never been a node of a database.
+
+        An unused server must also have no schemas and no source. This method does not check that.
+        """
 
     @abstractmethod
     def stored_password(self, server: Server) -> str | None:
@@ -52,7 +55,7 @@ class Engine(ABC):
 
     @abstractmethod
     def is_configured(self, server: Server) -> bool:
-        """Return whether the server runs with the configuration of the role, and not with that of the package."""
+        """Return whether the server runs with the role's configuration instead of the package's."""
 
     @abstractmethod
     def initialize(self) -> None:
@@ -60,50 +63,50 @@ class Engine(ABC):
 
     @abstractmethod
     def clear_history(self, server: Server) -> None:
-        """Remove what the installation wrote to the binary log."""
+        """Remove the transactions that the installation wrote to the binary log."""
 
     @abstractmethod
     def position(self, server: Server) -> str:
-        """Return the position of the server's data."""
+        """Return the GTID position of the server's data."""
 
     @abstractmethod
     def applied_position(self, server: Server) -> str:
-        """Return the position up to which a replica applied changes."""
+        """Return the position up to which a replica has applied changes."""
 
     @abstractmethod
     def wait_until_applied(self, server: Server, position: str, seconds: float) -> bool:
-        """Wait until a replica applied everything up to a position. Return whether it did in time."""
+        """Wait until a replica has applied all changes up to a position. Return False on a timeout."""
 
     @abstractmethod
     def includes(self, server: Server, position: str) -> bool:
-        """Return whether the server's data includes everything up to a position."""
+        """Return whether the server's data includes all changes up to a position."""
 
     @abstractmethod
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
         """Return the transactions that this server has and `node` lacks, or "" if the engine checks this itself.
 
-        Raises pymysql.MySQLError if the node does not answer.
+        Raises pymysql.MySQLError if the node does not respond.
         """
 
     @abstractmethod
     def change_password(self, server: Server, password: str) -> None:
-        """Log in to the source with another password. Replication must be started afterwards."""
+        """Change the password for logging in to the source. The caller must start replication afterwards."""
 
     @abstractmethod
     def change_source(self, server: Server, before: ReplicaStatus | None, settings: Settings, node: str) -> None:
-        """Set the source. Replication must be started afterwards."""
+        """Make `node` the replication source. The caller must start replication afterwards."""
 
     @abstractmethod
     def change_delay(self, server: Server, seconds: int) -> None:
-        """Set the delay. Replication must be started afterwards."""
+        """Set the replication delay. The caller must start replication afterwards."""
 
     @abstractmethod
     def apply_without_delay(self, server: Server) -> str:
-        """Apply all received changes immediately, and receive no new ones. Return any error messages."""
+        """Apply all received changes immediately, and stop receiving new ones. Return any error messages."""
 
     @abstractmethod
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:
-        """Start replication after the server has started. Return the result that the step prints."""
+        """Start replication after the server has started. Return the result of the step `wake`."""
 
     @abstractmethod
     def account_statements(self, server: Server, settings: Settings) -> Iterator[Statement]:

@@ -1,4 +1,4 @@
-"""The engine of this node's database."""
+"""Choose the Engine implementation for this node's database."""
 
 from cluster_node.replication.engine import Engine
 from cluster_node.replication.mariadb.engine import MariaDB
@@ -9,5 +9,5 @@ ENGINES: dict[str, Engine] = {"mariadb": MariaDB(), "mysql": MySQL()}
 
 
 def engine() -> Engine:
-    """Return the engine that the settings name."""
+    """Return the engine that is configured for this node."""
     return ENGINES[read_settings().engine]

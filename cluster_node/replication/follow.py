@@ -1,4 +1,4 @@
-"""Replicate from another node."""
+"""Make this node replicate from another node, and check the health of that replication."""
 
 import os
 import time
@@ -17,21 +17,22 @@ CONNECT_SECONDS = 20
 
 
 def follow(node: str) -> dict[str, str]:
-    """Replicate from a node, from the current position on. Return the position once replication works."""
+    """Replicate from `node`, starting at the current position. Once connected, return the position."""
     settings = read_settings()
     paths.refuse_if_held(settings.node)
     two_sites.step_down(service.connect())
     if not service.connect().value("SELECT @@read_only"):
-        # Kill the server. Making it read-only instead would acknowledge commits that still wait for a replica.
+        # Kill the server instead of making it read-only. Otherwise it would tell clients that commits have
+        # succeeded although no replica has acknowledged them.
         service.kill()
         service.start()
     server = service.connect()
     refuse_extra_transactions(server, settings, node)
-    source = engine().replica_status(server)
-    if source and source.by_gtid and (source.host, source.port) == (settings.address(node), settings.port):
+    status = engine().replica_status(server)
+    if status and status.by_gtid and (status.host, status.port) == (settings.address(node), settings.port):
         continue_from_source(server, settings)
     else:
-        change_source(server, source, settings, node)
+        change_source(server, status, settings, node)
     wait_until_receiving(server)
     with suppress(FileNotFoundError):
         os.unlink(paths.incomplete_copy_file())
@@ -39,20 +40,22 @@ def follow(node: str) -> dict[str, str]:
 
 
 def refuse_extra_transactions(server: Server, settings: Settings, node: str) -> None:
-    """Raise RefusedError if this server has transactions that `node` lacks, and the engine would not notice."""
+    """Raise RefusedError if this server has transactions that `node` lacks. MariaDB checks this itself."""
     if extra := extra_transactions(server, settings, node):
-        raise RefusedError(f"it has transactions that {node} lacks: {extra}. Next: cluster rejoin {settings.node}")
+        raise RefusedError(
+            f"this node has transactions that {node} lacks: {extra}. Next: cluster rejoin {settings.node}"
+        )
 
 
 def extra_transactions(server: Server, settings: Settings, node: str) -> str:
-    """Return the transactions that `node` lacks. Retry for a while, in case the server there is restarting."""
+    """Return the transactions that `node` lacks. Retry for a while, in case that node's server is restarting."""
     deadline = time.monotonic() + CONNECT_SECONDS
     while True:
         try:
             return engine().extra_transactions(server, settings, node)
         except pymysql.MySQLError as error:
-            if error.args[0] not in service.UNAVAILABLE or time.monotonic() > deadline:
-                raise RefusedError(f"{node} does not report its transactions: {error.args[-1]}") from error
+            if error.args[0] not in service.UNAVAILABLE_ERRORS or time.monotonic() > deadline:
+                raise RefusedError(f"the transactions of {node} could not be read: {error.args[-1]}") from error
             time.sleep(0.5)
 
 
@@ -65,50 +68,50 @@ def continue_from_source(server: Server, settings: Settings) -> None:
     server.execute(engine().start)
 
 
-def change_source(server: Server, before: ReplicaStatus | None, settings: Settings, node: str) -> None:
+def change_source(server: Server, old_status: ReplicaStatus | None, settings: Settings, node: str) -> None:
     """Start replication from another source."""
     for statement in (engine().close, *engine().stop_waiting_for_replicas):
         server.execute(statement)
-    engine().change_source(server, before, settings, node)
+    engine().change_source(server, old_status, settings, node)
     server.execute(engine().start)
 
 
 def stop_receiving() -> dict[str, str]:
-    """Stop receiving changes, and continue to apply them. Return the position up to which changes were received.
+    """Stop receiving changes, but apply those already received. Return the received and current positions.
 
-    MariaDB deletes received changes when a replica starts after both threads were stopped (sql/slave.cc,
-    start_slave_threads). So the thread that applies them keeps running.
+    The SQL thread must keep running. If both replication threads were stopped, MariaDB would delete the received
+    changes when replication starts again (sql/slave.cc, start_slave_threads).
     """
     server = service.connect()
-    if source := engine().replica_status(server):
-        if source.sql == "No" and source.io != "No" and not paths.is_held():
+    if status := engine().replica_status(server):
+        if status.sql == "No" and status.io != "No" and not paths.is_held():
             server.execute(engine().start_applying)
         server.execute(engine().stop_receiving)
-        source = engine().replica_status(server)
-    return {"received": source.received if source else "", "position": engine().position(server)}
+        status = engine().replica_status(server)
+    return {"received": status.received if status else "", "position": engine().position(server)}
 
 
 def wait_until_receiving(server: Server) -> None:
-    """Wait until a replica receives changes. Raises RefusedError with the server's error."""
+    """Wait until the replica is connected to its source. On failure, raises RefusedError with the reason."""
     deadline = time.monotonic() + CONNECT_SECONDS
-    while (source := engine().replica_status(server)) and source.io != "Yes":
-        error = source.io_error
-        if (source.io == "No" and error) or time.monotonic() > deadline:
-            raise RefusedError(f"it does not replicate: {error or 'its source does not answer'}")
+    while (status := engine().replica_status(server)) and status.io != "Yes":
+        error = status.io_error
+        if (status.io == "No" and error) or time.monotonic() > deadline:
+            raise RefusedError(f"this node is not replicating: {error or 'its source does not answer'}")
         time.sleep(0.05)
 
 
 def check_health() -> dict[str, str]:
-    """Raise RefusedError if a replica does not work after a restart, or has not applied what it received.
+    """Raise RefusedError if replication is not running after a restart, or received changes are not applied yet.
 
-    A delayed replica need not have applied its changes yet. A server without a source only has to answer.
+    A delayed replica is allowed to have unapplied changes. A server without a source only has to respond.
     """
     server = service.connect()
-    source = engine().replica_status(server)
-    if source is None or paths.is_held():
+    status = engine().replica_status(server)
+    if status is None or paths.is_held():
         return {}
-    if source.io != "Yes" or source.sql != "Yes":
-        raise RefusedError(f"it does not replicate: {source.error or 'not yet'}")
-    if not source.delay and not engine().wait_until_applied(server, source.received, 5):
-        raise RefusedError("it has not applied all changes that it received")
+    if status.io != "Yes" or status.sql != "Yes":
+        raise RefusedError(f"this node is not replicating: {status.error or 'replication has not started yet'}")
+    if not status.delay and not engine().wait_until_applied(server, status.received, 5):
+        raise RefusedError("this node has not applied all changes that it received")
     return {}

@@ -4,7 +4,7 @@
   start                          start the server, read-only
   make                           create a new, empty database
   adopt                          accept writes with the data that the server had before `cluster` managed it
-  account                        update the account for replication
+  account                        update the replication account
   promote [POSITION [SECONDS]]   apply all changes up to POSITION, then become the primary
   apply POSITION                 apply all changes up to POSITION
   close                          stop accepting writes
@@ -16,11 +16,11 @@
   hold                           stop applying changes, but keep receiving them
   release                        apply changes again after `hold`
   halt                           kill the server
-  healthy                        fail if this replica does not work
+  healthy                        fail if this replica is not healthy
   wake                           resume replication after the server has started
   give NODE                      send a copy of all data to NODE
   receive DONOR SOURCE           replace the data with a copy from DONOR, then replicate from SOURCE
-  progress                       report the progress of a copy to this node
+  progress                       report the progress of the copy that this node receives
 
 The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
@@ -30,7 +30,7 @@ from typing import Any
 
 import pymysql
 
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 from cluster_node.replication import (
     account,
     catch_up,
@@ -53,9 +53,9 @@ STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "account": account.update_account,
     "promote": writes.promote,
     "apply": catch_up.apply_up_to,
-    "close": writes.close,
+    "close": writes.stop_writes,
     "cut": connections.disconnect_unknown_replicas,
-    "open": writes.reopen,
+    "open": writes.resume_writes,
     "stop_receiving": follow.stop_receiving,
     "follow": follow.follow,
     "delay": delay.set_delay,
@@ -66,10 +66,10 @@ STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "wake": resume.resume,
     "give": copies.send,
     "receive": copies.receive,
-    "progress": copy_progress.progress,
+    "progress": copy_progress.read_progress,
 }
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
-    execute(__doc__, STEPS, pymysql.MySQLError)
+    """Execute the step that the command line names."""
+    run_step(__doc__, STEPS, pymysql.MySQLError)

@@ -1,4 +1,4 @@
-"""The data that a copy replaces."""
+"""Inspect the old data that a full copy is about to replace."""
 
 import glob
 import os
@@ -7,11 +7,11 @@ import time
 from cluster_node.replication import paths
 from cluster_node.replication.state import node_state
 
-RESERVE = 256 << 20  # bytes that stay free for the server during a copy
+RESERVED_BYTES = 256 << 20  # bytes that stay free for the server during a copy
 
 
 def is_disposable() -> bool:
-    """Return whether the node holds no data of a database, or only an incomplete copy."""
+    """Return whether the old data can be deleted: the node has no user data, or only an incomplete copy."""
     if os.path.exists(paths.incomplete_copy_file()):
         return True
     if paths.is_empty():  # the system schema is missing, but any remaining tables could still be needed
@@ -25,16 +25,18 @@ def new_folder() -> str:
     return f"{paths.DATA}.before-{time.strftime('%Y%m%dT%H%M%S')}"
 
 
-def size(folder: str) -> int:
-    """Return the size of all files in a directory in bytes, without replaced data."""
-    count = 0
+def directory_size(folder: str) -> int:
+    """Return the bytes in all files below a directory. Data that a copy or a restore moved aside is skipped."""
+    total = 0
     for parent, folders, names in os.walk(folder):
         folders[:] = [
-            name for name in folders if os.path.join(parent, name) not in (paths.aside(), paths.aside_by_restore())
+            name
+            for name in folders
+            if os.path.join(parent, name) not in (paths.aside_folder(), paths.restore_aside_folder())
         ]
         for name in names:
             try:
-                count += os.stat(os.path.join(parent, name)).st_size
+                total += os.stat(os.path.join(parent, name)).st_size
             except FileNotFoundError:
-                continue  # a temporary file
-    return count
+                continue  # a temporary file that has just been deleted
+    return total

@@ -1,4 +1,4 @@
-"""The data directory of the server, and the files that record the state of replication."""
+"""Locate the server's data directory and the marker files that record the state of replication."""
 
 import os
 
@@ -8,9 +8,10 @@ from cluster_node.base.errors import RefusedError
 DATA = "/var/lib/mysql"
 RUN = "/run/cluster"
 COPY_LOCK = "copy.lock"  # a file in RUN; it is locked while the node receives a copy
-# This file exists while an operator has stopped this node from applying changes. The hold survives a restart.
+# This file exists while this node is on hold, that is, while an operator keeps it from applying changes. The file
+# is not in RUN, so that the hold survives a reboot.
 HELD = "/var/lib/cluster/replication-held"
-NO_REPLICATION = replication.NO_REPLICATION
+NO_REPLICATION = replication.NO_REPLICATION_FILE
 
 
 def incomplete_copy_file() -> str:
@@ -18,32 +19,32 @@ def incomplete_copy_file() -> str:
     return os.path.join(DATA, "cluster-copy.json")
 
 
-def aside() -> str:
-    """Return the directory for replaced data if the data directory is a mount point. The server ignores it."""
+def aside_folder() -> str:
+    """Return where replaced data goes if the data directory is a mount point. The server ignores this folder."""
     return os.path.join(DATA, "cluster-aside")
 
 
-def aside_by_restore() -> str:
+def restore_aside_folder() -> str:
     """Return the directory in which a MySQL restore keeps the previous data (role backup_source)."""
     return os.path.join(DATA, ".cluster-aside")
 
 
 def is_empty() -> bool:
-    """Return whether the data directory lacks the system schema, so that no server could start from it."""
+    """Return whether the data directory lacks the system schema, without which a server cannot start."""
     return not os.path.isdir(os.path.join(DATA, "mysql"))
 
 
 def is_held() -> bool:
-    """Return whether an operator stopped this node from applying changes."""
+    """Return whether an operator has put this node on hold."""
     return os.path.exists(HELD)
 
 
 def is_replication_blocked() -> bool:
-    """Return whether replication must not resume: the node is being promoted or restored."""
+    """Return whether replication must not resume, because the node is being promoted or restored."""
     return os.path.exists(NO_REPLICATION)
 
 
 def refuse_if_held(node: str) -> None:
-    """Raise RefusedError if an operator stopped this node from applying changes."""
+    """Raise RefusedError if an operator has put this node on hold."""
     if is_held():
-        raise RefusedError(f"it is held. Next: cluster db release {node}")
+        raise RefusedError(f"this node's replication is on hold. Next: cluster db release {node}")

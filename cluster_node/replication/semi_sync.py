@@ -1,10 +1,10 @@
-"""The state of semi-synchronous replication. Both engines report it alike."""
+"""Read the state of semi-synchronous replication. The same queries work for MariaDB and MySQL."""
 
 from cluster_node.base.mysql import Server
 
 
-def status(server: Server) -> dict[str, str]:
-    """Return the status variables of semi-synchronous replication, by their names in lower case."""
+def semi_sync_status(server: Server) -> dict[str, str]:
+    """Return the status variables of semi-synchronous replication, keyed by their lower-case names."""
     rows = server.rows("SHOW GLOBAL STATUS LIKE 'rpl\\_semi%'")
     return {row["Variable_name"].lower(): row["Value"] for row in rows}
 

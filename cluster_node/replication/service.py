@@ -1,4 +1,4 @@
-"""Start and stop the server of this node, and connect to it."""
+"""Start and stop this node's server, and connect to it."""
 
 import time
 from contextlib import suppress
@@ -6,7 +6,7 @@ from contextlib import suppress
 import pymysql
 
 from cluster_node.base.commands import systemctl
-from cluster_node.base.data_unit import last_lines
+from cluster_node.base.data_unit import last_log_lines
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
 from cluster_node.replication import paths
@@ -15,7 +15,7 @@ from cluster_node.replication.engines import engine
 START_SECONDS = 1800  # crash recovery of a large database can take this long
 # Client errors for a server that is unreachable, or that exited during the query (MySQL's manual, "Client Error
 # Message Reference").
-UNAVAILABLE = (2003, 2006, 2013)
+UNAVAILABLE_ERRORS = (2003, 2006, 2013)
 
 
 def connect(seconds: float = 60) -> Server:
@@ -24,33 +24,33 @@ def connect(seconds: float = 60) -> Server:
 
 
 def start() -> None:
-    """Start the server. It is read-only, and replicates from its previous source. Raises RefusedError."""
+    """Start the server read-only. A replica resumes replicating from its previous source. Raises RefusedError."""
     if paths.is_empty():
-        raise RefusedError("there is no data from which its server could start")
+        raise RefusedError("the server cannot start, because this node has no data")
     systemctl("daemon-reload")
     systemctl("enable", engine().unit)
     systemctl("reset-failed", engine().unit)
-    started = systemctl("start", engine().unit)
-    if started.returncode != 0:
-        raise RefusedError(f"its server does not start: {started.stderr.strip()}\n{last_messages()}")
-    if not engine().is_configured(wait_until_answers()):
+    result = systemctl("start", engine().unit)
+    if result.returncode != 0:
+        raise RefusedError(f"the server failed to start: {result.stderr.strip()}\n{last_messages()}")
+    if not engine().is_configured(wait_for_connection()):
         systemctl("restart", engine().unit)
-        wait_until_answers()
+        wait_for_connection()
 
 
 def restart() -> None:
     """Restart a server that still runs with its package's configuration, so that it loads the cluster's."""
     systemctl("daemon-reload")
     shut_down()
-    started = systemctl("restart", engine().unit)
-    if started.returncode != 0:
-        reason = f"{started.stderr.strip()}\n{last_messages()}"
-        raise RefusedError(f"its server does not start with the configuration of the cluster: {reason}")
+    result = systemctl("restart", engine().unit)
+    if result.returncode != 0:
+        reason = f"{result.stderr.strip()}\n{last_messages()}"
+        raise RefusedError(f"the server failed to start with the cluster's configuration: {reason}")
 
 
 def shut_down() -> None:
     """Shut the server down cleanly. This bypasses systemd, whose timeout may be too short to flush the data."""
-    with suppress(pymysql.OperationalError):  # the server ends the connection
+    with suppress(pymysql.OperationalError):  # the server closes the connection
         connect().execute("SHUTDOWN")
     while unit_state() in ("active", "deactivating"):
         time.sleep(0.2)
@@ -68,18 +68,18 @@ def unit_state() -> str:
     return systemctl("is-active", engine().unit).stdout.strip()
 
 
-def wait_until_answers(seconds: float = START_SECONDS) -> Server:
-    """Return a connection once the server accepts one. Raises RefusedError on a timeout, or if it exits."""
+def wait_for_connection(seconds: float = START_SECONDS) -> Server:
+    """Return a connection once the server accepts one. Raises RefusedError on a timeout or if the server exits."""
     deadline = time.monotonic() + seconds
     while True:
         try:
             return connect()
         except pymysql.MySQLError as error:
             if time.monotonic() > deadline or unit_state() in ("failed", "inactive"):
-                raise RefusedError(f"its server does not answer: {error.args[-1]}\n{last_messages()}") from error
+                raise RefusedError(f"the server does not answer: {error.args[-1]}\n{last_messages()}") from error
             time.sleep(0.2)
 
 
 def last_messages() -> str:
-    """Return the last messages of the server in the journal."""
-    return last_lines(engine().unit)
+    """Return the server's last messages from the journal."""
+    return last_log_lines(engine().unit)

@@ -1,4 +1,4 @@
-"""The settings that role replication writes for this node."""
+"""Read the settings that the role `replication` writes for this node."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
@@ -18,12 +18,12 @@ class Settings:
         node: The name of this node.
         addresses: The address of each node of the database, by node name.
         certificate: The directory with this node's certificate.
-        authority: The file with the root certificate.
-        user: The account for replication.
+        authority: The file with the root CA's certificate.
+        user: The name of the replication account.
         passwords: The passwords of that account. The first is the current one.
         followers: The addresses of other servers that may replicate from the database, such as standbys.
         delay: The replication delay of this node in seconds.
-        site: The name of this site if the database has two; otherwise empty.
+        site: The name of this node's site, or "" if the database has only one site.
     """
 
     engine: str
@@ -39,7 +39,7 @@ class Settings:
     site: str = ""
 
     def address(self, node: str) -> str:
-        """Return the address of a node. Raises RefusedError if the database does not have it."""
+        """Return the address of a node. Raises RefusedError if the database has no such node."""
         if node not in self.addresses:
             raise RefusedError(f'the database has no node "{node}"; its nodes are {", ".join(self.addresses)}')
         return self.addresses[node]
@@ -47,5 +47,5 @@ class Settings:
 
 def read_settings() -> Settings:
     """Return the settings of this node."""
-    row = read_json(SETTINGS_FILE)
-    return Settings(**{each.name: row[each.name] for each in fields(Settings) if each.name in row})
+    data = read_json(SETTINGS_FILE)
+    return Settings(**{field.name: data[field.name] for field in fields(Settings) if field.name in data})

@@ -1,11 +1,11 @@
-"""The state of this node, as the CLI and the role read it (replication_node.NodeState in cluster_cli)."""
+"""Report this node's state to the CLI and the role. See replication_node.NodeState in cluster_cli for the keys."""
 
 import os
 from typing import Any
 
 import pymysql
 
-from cluster_node.base.mysql import Server, reason
+from cluster_node.base.mysql import Server, error_message
 from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.base.site_primary import has_resigned
 from cluster_node.replication import paths, service
@@ -17,7 +17,7 @@ SYSTEM_SCHEMAS = {"information_schema", "mysql", "performance_schema", "sys"}
 
 
 def node_state() -> dict[str, Any]:
-    """Return the state of this node. `why` is the error of a server that does not answer."""
+    """Return the state of this node. If the server does not respond, the key `why` holds the error."""
     state: dict[str, Any] = {
         "running": False,
         "fenced": os.path.exists(engine().fence),
@@ -27,11 +27,11 @@ def node_state() -> dict[str, Any]:
     try:
         return {**state, **server_state(service.connect(seconds=5)), "running": True}
     except pymysql.MySQLError as error:
-        return {**state, "why": reason(error)}
+        return {**state, "why": error_message(error)}
 
 
 def server_state(server: Server) -> dict[str, Any]:
-    """Return the state of a server that answers."""
+    """Return the state of a server that responds."""
     settings, source = read_settings(), engine().replica_status(server)
     state = engine().state(server)
     state["strangers"] = sorted({address for _, address in unknown_replicas(server, settings)})
@@ -39,13 +39,13 @@ def server_state(server: Server) -> dict[str, Any]:
         return {**state, **replica_state(server, source)}
     if os.path.exists(paths.incomplete_copy_file()):
         return state
-    databases = schemas(server)
-    was_node = server.rows("SELECT 1 FROM mysql.user WHERE user = %s", settings.user)
+    databases = user_schemas(server)
+    has_replication_account = server.rows("SELECT 1 FROM mysql.user WHERE user = %s", settings.user)
     return {
         **state,
         "site_primary": bool(settings.site and state["master"]) and not has_resigned(),
-        "blank": not databases and engine().never_used(server, settings),
-        "foreign": bool(databases and not was_node),
+        "blank": not databases and engine().is_unused(server, settings),
+        "foreign": bool(databases and not has_replication_account),
     }
 
 
@@ -67,11 +67,11 @@ def replica_state(server: Server, source: ReplicaStatus) -> dict[str, Any]:
     }
 
 
-def schemas(server: Server) -> set[str]:
+def user_schemas(server: Server) -> set[str]:
     """Return the schemas with user data.
 
     The schema `test`, which packages create, counts only if it has tables.
     """
     names = {row["Database"] for row in server.rows("SHOW DATABASES")} - SYSTEM_SCHEMAS
-    tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
-    return names if "test" in names and server.rows(tables) else names - {"test"}
+    test_tables_query = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
+    return names if "test" in names and server.rows(test_tables_query) else names - {"test"}

@@ -1,4 +1,4 @@
-"""Start and stop writes to this node."""
+"""Make this node's server writable or read-only."""
 
 import os
 import threading
@@ -10,15 +10,15 @@ import pymysql
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
-from cluster_node.base.site_primary import take_office
+from cluster_node.base.site_primary import cancel_resignation
 from cluster_node.replication import paths, service, two_sites
 from cluster_node.replication.catch_up import catch_up
-from cluster_node.replication.connections import end_sessions
+from cluster_node.replication.connections import kill_sessions
 from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import read_settings
 
 GRACE_SECONDS = 1.0  # time that running statements get to finish when writes are stopped
-CLOSE_SECONDS = 8
+READ_ONLY_SECONDS = 8
 STOP_SECONDS = 5  # time that a replica gets to stop replicating cleanly
 
 
@@ -36,71 +36,77 @@ def adopt() -> dict[str, str]:
     Commits do not wait for a replica's acknowledgement yet.
     """
     server = service.connect()
-    # A primary in use often has the cluster's replication settings already, but never its certificate.
+    # An existing primary often has the cluster's replication settings already, but never the cluster's
+    # certificate. So the certificate also shows whether the server needs a restart to load the configuration.
     has_certificate = server.value("SELECT @@ssl_cert") == f"{read_settings().certificate}/cert.pem"
     if not (has_certificate and engine().is_configured(server)):
         service.restart()
-    open_unless_fenced(service.wait_until_answers())
+    allow_writes_unless_fenced(service.wait_for_connection())
     return {}
 
 
-def close() -> dict[str, str]:
-    """Stop writes of applications. Return the last position. Raises RefusedError if writes do not end in time."""
-    server, closed = service.connect(), threading.Event()
-    sessions = threading.Thread(target=end_sessions_until, args=(closed,), daemon=True)
-    sessions.start()
+def stop_writes() -> dict[str, str]:
+    """Stop accepting writes, and return the final position.
+
+    Raises RefusedError if the running writes do not finish in time.
+    """
+    server, finished = service.connect(), threading.Event()
+    killer = threading.Thread(target=kill_sessions_until, args=(finished,), daemon=True)
+    killer.start()
     try:
         two_sites.step_down(server)
-        server.execute(f"SET SESSION lock_wait_timeout = {CLOSE_SECONDS}")
+        server.execute(f"SET SESSION lock_wait_timeout = {READ_ONLY_SECONDS}")
         server.execute(engine().close)
     except pymysql.MySQLError as error:
-        open_unless_fenced(server)  # MySQL has already changed one of its two variables
-        raise RefusedError(f"its writes do not end within {CLOSE_SECONDS} s: {error.args[-1]}") from error
+        allow_writes_unless_fenced(server)  # MySQL has already changed one of its two read-only variables
+        raise RefusedError(
+            f"the server did not become read-only within {READ_ONLY_SECONDS} s: {error.args[-1]}"
+        ) from error
     finally:
-        closed.set()
-        sessions.join()
-    end_sessions()
+        finished.set()
+        killer.join()
+    kill_sessions()
     return {"position": engine().position(server)}
 
 
-def end_sessions_until(closed: threading.Event) -> None:
-    """Keep ending client sessions until `closed` is set, so that a long statement cannot block the others."""
-    while not closed.wait(GRACE_SECONDS):
-        end_sessions()
+def kill_sessions_until(finished: threading.Event) -> None:
+    """Keep killing application sessions until `finished` is set, so that a long statement cannot block others."""
+    while not finished.wait(GRACE_SECONDS):
+        kill_sessions()
 
 
 def promote(after: str = "", seconds: str = "") -> dict[str, str]:
-    """Take writes, once everything up to the position `after` is applied. Return the position.
+    """Apply all changes up to the position `after`, then accept writes as the primary. Return the position.
 
     `seconds` is the time limit for applying those changes. If it is empty, there is no limit.
     """
     server = service.connect()
-    before = engine().replica_status(server)
+    old_status = engine().replica_status(server)
     if after:
         catch_up(server, after, time.monotonic() + float(seconds) if seconds else None)
-    if source := engine().replica_status(server):
-        if before and source.host != before.host:  # this step keeps running if its command is interrupted
-            raise RefusedError(f"another command made it follow {source.host} in the meantime")
+    if status := engine().replica_status(server):
+        if old_status and status.host != old_status.host:  # this step can outlive an interrupted command
+            raise RefusedError(f"another command has meanwhile made this node a replica of {status.host}")
         server = stop_replicating()
     for statement in engine().wait_for_replicas:
         server.execute(statement)
-    open_unless_fenced(server)
+    allow_writes_unless_fenced(server)
     return {"position": engine().position(server)}
 
 
-def reopen() -> dict[str, str]:
-    """Take writes again, after a switchover that failed."""
+def resume_writes() -> dict[str, str]:
+    """Accept writes again after a failed switchover."""
     if engine().replica_status(service.connect()):
-        raise RefusedError("it replicates from another node")
+        raise RefusedError("this node replicates from another node")
     return promote()
 
 
-def open_unless_fenced(server: Server) -> None:
+def allow_writes_unless_fenced(server: Server) -> None:
     """Allow writes, unless the database is fenced. With two sites, leave the decision to cluster-sites.service."""
     if os.path.exists(engine().fence):
         return
-    take_office()
-    if two_sites.service_decides(server):
+    cancel_resignation()
+    if two_sites.is_controlled_by_service(server):
         two_sites.step_up(server)
     else:
         server.execute(engine().open)
@@ -116,7 +122,7 @@ def stop_replicating() -> Server:
     try:
         service.connect(STOP_SECONDS).execute(engine().stop)
     except pymysql.OperationalError as error:
-        if error.args[0] not in service.UNAVAILABLE:
+        if error.args[0] not in service.UNAVAILABLE_ERRORS:
             raise
         Path(paths.NO_REPLICATION).touch()
         service.kill()

@@ -1,1 +1,1 @@
-"""Mounts of shares."""
+"""Check and maintain the mounts of shares on a node."""

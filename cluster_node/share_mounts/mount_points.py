@@ -2,9 +2,11 @@
 
 Usage: mount_points PATHS. PATHS is a JSON object that maps each mount point to the name of its share.
 
-The result is a JSON object. `problems` has a sentence for each path that cannot be used, with the next step in
-parentheses. `leftovers` are the units of shares that the node no longer mounts. `writers` names, for each
-share with a copy on this node, the site that wrote its files, if the share has had two sites.
+The result is a JSON object with these keys:
+    problems: A sentence for each path that cannot be used, with the next step in parentheses.
+    leftovers: The mount units of shares that this node should not mount any more.
+    writers: The site that wrote each share's files. A share is listed only if it has a brick on this node and has
+        had two sites.
 """
 
 import contextlib
@@ -15,70 +17,79 @@ import sys
 from collections.abc import Iterable, Mapping
 
 UNITS = "/etc/systemd/system"
-MARK = "# Written by cluster for a share."  # the first line of the units
-SHOWN = 3  # a message names at most this many files
-OTHER = "use another path"
+UNIT_HEADER = "# Written by cluster for a share."  # the first line of each share's mount unit
+MAX_NAMES_SHOWN = 3  # a message names at most this many files
+OTHER_PATH_HINT = "use another path"
 
 
 def main() -> None:
-    """Print the result."""
-    wanted: Mapping[str, str] = json.loads(sys.argv[1])
-    problems = [problem(path, share) for path, share in wanted.items()]
-    found = {"problems": list(filter(None, problems)), "leftovers": leftovers(wanted), "writers": writers()}
-    print(json.dumps(found))
+    """Check the mount points, and print the result as JSON."""
+    shares_by_path: Mapping[str, str] = json.loads(sys.argv[1])
+    problems = [find_problem(path, share) for path, share in shares_by_path.items()]
+    result = {
+        "problems": list(filter(None, problems)),
+        "leftovers": leftover_units(shares_by_path),
+        "writers": writer_sites(),
+    }
+    print(json.dumps(result))
 
 
-def writers() -> dict[str, str]:
-    """Return the site in the mark of each brick (cluster_node/glusterfs/marks.py)."""
-    found = {}
+def writer_sites() -> dict[str, str]:
+    """Return the site that each brick's mark names, by share (see cluster_node/glusterfs/marks.py)."""
+    sites = {}
     for brick in glob.glob("/var/lib/cluster-shares/*/brick"):
         with contextlib.suppress(OSError):
-            found[brick.split("/")[-2]] = json.loads(os.getxattr(brick, "trusted.cluster-site"))["site"]
-    return found
+            sites[brick.split("/")[-2]] = json.loads(os.getxattr(brick, "trusted.cluster-site"))["site"]
+    return sites
 
 
-def problem(path: str, share: str) -> str:
-    """Return why a share cannot be mounted at this path, and what to do; empty if it can, or already is."""
-    if source := sources().get(path):
-        mounted = source.rpartition(":")[2].strip("/")
+def find_problem(path: str, share: str) -> str:
+    """Return why a share cannot be mounted at `path` and what to do, or "" if there is no problem."""
+    if source := mount_sources().get(path):
+        mounted_share = source.rpartition(":")[2].strip("/")
         return (
-            "" if mounted == share else f"{path} is already the mount point of {source} (unmount that, or {OTHER})"
+            ""
+            if mounted_share == share
+            else f"{path} is already the mount point of {source} (unmount it, or {OTHER_PATH_HINT})"
         )
     if os.path.realpath(path) != path:
-        return f"{path} is a symbolic link or below one (use {os.path.realpath(path)})"
+        return f"{path} is a symbolic link, or is below a symbolic link (use {os.path.realpath(path)})"
     try:
         names = sorted(os.listdir(path))
     except FileNotFoundError:
         return ""
     except NotADirectoryError:
-        return f"{path} is not a directory (rename it, or {OTHER})"
+        return f"{path} is not a directory (rename it, or {OTHER_PATH_HINT})"
     if not names:
         return ""
-    more = f" and {len(names) - SHOWN} more" if len(names) > SHOWN else ""
-    keep = (
-        f"to keep them, rename it: mv {path} {path}.old; after the next run, copy them: cp -a {path}.old/. {path}/"
+    more = f" and {len(names) - MAX_NAMES_SHOWN} more" if len(names) > MAX_NAMES_SHOWN else ""
+    hint = (
+        f"to keep the files, rename the directory: mv {path} {path}.old; "
+        f"after the next run, copy them back: cp -a {path}.old/. {path}/"
     )
-    return f"{path} has files that the share would hide: {', '.join(names[:SHOWN])}{more} ({keep})"
+    return f"{path} has files that the share would hide: {', '.join(names[:MAX_NAMES_SHOWN])}{more} ({hint})"
 
 
-def sources() -> dict[str, str]:
-    """Return the source of each mount by its path (proc(5), "mountinfo")."""
+def mount_sources() -> dict[str, str]:
+    """Return the source of each mount, keyed by its mount point (see "mountinfo" in proc(5))."""
     with open("/proc/self/mountinfo", encoding="utf-8", errors="replace") as file:
         rows = [line.split() for line in file]
     return {row[4]: row[row.index("-") + 2] for row in rows}
 
 
-def leftovers(wanted: Iterable[str]) -> list[str]:
+def leftover_units(wanted_paths: Iterable[str]) -> list[str]:
     """Return the mount units of shares whose mount point is not among the wanted paths."""
-    places = {f"Where={path}" for path in wanted}
-    return [name for name in sorted(os.listdir(UNITS)) if name.endswith(".mount") and is_leftover(name, places)]
+    where_lines = {f"Where={path}" for path in wanted_paths}
+    return [
+        name for name in sorted(os.listdir(UNITS)) if name.endswith(".mount") and is_leftover(name, where_lines)
+    ]
 
 
-def is_leftover(unit: str, places: set[str]) -> bool:
-    """Return whether a unit mounts a share, and has none of the wanted "Where=PATH" lines in `places`."""
+def is_leftover(unit: str, where_lines: set[str]) -> bool:
+    """Return whether a unit mounts a share, and has none of the wanted "Where=PATH" lines in `where_lines`."""
     try:
         with open(os.path.join(UNITS, unit), encoding="utf-8", errors="replace") as file:
             lines = file.read().splitlines()
     except OSError:  # a broken link
         return False
-    return lines[:1] == [MARK] and not places.intersection(lines)
+    return lines[:1] == [UNIT_HEADER] and not where_lines.intersection(lines)

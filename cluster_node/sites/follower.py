@@ -1,30 +1,37 @@
-"""Replicate from the other site. One member of this site receives the changes, and passes them on."""
+"""Replicate from the other site. One member of this site receives the changes and passes them to the rest."""
 
 from collections.abc import Sequence
 
 from cluster_node.base.copy_source import SourceError
 from cluster_node.base.mysql import Server
-from cluster_node.base.site_permit import clock
+from cluster_node.base.site_permit import seconds_since_boot
 from cluster_node.mysql import positions
-from cluster_node.sites.decisions import States, at_site, is_closed, is_older_report, may_act_alone, preferred
+from cluster_node.sites.decisions import (
+    States,
+    is_group_read_only,
+    is_outdated_report,
+    may_act_alone,
+    preferred_sources,
+    states_at_site,
+)
 from cluster_node.sites.engines.engine import Engine
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import Pair
-from cluster_node.sites.state import NodeState, has_all_of, last_common, shares_history
+from cluster_node.sites.state import NodeState, has_all_of, last_common_position, shares_history
 
-SETTLE_SECONDS = 2.0  # a member that has left the group gets this time to notice it, and to stop its replication
-CONNECT_SECONDS = 5.0  # a source that is not connected for this long is given up
-RETRY_SECONDS = 5.0  # pause after replication failed
-ASK_SECONDS = 5.0
-PAUSED = "Replication paused on node"  # Galera refuses a change of a table while a backup of the node ends
+SETTLE_SECONDS = 2.0  # time for a member to notice that it has left the group, and to stop its replication
+CONNECT_SECONDS = 5.0  # replication is stopped if it has no connection to its source for this long
+RETRY_SECONDS = 5.0  # the pause after replication has failed
+REQUEST_SECONDS = 5.0
+PAUSED_ERROR = "Replication paused on node"  # Galera's error for a schema change in the last phase of a backup
 
 
 class Follower:
     """Controls the replication on this node.
 
     Attributes:
-        problem: Why this site does not follow; empty if this node knows no reason.
-        needs_copy: Whether only a new copy of the data solves the problem.
+        problem: Why this site does not replicate. It is empty if this node knows no reason.
+        needs_copy: True if the problem can only be solved with a new copy of the data.
     """
 
     def __init__(self, pair: Pair, engine: Engine) -> None:
@@ -35,51 +42,59 @@ class Follower:
         self.failed_at: str | None = None
 
     def follow(self, server: Server, own: NodeState, states: States, record: Record) -> None:
-        """Start, keep or end the replication on this node."""
+        """Start, continue or stop the replication on this node."""
         if set(self.members) - set(own.members):
-            self.not_before = clock() + SETTLE_SECONDS
+            self.not_before = seconds_since_boot() + SETTLE_SECONDS
         self.members = own.members
-        active = [each for each in at_site(states, self.pair.other_site) if each.member and each.owns_history]
-        sources = preferred([each for each in active if shares_history(own, each) or is_older_report(each, own)])
+        active = [
+            state for state in states_at_site(states, self.pair.other_site) if state.member and state.owns_history
+        ]
+        sources = preferred_sources(
+            [state for state in active if shares_history(own, state) or is_outdated_report(state, own)]
+        )
         if own.position != self.failed_at:
-            self.report(*self.obstacle(own, active, sources))
+            self.report(*self.find_problem(own, active, sources))
         if own.receiver:
-            rivals = [name for name in own.members if name in states and states[name].is_receiving]
-            if len(rivals) > 1 or not own.may_write or not self.works(own, sources):
+            receivers = [name for name in own.members if name in states and states[name].is_receiving]
+            if len(receivers) > 1 or not own.may_write or not self.can_continue(own, sources):
                 self.stop(server, own)
-        elif clock() >= self.not_before and may_act_alone(own, states, record) and is_closed(own, states):
-            self.start(server, own, [each for each in sources if has_all_of(each, own)])
+        elif (
+            seconds_since_boot() >= self.not_before
+            and may_act_alone(own, states, record)
+            and is_group_read_only(own, states)
+        ):
+            self.start(server, own, [state for state in sources if has_all_of(state, own)])
 
-    def obstacle(
+    def find_problem(
         self, own: NodeState, active: Sequence[NodeState], sources: Sequence[NodeState]
     ) -> tuple[str, bool]:
-        """Return why this site cannot follow, and whether it needs a copy of the data."""
+        """Return why this site cannot replicate, and whether it needs a copy of the data."""
         if not own.member or sources:
             return "", False
         if not active:
-            return f"it does not reach a working node of {self.pair.other_site}", False
+            return f"it cannot reach a healthy node of {self.pair.other_site}", False
         if own.history is None:
             return "it has no copy of the data yet", True
-        if any(last_common(own, each) for each in active):
+        if any(last_common_position(own, state) for state in active):
             return f"it has writes that {self.pair.other_site} lacks", True
         return f"its data is unrelated to that of {self.pair.other_site}, for example after a restore", True
 
     def report(self, problem: str, needs_copy: bool, failed_at: str | None = None) -> None:
-        """Record a problem. If `failed_at` is given, the problem is kept until this node gets past it."""
+        """Record a problem. If `failed_at` is given, keep the problem until this node leaves that position."""
         self.problem, self.needs_copy, self.failed_at = problem, needs_copy, failed_at
 
-    def works(self, own: NodeState, sources: Sequence[NodeState]) -> bool:
-        """Return whether the replication on this node can go on."""
+    def can_continue(self, own: NodeState, sources: Sequence[NodeState]) -> bool:
+        """Return whether the replication on this node can continue."""
         assert own.receiver
         if own.receiver.receives:
-            self.connected_at = clock()
+            self.connected_at = seconds_since_boot()
             if not self.needs_copy:
                 self.report("", False)
-        usable = own.receiver.source in {each.node for each in sources}
-        return usable and own.receiver.applies and clock() - self.connected_at < CONNECT_SECONDS
+        usable = own.receiver.source in {source.node for source in sources}
+        return usable and own.receiver.applies and seconds_since_boot() - self.connected_at < CONNECT_SECONDS
 
     def stop(self, server: Server, own: NodeState) -> None:
-        """Take the next step to end the replication. Changes that have arrived are applied first, if possible."""
+        """Take the next step to stop the replication. If possible, the received changes are applied first."""
         if (receiver := own.receiver) is None:
             return
         self.connected_at = 0.0
@@ -89,34 +104,39 @@ class Follower:
             if stopped and not positions.reaches(self.engine.position(server), stopped.received):
                 return
         if receiver.error and own.may_write:
-            if PAUSED in receiver.error:
-                self.report("a change of a table waits for the end of a backup", False, own.position)
+            if PAUSED_ERROR in receiver.error:
+                self.report("a schema change is waiting for a backup to finish", False, own.position)
             else:
                 self.report(f"replication failed: {receiver.error}", not receiver.applies, own.position)
-            self.not_before = clock() + RETRY_SECONDS
+            self.not_before = seconds_since_boot() + RETRY_SECONDS
         self.engine.remove_source(server)
 
     def start(self, server: Server, own: NodeState, sources: Sequence[NodeState]) -> None:
         """Replicate from a node that still has all changes after this node's position.
 
-        MariaDB does not check that the source has all changes: it would silently skip the missing ones. The
-        previous source is tried last. The others are tried in reverse order: the first node is often the writer.
+        Each source is queried first, because MariaDB would silently skip the changes that a source lacks. The
+        previous source is tried last. The other sources are tried in reverse order, because the first node is
+        often the writer.
         """
-        answers = []
-        for source in sorted(sources, key=lambda each: (each.node != self.last_source, each.node), reverse=True):
+        replies = []
+        for source in sorted(
+            sources, key=lambda state: (state.node != self.last_source, state.node), reverse=True
+        ):
             try:
-                answers.append(self.pair.copy_source(source.node).ask("/state", ASK_SECONDS, after=own.position))
+                replies.append(
+                    self.pair.copy_source(source.node).get_json("/state", REQUEST_SECONDS, after=own.position)
+                )
             except SourceError as error:
                 self.report(str(error), False, own.position)
                 continue
-            if answers[-1]["reaches_back"]:
-                self.last_source, self.connected_at = source.node, clock()
+            if replies[-1]["reaches_back"]:
+                self.last_source, self.connected_at = source.node, seconds_since_boot()
                 self.engine.start_receiving(server, source.node, own.position)
-                print(f"replicates from {source.node}, after {own.position}", flush=True)
+                print(f"replicating from {source.node}, starting after {own.position}", flush=True)
                 return
         if sources:
-            self.not_before = clock() + RETRY_SECONDS
-        if answers:
+            self.not_before = seconds_since_boot() + RETRY_SECONDS
+        if replies:
             self.report(
                 f"{self.pair.other_site} no longer has the changes after {own.position}", True, own.position
             )

@@ -1,17 +1,17 @@
-"""Manage this node's part in databases and shares with two sites. Usage: sites STEP [ARGUMENT ...]
+"""Manage this node's part in the databases and shares that have two sites. Usage: sites STEP [ARGUMENT ...]
 
   run                      run the service
-  guard                    run the service that ends the writes of shares when their lease ends
+  guard                    run the service that makes a share read-only when its lease expires
   healthy                  fail if the service's status file is missing or out of date
-  record PAIR < RECORD     store a record, unless a newer one is stored
-  confirm PAIR TERM        let this site take writes without asking the other site
+  record PAIR < RECORD     store the record of the active site, unless a newer record is stored
+  confirm PAIR TERM        let this site accept writes without contacting the other site
   wake                     make the service check the server now; fail if the server still refuses writes
   hurry PAIR               copy the files of a share without the usual pause
   save PAIR FORK NAME      save the transactions after the position FORK to a file
   fetch PAIR NODE          receive a copy of the data from a node of the other site
-  stop PAIR SEED TIME      stop the server, and prevent its start
+  stop PAIR SEED TIME      stop the server, and prevent it from starting
   put PAIR seed|other      move the data directory aside; on the seed node, replace it with the fetched copy
-  begin PAIR               start the server on the copy
+  begin PAIR               start the server with the copied data
   release PAIR             allow the server to start again
 
 The result is JSON. On failure, the program prints the reason and exits with code 1.
@@ -30,7 +30,7 @@ import pymysql
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.mysql import Server
 from cluster_node.base.site_primary import wait_for_service
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 from cluster_node.sites import copy, extra_writes, service, store
 from cluster_node.sites.peers import FRESH_SECONDS
 from cluster_node.sites.record import Record
@@ -39,40 +39,40 @@ from cluster_node.sites.shares import lease_guard
 
 
 def check_health() -> None:
-    """Raise RefusedError if the report of a pair is missing or old."""
+    """Raise RefusedError if the report of any pair is missing or out of date."""
     for path in map(store.report_file, read_all_pairs()):
         if not os.path.exists(path) or time.time() - os.stat(path).st_mtime > FRESH_SECONDS:
-            raise RefusedError(f"the service does not write {path}")
+            raise RefusedError(f"the service is not updating {path}")
 
 
-def record(name: str) -> dict[str, Any]:
-    """Read a record from standard input, and store it unless the stored one is newer. Return the newer one."""
+def store_record(name: str) -> dict[str, Any]:
+    """Read a record from standard input, and store it unless the stored one is newer. Return the newer record."""
     return asdict(store.keep_newer(read_any_pair(name).name, Record(**json.load(sys.stdin))))
 
 
 def wake() -> None:
     """Ask the service to check the server now. Raises RefusedError if the server still refuses writes."""
     if not wait_for_service(Server()):
-        raise RefusedError("the server takes no writes")
+        raise RefusedError("the server does not accept writes")
 
 
 STEPS: Mapping[str, Callable[..., Any]] = {
     "run": service.run,
     "guard": lease_guard.run,
     "healthy": check_health,
-    "record": record,
+    "record": store_record,
     "confirm": lambda name, term: store.confirm(read_any_pair(name).name, int(term)),
     "wake": wake,
     "hurry": lambda name: store.request_copy(read_any_pair(name).name),
     "save": extra_writes.save,
     "fetch": copy.fetch,
     "stop": copy.stop,
-    "put": copy.put,
-    "begin": copy.begin,
+    "put": copy.install_copy,
+    "begin": copy.start_first_node,
     "release": copy.release,
 }
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
-    execute(__doc__, STEPS, pymysql.MySQLError)
+    """Execute the step that the command line names."""
+    run_step(__doc__, STEPS, pymysql.MySQLError)

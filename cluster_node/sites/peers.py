@@ -1,4 +1,4 @@
-"""Ask all other nodes of a pair for their record and their state, again and again."""
+"""Continuously poll all other nodes of a pair for their record and their state."""
 
 import http.client
 import json
@@ -9,25 +9,25 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from cluster_node.base.copy_source import tls_context
-from cluster_node.base.site_permit import clock
+from cluster_node.base.site_permit import seconds_since_boot
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import BasePair
 from cluster_node.sites.state import NodeState
 from cluster_node.sites.store import keep_newer, read_record
 
-ANSWER_SECONDS = 2.0
-FRESH_SECONDS = 5.0  # a node whose state is older counts as silent
+REPLY_SECONDS = 2.0
+FRESH_SECONDS = 5.0  # if a node's last state is older than this, the node counts as unreachable
 
 
 @dataclass(frozen=True)
-class Answer:
-    """The last answer of a node.
+class Reply:
+    """The last reply of a node.
 
     Attributes:
-        asked: When the request was sent, by `clock`.
-        observed: When the node read its state, by the `clock` of this node.
+        asked: When the request was sent, according to this node's `seconds_since_boot`.
+        observed: When the other node read its state, according to this node's `seconds_since_boot`.
         term: The term of the node's record.
-        state: None for a witness, and for a node that has just started.
+        state: The node's state. It is None for a witness, and for a node that has just started.
     """
 
     asked: float
@@ -37,7 +37,9 @@ class Answer:
 
 
 class Peers:
-    """The last answers of the other nodes. Each node is asked by its own thread, so a silent one delays no other.
+    """Polls the other nodes, and keeps their last replies.
+
+    Each node is polled in a separate thread, so an unreachable node does not delay the requests to the others.
 
     Args:
         pause: A function that waits until the next request is due.
@@ -45,34 +47,34 @@ class Peers:
 
     def __init__(self, pair: BasePair, pause: Callable[[], None]) -> None:
         self.pair, self.pause = pair, pause
-        self.answers: dict[str, Answer] = {}
-        self.asked_once = {node: threading.Event() for node in pair.addresses if node != pair.node}
+        self.answers: dict[str, Reply] = {}
+        self.polled_once = {node: threading.Event() for node in pair.addresses if node != pair.node}
 
     def start(self) -> None:
-        """Begin to ask, and wait until each node has answered or failed once."""
-        for node in self.asked_once:
-            threading.Thread(target=self.keep_asking, args=(node,), daemon=True).start()
-        for event in self.asked_once.values():
+        """Start polling, and wait until the first request to each node has succeeded or failed."""
+        for node in self.polled_once:
+            threading.Thread(target=self.poll_forever, args=(node,), daemon=True).start()
+        for event in self.polled_once.values():
             event.wait()
 
-    def keep_asking(self, node: str) -> None:
-        """Ask a node in an endless loop. The connection stays open, and is opened again after an error."""
+    def poll_forever(self, node: str) -> None:
+        """Poll a node in an endless loop. The connection stays open, and is reopened after an error."""
         common = self.pair.common
         connection = http.client.HTTPSConnection(
-            self.pair.addresses[node], common["port"], timeout=ANSWER_SECONDS, context=tls_context(common)
+            self.pair.addresses[node], common["port"], timeout=REPLY_SECONDS, context=tls_context(common)
         )
         while True:
             try:
                 self.answers[node] = self.ask(connection)
             except (OSError, ValueError, http.client.HTTPException):
                 connection.close()
-            self.asked_once[node].set()
+            self.polled_once[node].set()
             self.pause()
 
-    def ask(self, connection: http.client.HTTPSConnection) -> Answer:
+    def ask(self, connection: http.client.HTTPSConnection) -> Reply:
         """Send this node's record to a peer, and store the peer's record if it is newer."""
-        asked, own = clock(), json.dumps(asdict(read_record(self.pair.name)))
-        connection.request("GET", f"/{self.pair.name}?{urllib.parse.urlencode({'record': own})}")
+        sent_at, own_record = seconds_since_boot(), json.dumps(asdict(read_record(self.pair.name)))
+        connection.request("GET", f"/{self.pair.name}?{urllib.parse.urlencode({'record': own_record})}")
         response = connection.getresponse()
         report: Mapping[str, Any] = json.loads(response.read())
         if response.status != http.HTTPStatus.OK:
@@ -80,13 +82,13 @@ class Peers:
         record = Record(**report["record"])
         keep_newer(self.pair.name, record)
         state = NodeState.from_json(report["state"]) if report["state"] else None
-        return Answer(asked, asked - report["age"], record.term, state)
+        return Reply(sent_at, sent_at - report["age"], record.term, state)
 
-    def fresh(self) -> dict[str, Answer]:
-        """Return the answers with a recent state, by node."""
-        oldest, answers = clock() - FRESH_SECONDS, self.answers.copy()
-        return {node: answer for node, answer in answers.items() if answer.state and answer.observed > oldest}
+    def fresh(self) -> dict[str, Reply]:
+        """Return the replies that contain a recent state, by node name."""
+        oldest, replies = seconds_since_boot() - FRESH_SECONDS, self.answers.copy()
+        return {node: reply for node, reply in replies.items() if reply.state and reply.observed > oldest}
 
     def agreed(self, term: int) -> dict[str, float]:
-        """Return the time of the last answered request for each node whose record has this term."""
-        return {node: answer.asked for node, answer in self.answers.copy().items() if answer.term == term}
+        """For each node whose record has this term, return when its last answered request was sent."""
+        return {node: reply.asked for node, reply in self.answers.copy().items() if reply.term == term}

@@ -1,20 +1,20 @@
-"""The record of which site of a database or a share is active."""
+"""Define the record that names the active site of a database or a share."""
 
 from dataclasses import dataclass, replace
 
 
 @dataclass(frozen=True)
 class Record:
-    """Which site takes the writes. Each node keeps the newest record that it has seen.
+    """Names the site that accepts writes. Each node keeps the newest record that it has seen.
 
     Attributes:
-        active: The site that takes the writes. If `moving` is true, it is the site that will take them.
+        active: The site that accepts writes. If `moving` is true, this site will accept them after the switch.
         term: A number that grows whenever an operator chooses the active site.
         step: A number that grows with each change within a term.
-        moving: Whether the active site still waits for the last writes of the other one.
+        moving: True while the active site is still waiting for the last writes of the other site.
         alone: True if the other site has never replicated from the active site, or has not done so since the
-            promotion. The active site then needs no lease.
-        lease: The witness and the duration of the lease that the active site observes (see `lease_terms`).
+            promotion. In that case, the active site needs no lease.
+        lease: The witness and the lease duration that the active site uses (see `lease_terms`).
     """
 
     active: str
@@ -26,19 +26,19 @@ class Record:
 
     @property
     def order(self) -> tuple[int, int, bool, str]:
-        """Return a key by which newer records are greater."""
+        """Return a sort key. A newer record has a greater key."""
         return self.term, self.step, self.alone, self.lease
 
     def moved_to(self, site: str, now: float) -> "Record":
         """Return the record that stops all writes, so that `site` can take over once it has received them all.
 
-        The term is taken from the clock. If both sites are promoted while they cannot reach each other, the later
-        promotion then wins.
+        The term is taken from the clock. As a result, if both sites are promoted while they cannot reach each
+        other, the later promotion wins.
         """
         return replace(self, active=site, term=max(self.term + 1, int(now)), step=0, moving=True)
 
     def next_step(self, *, alone: bool) -> "Record":
-        """Return the record in which the active site takes writes."""
+        """Return the next record of this term, in which the active site accepts writes."""
         return replace(self, step=self.step + 1, moving=False, alone=alone)
 
 

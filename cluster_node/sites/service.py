@@ -1,4 +1,4 @@
-"""The service on each node: it answers the other nodes, asks them, and controls the server of this node."""
+"""Run cluster-sites.service, which exchanges state with other nodes and controls this node's server or brick."""
 
 import json
 import os
@@ -13,14 +13,14 @@ from typing import Any, ClassVar, TypeGuard
 
 import pymysql
 
-from cluster_node.base.copy_server import Request, serve
+from cluster_node.base.copy_server import RequestHandler, serve
 from cluster_node.base.mysql import Server
-from cluster_node.base.site_permit import clock, remove_permit
-from cluster_node.base.site_primary import HURRY, SERVICE_SETTINGS
+from cluster_node.base.site_permit import remove_permit, seconds_since_boot
+from cluster_node.base.site_primary import CHECK_REQUEST_FILE, SERVICE_SETTINGS
 from cluster_node.sites import store
 from cluster_node.sites.base_controller import BaseController
 from cluster_node.sites.controller import Controller
-from cluster_node.sites.engines.choice import engine_of
+from cluster_node.sites.engines.choice import create_engine
 from cluster_node.sites.peers import Peers
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import BasePair, Pair, SharePair, read_all_pairs
@@ -28,99 +28,106 @@ from cluster_node.sites.shares.controller import ShareController
 from cluster_node.sites.shares.sender import Sender
 from cluster_node.sites.state import NodeState
 
-ENABLED = "/etc/systemd/system/multi-user.target.wants/cluster-sites.service"
+ENABLED_UNIT_LINK = "/etc/systemd/system/multi-user.target.wants/cluster-sites.service"
 PERIOD, SHORT_PERIOD = 1.0, 0.1
-# Clients are waiting after a change of the record, so checks run every SHORT_PERIOD for this many seconds.
+# After the record has changed, clients are waiting. So the checks use the short period for HURRY_SECONDS, or for
+# MOVING_SECONDS while the writes are moving to another site.
 HURRY_SECONDS, MOVING_SECONDS = 3.0, 20.0
 
 
-class Loop:
+class CheckLoop:
     """Checks one pair in an endless loop.
 
     Attributes:
-        latest: When this node last read its state, and that state.
+        latest: The time at which this node last read its state, and the state that it read.
     """
 
     def __init__(self, pair: BasePair) -> None:
         self.pair, self.record = pair, store.read_record(pair.name)
-        self.latest: tuple[float, NodeState | None] = clock(), None
-        self.changed, self.changed_at = threading.Condition(), clock()
+        self.latest: tuple[float, NodeState | None] = seconds_since_boot(), None
+        self.changed, self.changed_at = threading.Condition(), seconds_since_boot()
 
     def run(self) -> None:
-        """Check the server, and write the report. A witness only keeps the record."""
+        """Repeatedly check the server or brick, and write the report. A witness only stores the record."""
         threading.Thread(target=self.watch_record, daemon=True).start()
         peers = Peers(self.pair, self.pause)
         peers.start()
-        controller, problem = controller_of(self.pair, peers), ""
+        controller, problem = create_controller(self.pair, peers), ""
         while True:
-            record, began = store.read_record(self.pair.name), clock()
+            record, started_at = store.read_record(self.pair.name), seconds_since_boot()
             state = controller.check(record) if controller else None
-            self.latest = began, state
+            self.latest = started_at, state
             store.write_report(self.pair.name, self.pair.kind, record, state)
             if state and state.problem != problem:
                 problem = state.problem
-                print(f"{self.pair.site}: {problem or 'the problem has ended'}", flush=True)
+                print(f"{self.pair.site}: {problem or 'the problem is resolved'}", flush=True)
             self.pause()
 
     def watch_record(self) -> None:
-        """Wake all waiting threads whenever the record changes, or this node has become a primary."""
+        """Wake all waiting threads whenever the record changes or this node has become a primary."""
         while True:
             if (record := store.read_record(self.pair.name)) != self.record:
-                print(f"new record of {self.pair.name}: {record}", flush=True)
-            if record != self.record or (has_server(self.pair) and is_hurried()):
+                print(f"new record for {self.pair.name}: {record}", flush=True)
+            if record != self.record or (has_server(self.pair) and take_check_request()):
                 with self.changed:
-                    self.record, self.changed_at = record, clock()
+                    self.record, self.changed_at = record, seconds_since_boot()
                     self.changed.notify_all()
             time.sleep(SHORT_PERIOD)
 
     def pause(self) -> None:
         """Wait until the next check is due."""
         with self.changed:
-            hurries = clock() - self.changed_at < (MOVING_SECONDS if self.record.moving else HURRY_SECONDS)
-            self.changed.wait(SHORT_PERIOD if hurries else PERIOD)
+            is_urgent = seconds_since_boot() - self.changed_at < (
+                MOVING_SECONDS if self.record.moving else HURRY_SECONDS
+            )
+            self.changed.wait(SHORT_PERIOD if is_urgent else PERIOD)
 
-    def answer(self, offered: Record) -> dict[str, Any]:
-        """Store the record that another node offers if it is newer, and return the report for that node."""
-        record, (at, state) = store.keep_newer(self.pair.name, offered), self.latest
-        return {"record": asdict(record), "state": asdict(state) if state else None, "age": clock() - at}
+    def answer(self, peer_record: Record) -> dict[str, Any]:
+        """Store another node's record if it is newer than this node's record. Return the report for that node."""
+        record, (observed_at, state) = store.keep_newer(self.pair.name, peer_record), self.latest
+        return {
+            "record": asdict(record),
+            "state": asdict(state) if state else None,
+            "age": seconds_since_boot() - observed_at,
+        }
 
 
-def controller_of(pair: BasePair, peers: Peers) -> BaseController | None:
-    """Return the controller of this node; None on a witness."""
+def create_controller(pair: BasePair, peers: Peers) -> BaseController | None:
+    """Return this node's controller, or None on a witness."""
     if has_server(pair):
         return Controller(pair, peers)
     return ShareController(pair, peers) if has_brick(pair) else None
 
 
 def has_server(pair: BasePair) -> TypeGuard[Pair]:
-    """Return whether this node runs a database server of a pair."""
+    """Return whether this node runs a database server for the pair."""
     return isinstance(pair, Pair) and bool(pair.site)
 
 
 def has_brick(pair: BasePair) -> TypeGuard[SharePair]:
-    """Return whether this node has a copy of the share of a pair."""
+    """Return whether this node has a brick of the pair's share."""
     return isinstance(pair, SharePair) and bool(pair.site)
 
 
-def is_hurried() -> bool:
-    """Return whether another program has asked for a check since the last call."""
+def take_check_request() -> bool:
+    """Return whether another program has requested an immediate check since the last call."""
     try:
-        os.unlink(HURRY)
+        os.unlink(CHECK_REQUEST_FILE)
     except FileNotFoundError:
         return False
     return True
 
 
-class StateRequest(Request):
-    """A request of another node: GET /PAIR?record=JSON, or GET /PAIR/files for a share."""
+class StateRequest(RequestHandler):
+    """A request from another node: GET /PAIR?record=JSON, or GET /PAIR/files for a share."""
 
     server_version = "sites"
-    refusal = "this certificate does not belong to a node of these sites"
-    loops: ClassVar[dict[str, Loop]] = {}
-    senders: ClassVar[dict[str, Sender]] = {}  # by path
+    forbidden_message = "this certificate does not belong to a node of these sites"
+    loops: ClassVar[dict[str, CheckLoop]] = {}
+    senders: ClassVar[dict[str, Sender]] = {}  # by request path
 
-    def answer(self, path: str, parameters: Mapping[str, str]) -> None:
-        """Answer another node."""
+    def respond(self, path: str, parameters: Mapping[str, str]) -> None:
+        """Reply to another node."""
         if loop := self.loops.get(path.lstrip("/")):
             self.send_json(200, loop.answer(Record(**json.loads(parameters["record"]))))
         elif sender := self.senders.get(path):
@@ -129,35 +136,36 @@ class StateRequest(Request):
             self.send_json(404, {"why": f"{path} does not exist"})
 
     def log_message(self, *_: object) -> None:
-        """Log nothing, since each node asks every second."""
+        """Log nothing, because each node sends a request every second."""
 
 
 def run() -> None:
     """Run until the service is stopped."""
-    threading.excepthook = crash
+    threading.excepthook = exit_on_thread_error
     signal.signal(signal.SIGTERM, stop)
     pairs = read_all_pairs().values()
-    StateRequest.loops.update({pair.name: Loop(pair) for pair in pairs})
+    StateRequest.loops.update({pair.name: CheckLoop(pair) for pair in pairs})
     StateRequest.senders.update({f"/{pair.name}/files": Sender(pair) for pair in pairs if has_brick(pair)})
     for loop in StateRequest.loops.values():
         threading.Thread(target=loop.run, daemon=True).start()
     serve(SERVICE_SETTINGS, StateRequest)
 
 
-def crash(error: threading.ExceptHookArgs) -> None:
-    """End the process after an error in any thread, so that systemd starts it again."""
+def exit_on_thread_error(error: threading.ExceptHookArgs) -> None:
+    """Exit after an error in any thread, so that systemd restarts the service."""
     traceback.print_exception(error.exc_type, error.exc_value, error.exc_traceback)
     os._exit(1)
 
 
 def stop(*_: object) -> None:
-    """End the process, and leave the permit to expire.
+    """Exit the process. The permit (see base/site_permit.py) normally stays in place until it expires.
 
-    If the service was disabled because there is only one site now, remove the permit and release the server.
+    The service is disabled when only one site remains. In that case, remove the permit, and undo the settings that
+    the service made on the server.
     """
-    if not os.path.lexists(ENABLED):
+    if not os.path.lexists(ENABLED_UNIT_LINK):
         remove_permit()
         for pair in filter(has_server, (loop.pair for loop in StateRequest.loops.values())):
             with suppress(pymysql.MySQLError), Server(seconds=10) as server:
-                engine_of(pair).release(server)
+                create_engine(pair).release(server)
     os._exit(0)

@@ -1,4 +1,4 @@
-"""The settings that role sites writes for this node."""
+"""Read the settings that the role `sites` writes for this node."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, fields
@@ -12,13 +12,13 @@ from cluster_node.base.site_primary import SERVICE_SETTINGS
 
 @dataclass(frozen=True)
 class BasePair:
-    """Two sites, as this node sees them. roles/sites/meta/argument_specs.yml describes most fields.
+    """The settings of two paired sites. roles/sites/meta/argument_specs.yml describes most fields.
 
     Attributes:
         node: The name of this node.
         addresses: The address of each node, including the witness.
-        sites: The site of each node. It is empty for the witness.
-        common: The settings that all pairs share: ports, certificates and the account for replication.
+        sites: The site of each node. The witness's site is the empty string.
+        common: The settings that all pairs share: ports, certificates and the replication account.
     """
 
     kind: ClassVar[str]
@@ -32,7 +32,7 @@ class BasePair:
 
     @property
     def site(self) -> str:
-        """Return the site of this node; empty on the witness."""
+        """Return this node's site, or "" on the witness."""
         return self.sites[self.node]
 
     @property
@@ -41,12 +41,12 @@ class BasePair:
         return self.second if self.site == self.name else self.name
 
     def nodes_at(self, site: str) -> list[str]:
-        """Return the nodes of a site. For the empty name, return the witness if there is one."""
-        return [node for node, own in self.sites.items() if own == site]
+        """Return the nodes of a site. If `site` is empty, return a list with the witness, if there is one."""
+        return [node for node, node_site in self.sites.items() if node_site == site]
 
     def node_at(self, address: str) -> str:
-        """Return the name of the node with an address; the address itself if it is unknown."""
-        return next((node for node, own in self.addresses.items() if own == address), address)
+        """Return the name of the node that has this address. If no node has it, return the address."""
+        return next((node for node, node_address in self.addresses.items() if node_address == address), address)
 
 
 @dataclass(frozen=True)
@@ -77,30 +77,30 @@ class SharePair(BasePair):
 
 
 def read_all_pairs() -> dict[str, BasePair]:
-    """Return the pairs of this node by name."""
+    """Return all pairs to which this node belongs, by name."""
     common = read_json(SERVICE_SETTINGS)
     rows = [*((Pair, row) for row in common["pairs"]), *((SharePair, row) for row in common["shares"])]
     return {
-        row["name"]: kind(
+        row["name"]: pair_class(
             node=common["node"],
             addresses={node["name"]: node["address"] for node in row["nodes"]},
             sites={node["name"]: node["site"] for node in row["nodes"]},
             common=common,
-            **{field.name: row[field.name] for field in fields(kind) if field.name in row},
+            **{field.name: row[field.name] for field in fields(pair_class) if field.name in row},
         )
-        for kind, row in rows
+        for pair_class, row in rows
     }
 
 
 def read_any_pair(name: str) -> BasePair:
-    """Return a pair. Raises RefusedError if this node does not belong to it."""
+    """Return the pair of a database or a share. Raises RefusedError if this node does not belong to it."""
     if pair := read_all_pairs().get(name):
         return pair
-    raise RefusedError(f"this node has no settings for the sites of {name}. Next: cluster up")
+    raise RefusedError(f"this node has no settings for the sites of `{name}`. Next: cluster up")
 
 
 def read_pair(name: str) -> Pair:
     """Return the pair of a database. Raises RefusedError if this node does not belong to it."""
     if isinstance(pair := read_any_pair(name), Pair):
         return pair
-    raise RefusedError(f"{name} is not a database")
+    raise RefusedError(f"`{name}` is not a database")

@@ -5,10 +5,10 @@ Usage: python3 - REQUEST
 The program prints a JSON object. Private keys never leave the node.
 
 REQUEST is a JSON object with the keys:
-    user: The account that nodes use for SSH between each other.
+    user: The account that nodes use to connect to each other with SSH.
     make: Whether to create missing keys.
     over_ssh: Whether Ansible reaches this node over SSH.
-    revoked: The ids of revoked certificates. A key with such a certificate is replaced.
+    revoked: The IDs of revoked certificates. A key with such a certificate is replaced.
 """
 
 import grp
@@ -22,42 +22,42 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 HOST_KEY = "/etc/ssh/ssh_host_ed25519_key"
-SETTINGS = "/etc/ssh/sshd_config.d/00-cluster.conf"  # the role replaces this file, so errors in it do not matter
+SETTINGS = "/etc/ssh/sshd_config.d/00-cluster.conf"  # the role replaces this file, so its errors are ignored
 
 
 def main() -> None:
     """Create missing keys if requested, and print the report."""
     request = json.loads(sys.argv[1])
-    entry = account(request["user"])
+    entry = find_account(request["user"])
     key = f"{entry.pw_dir if entry else ''}/.ssh/id_cluster"
-    obstacles = list(problems(entry, over_ssh=request["over_ssh"]))
-    created = make_keys(request, key) if request["make"] and not obstacles else []
+    errors = list(find_problems(entry, over_ssh=request["over_ssh"]))
+    created = make_keys(request, key) if request["make"] and not errors else []
     report = {
-        "problems": obstacles,
+        "problems": errors,
         "made": created,
-        "host_public": read(f"{HOST_KEY}.pub"),
-        "host_certificate": read(f"{HOST_KEY}-cert.pub"),
+        "host_public": read_text(f"{HOST_KEY}.pub"),
+        "host_certificate": read_text(f"{HOST_KEY}-cert.pub"),
         "user_key": key,
         "user_group": grp.getgrgid(entry.pw_gid).gr_name if entry else "",
-        "user_public": read(f"{key}.pub"),
-        "user_certificate": read(f"{key}-cert.pub"),
-        "known_hosts": read("/etc/ssh/ssh_known_hosts"),
+        "user_public": read_text(f"{key}.pub"),
+        "user_certificate": read_text(f"{key}-cert.pub"),
+        "known_hosts": read_text("/etc/ssh/ssh_known_hosts"),
         "socket": socket_activation(),
-        "penalties": "persourcepenalties" in effective_settings(),  # from OpenSSH 9.8 on
+        "penalties": "persourcepenalties" in effective_settings(),  # supported by OpenSSH 9.8 and later
     }
     print(json.dumps(report))
 
 
-def account(user: str) -> pwd.struct_passwd | None:
-    """Return the account; None if it does not exist."""
+def find_account(user: str) -> pwd.struct_passwd | None:
+    """Return the user's passwd entry, or None if the user does not exist."""
     try:
         return pwd.getpwnam(user)
     except KeyError:
         return None
 
 
-def read(path: str) -> str:
-    """Return the text of a file; empty if it is missing."""
+def read_text(path: str) -> str:
+    """Return the text of a file, or "" if the file is missing."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             return file.read().strip()
@@ -65,16 +65,16 @@ def read(path: str) -> str:
         return ""
 
 
-def run(*words: str) -> str:
-    """Return the output of a program that must succeed. Otherwise exit with its error message."""
-    done = subprocess.run(words, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
-    if done.returncode != 0:
-        sys.exit(f"{' '.join(words)}: {done.stderr.strip() or done.stdout.strip()}")
-    return done.stdout
+def run(*args: str) -> str:
+    """Run a program, and return its output. If the program fails, exit with its error message."""
+    result = subprocess.run(args, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+    if result.returncode != 0:
+        sys.exit(f"{' '.join(args)}: {result.stderr.strip() or result.stdout.strip()}")
+    return result.stdout
 
 
 def make_keys(request: Mapping[str, Any], key: str) -> list[str]:
-    """Create missing keys, and replace a revoked one. Return the paths of new keys."""
+    """Create missing keys, and replace the user's key if it is revoked. Return the paths of the new keys."""
     created = []
     if not os.path.exists(f"{HOST_KEY}.pub"):
         run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", HOST_KEY)
@@ -89,7 +89,7 @@ def make_keys(request: Mapping[str, Any], key: str) -> list[str]:
 
 
 def make_user_key(user: str, key: str) -> None:
-    """Create the key as the user. If root did it, a symbolic link placed by the user could redirect the write."""
+    """Create the key as the user. If root created it, the user could redirect the write with a symbolic link."""
     folder = os.path.dirname(key)
     if not os.path.isdir(folder):
         run("runuser", "-u", user, "--", "mkdir", "-m", "700", folder)
@@ -99,28 +99,28 @@ def make_user_key(user: str, key: str) -> None:
 
 def is_revoked(key: str, revoked: Collection[str]) -> bool:
     """Return whether the certificate of a key is revoked, which means that the key may be compromised."""
-    words = ["ssh-keygen", "-Lf", f"{key}-cert.pub"]
-    shown = subprocess.run(words, capture_output=True, text=True, check=False).stdout
-    match = re.search(r'^\s*Key ID: "(.*)"$', shown, re.MULTILINE)
+    args = ["ssh-keygen", "-Lf", f"{key}-cert.pub"]
+    output = subprocess.run(args, capture_output=True, text=True, check=False).stdout
+    match = re.search(r'^\s*Key ID: "(.*)"$', output, re.MULTILINE)
     return match is not None and match[1] in revoked
 
 
-def problems(entry: pwd.struct_passwd | None, *, over_ssh: bool) -> Iterator[str]:
+def find_problems(entry: pwd.struct_passwd | None, *, over_ssh: bool) -> Iterator[str]:
     """Yield a message for each problem that would lock users out, or make the settings ineffective."""
-    broken = subprocess.run([sshd(), "-t"], capture_output=True, text=True, check=False)
-    if broken.returncode != 0 and SETTINGS not in broken.stderr:
+    result = subprocess.run([prepare_sshd(), "-t"], capture_output=True, text=True, check=False)
+    if result.returncode != 0 and SETTINGS not in result.stderr:
         yield (
-            f"The configuration of the SSH server is invalid: {' '.join(broken.stderr.split())} "
+            f"The configuration of the SSH server is invalid: {' '.join(result.stderr.split())} "
             "Correct it first, and check it with: sshd -t"
         )
         return
-    if not re.search(r"(?im)^\s*include\s+.*sshd_config\.d/\*\.conf", read("/etc/ssh/sshd_config")):
+    if not re.search(r"(?im)^\s*include\s+.*sshd_config\.d/\*\.conf", read_text("/etc/ssh/sshd_config")):
         yield (
             "/etc/ssh/sshd_config does not include /etc/ssh/sshd_config.d/*.conf, so cluster's settings would "
             "have no effect. Add this line at its top: Include /etc/ssh/sshd_config.d/*.conf"
         )
     if entry is None:
-        yield "The account for SSH between nodes does not exist. Apply role base first to create it."
+        yield "The account for SSH between nodes does not exist. To create it, apply the role `base` first."
     caller = os.environ.get("SUDO_USER") or "root"
     if over_ssh and not can_use_a_key(caller):
         yield (
@@ -138,16 +138,16 @@ def can_use_a_key(name: str) -> bool:
         return True
     files = settings.get("authorizedkeysfile", ".ssh/authorized_keys").split()
     paths = [file.replace("%u", name).replace("%h", home) for file in files]
-    return any(read(os.path.join(home, path)) for path in paths)
+    return any(read_text(os.path.join(home, path)) for path in paths)
 
 
 def effective_settings() -> str:
     """Return all settings of the SSH server, one on each line."""
-    return subprocess.run([sshd(), "-T"], capture_output=True, text=True, check=False).stdout
+    return subprocess.run([prepare_sshd(), "-T"], capture_output=True, text=True, check=False).stdout
 
 
-def sshd() -> str:
-    """Return the path of sshd, which must be absolute. Create the directory that `sshd -t` needs."""
+def prepare_sshd() -> str:
+    """Create the directory that `sshd -t` needs, and return the absolute path by which sshd must be called."""
     os.makedirs("/run/sshd", mode=0o755, exist_ok=True)
     return "/usr/sbin/sshd"
 
@@ -160,7 +160,7 @@ def socket_activation() -> str:
         shared: One sshd starts at the first connection.
         each: A separate sshd starts for each connection.
     """
-    shown = run("systemctl", "show", "ssh.socket", "-p", "ActiveState,Accept").split()
-    if "ActiveState=active" not in shown:
+    output = run("systemctl", "show", "ssh.socket", "-p", "ActiveState,Accept").split()
+    if "ActiveState=active" not in output:
         return "no"
-    return "each" if "Accept=yes" in shown else "shared"
+    return "each" if "Accept=yes" in output else "shared"

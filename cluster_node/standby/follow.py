@@ -1,7 +1,7 @@
 """Control the replication of a copy: its source, its delay and its password.
 
 A copy does not need to preserve changes that it has received but not applied. It requests them again, starting at
-its applied position (MariaDB's documentation, "Global Transaction ID").
+its applied position. See "Global Transaction ID" in MariaDB's documentation.
 """
 
 import os
@@ -17,90 +17,90 @@ from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.replica import replica_status, stored_password
-from cluster_node.mysql.source_selection import states
+from cluster_node.mysql.source_selection import query_states
 from cluster_node.standby.server import connect, position
 from cluster_node.standby.settings import (
     Database,
     Settings,
     data_directory,
-    database,
+    database_settings,
     is_held,
     new_copy_file,
     read_settings,
 )
-from cluster_node.standby.source_choice import Experience, best_source
-from cluster_node.standby.state import state, write_metrics
+from cluster_node.standby.source_choice import SourceHistory, best_source
+from cluster_node.standby.state import copy_state, write_metrics
 
 CHECK_SECONDS = 5.0
 
 
 def follow(name: str) -> None:
-    """Check one copy in an endless loop, and print each change."""
-    settings, experience, printed = read_settings(), Experience(), ""
-    wanted = database(settings, name)
+    """Check one copy in an endless loop, and print the result whenever it changes."""
+    settings, history, last_printed = read_settings(), SourceHistory(), ""
+    config = database_settings(settings, name)
     while True:
         try:
             with connect(name) as server:
-                check(server, settings, wanted, experience)
-            result = "replication works"
+                check(server, settings, config, history)
+            result = "replication is running"
         except (pymysql.MySQLError, OSError, RefusedError) as error:
             result = str(error.args[-1])
-        if result != printed:
+        if result != last_printed:
             print(result, flush=True)
-        printed = result
-        write_metrics(state(wanted), name)
+        last_printed = result
+        write_metrics(copy_state(config), name)
         time.sleep(CHECK_SECONDS)
 
 
-def check(server: Server, settings: Settings, wanted: Database, experience: Experience) -> None:
+def check(server: Server, settings: Settings, config: Database, history: SourceHistory) -> None:
     """Choose the source, and correct the replication if necessary."""
-    name, current = wanted["name"], replica_status(server)
-    experience.record(current)
+    name, current = config["name"], replica_status(server)
+    history.record(current)
     held = is_held(name)
     if held and current and current.io == "Yes":
-        return  # an operator may be using the server
-    reached = applied_position(server, wanted)
-    source = best_source(current, states(settings, wanted, reached)[0], reached, experience)
-    outdated = stored_password(data_directory(name)) != wanted["passwords"][0]
-    if source and (current is None or current.host != source.address or outdated):
-        change_source(server, settings, wanted, source)
+        return  # leave the server alone, because an operator may be using it
+    applied = applied_position(server, config)
+    source = best_source(current, query_states(settings, config, applied)[0], applied, history)
+    is_password_outdated = stored_password(data_directory(name)) != config["passwords"][0]
+    if source and (current is None or current.host != source.address or is_password_outdated):
+        change_source(server, settings, config, source)
         current = replica_status(server)
-    for statement in corrections(current, wanted["delay"], held):
+    for statement in corrective_statements(current, config["delay"], held):
         server.execute(statement)
 
 
-def applied_position(server: Server, wanted: Database) -> str:
-    """Return the position of the copy, leaving out the local transactions of the database's nodes.
+def applied_position(server: Server, config: Database) -> str:
+    """Return the copy's position, without the transactions that are local to one of the database's nodes.
 
     Until a new copy replicates for the first time, its position is read from a file.
     """
     try:
-        applied = read_json(new_copy_file(wanted["name"]))["position"]
+        applied = read_json(new_copy_file(config["name"]))["position"]
     except FileNotFoundError:
         applied = position(server)
-    return gtid.in_domain(applied, wanted["domain"])
+    return gtid.in_domain(applied, config["domain"])
 
 
-def change_source(server: Server, settings: Settings, wanted: Database, source: CopySource) -> None:
-    """Set the source. Local transactions of nodes have other domains, and are not replicated."""
-    reached = applied_position(server, wanted)
-    local = gtid.outside_domain(source.ask("/state")["position"], wanted["domain"])
+def change_source(server: Server, settings: Settings, config: Database, source: CopySource) -> None:
+    """Set the source. Transactions that are local to a node have other GTID domains, and are not replicated."""
+    applied = applied_position(server, config)
+    local = gtid.outside_domain(source.get_json("/state")["position"], config["domain"])
     if replica_status(server):
         server.execute("STOP SLAVE")
-    server.execute("SET GLOBAL gtid_slave_pos = %s", ",".join(filter(None, (reached, local))))
+    server.execute("SET GLOBAL gtid_slave_pos = %s", ",".join(filter(None, (applied, local))))
     server.execute(
         "CHANGE MASTER TO master_host = %s, master_port = %s, master_user = %s, master_password = %s,"
         " master_delay = %s, master_use_gtid = slave_pos, do_domain_ids = (%s), master_connect_retry = 1,"
         " master_ssl = 1, master_ssl_ca = %s, master_ssl_verify_server_cert = 1",
-        source.address, wanted["port"], settings["user"], wanted["passwords"][0], wanted["delay"],
-        wanted["domain"], settings["authority"],
+        source.address, config["port"], settings["user"], config["passwords"][0], config["delay"],
+        config["domain"], settings["authority"],
     )  # fmt: skip
     with suppress(FileNotFoundError):
-        os.unlink(new_copy_file(wanted["name"]))
-    print(f"replicates from {source.name}, from {reached or 'the beginning'} on", flush=True)
+        os.unlink(new_copy_file(config["name"]))
+    print(f"replicating from {source.name}, starting at {applied or 'the beginning'}", flush=True)
 
 
-def corrections(current: ReplicaStatus | None, delay: int, is_held: bool) -> list[str]:
+def corrective_statements(current: ReplicaStatus | None, delay: int, is_held: bool) -> list[str]:
     """Return the statements that start replication and correct its delay. A held copy only receives changes."""
     if current is None:
         return []

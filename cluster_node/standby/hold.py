@@ -1,4 +1,4 @@
-"""Hold a copy, so that it applies no changes, and release it again."""
+"""Hold a copy so that it stops applying changes, or release a held copy."""
 
 import os
 import time
@@ -6,9 +6,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_node.mariadb.replica import replica_status
-from cluster_node.standby.follow import corrections
+from cluster_node.standby.follow import corrective_statements
 from cluster_node.standby.server import connect, position
-from cluster_node.standby.settings import database, hold_file, read_settings
+from cluster_node.standby.settings import database_settings, hold_file, read_settings
 
 PAUSE_SECONDS = 0.5
 
@@ -28,12 +28,12 @@ def hold(name: str) -> dict[str, str]:
 
 
 def release(name: str) -> dict[str, str]:
-    """Apply changes again, with the delay of the topology."""
+    """Resume applying changes, with the delay that the topology sets."""
     with suppress(FileNotFoundError):
         os.unlink(hold_file(name))
     with connect(name) as server:
-        for statement in corrections(
-            replica_status(server), database(read_settings(), name)["delay"], is_held=False
+        for statement in corrective_statements(
+            replica_status(server), database_settings(read_settings(), name)["delay"], is_held=False
         ):
             server.execute(statement)
     return {}

@@ -6,7 +6,7 @@
   follow DATABASE         keep the copy replicating, until the service stops
   healthy DATABASE        fail if the copy does not replicate, or has the wrong delay
   hold DATABASE           stop applying changes, but keep receiving them
-  release DATABASE        apply changes again after `hold`
+  release DATABASE        resume applying changes after `hold`
   end_others              stop the copies of databases that are no longer in the settings
 
 The result is JSON. On failure, the program prints the reason and exits with code 1.
@@ -17,15 +17,15 @@ from typing import Any
 
 import pymysql
 
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 from cluster_node.standby import copy, follow, hold, progress, state, units
 
 STEPS: Mapping[str, Callable[..., Any]] = {
-    "look": state.states,
+    "look": state.copy_states,
     "healthy": state.check_health,
     "copy": copy.copy,
-    "progress": progress.progress,
-    "end_others": units.stop_others,
+    "progress": progress.read_progress,
+    "end_others": units.stop_obsolete_units,
     "follow": follow.follow,
     "hold": hold.hold,
     "release": hold.release,
@@ -33,5 +33,5 @@ STEPS: Mapping[str, Callable[..., Any]] = {
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
-    execute(__doc__, STEPS, pymysql.MySQLError)
+    """Execute the step that the command line names."""
+    run_step(__doc__, STEPS, pymysql.MySQLError)

@@ -1,4 +1,4 @@
-"""The connection to the server of a copy."""
+"""Connect to the database server of a copy."""
 
 import os
 import pwd
@@ -17,5 +17,5 @@ def connect(name: str, seconds: float = 30) -> Server:
 
 
 def position(server: Server) -> str:
-    """Return the position up to which the copy applied changes."""
+    """Return the position up to which the copy has applied changes."""
     return str(server.value("SELECT @@gtid_slave_pos"))

@@ -1,4 +1,4 @@
-"""The state of the copies, for `cluster status` and for Prometheus."""
+"""Report the state of the copies, for `cluster status` and for Prometheus."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -9,20 +9,27 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import write_atomically
 from cluster_node.mariadb.replica import replica_status
 from cluster_node.standby.server import connect, position
-from cluster_node.standby.settings import Database, database, has_copy, is_held, path_of, read_settings
+from cluster_node.standby.settings import (
+    Database,
+    database_path,
+    database_settings,
+    has_copy,
+    is_held,
+    read_settings,
+)
 
 State = dict[str, Any]
 
 
-def states() -> dict[str, State]:
-    """Return the state of all copies by database (services/database/standby_status.py in cluster_cli)."""
-    return {each["name"]: state(each) for each in read_settings()["databases"]}
+def copy_states() -> dict[str, State]:
+    """Return the state of each copy by database name. cluster_cli/services/database/standby_status.py reads it."""
+    return {config["name"]: copy_state(config) for config in read_settings()["databases"]}
 
 
-def state(wanted: Database) -> State:
-    """Return the state of one copy. In the result, `wanted` is the configured delay, and `why` is an error."""
-    name = wanted["name"]
-    stopped = {"running": False, "copied": has_copy(name), "held": is_held(name), "wanted": wanted["delay"]}
+def copy_state(config: Database) -> State:
+    """Return the state of one copy. The key "wanted" holds the configured delay, and "why" holds the error."""
+    name = config["name"]
+    stopped = {"running": False, "copied": has_copy(name), "held": is_held(name), "wanted": config["delay"]}
     try:
         with connect(name, seconds=5) as server:
             source, applied = replica_status(server), position(server)
@@ -31,7 +38,7 @@ def state(wanted: Database) -> State:
     running = {**stopped, "running": True, "position": applied}
     if source is None:
         return {**running, "why": "it does not replicate yet"}
-    names = {node["address"]: node["name"] for node in wanted["nodes"]}
+    names = {node["address"]: node["name"] for node in config["nodes"]}
     return {
         **running,
         "follows": names.get(source.host, source.host),
@@ -44,28 +51,28 @@ def state(wanted: Database) -> State:
     }
 
 
-def replicates(copy: Mapping[str, Any]) -> bool:
+def is_replicating(copy: Mapping[str, Any]) -> bool:
     """Return whether a copy's state shows that it receives changes, and applies them after its delay."""
     return bool(copy["running"] and copy.get("io") == copy.get("sql") == "Yes")
 
 
 def check_health(name: str) -> State:
-    """Raise RefusedError if a copy does not replicate, or has a wrong delay. A held copy only has to receive."""
-    copy = state(database(read_settings(), name))
+    """Raise RefusedError unless a copy replicates with the right delay. A held copy need only receive changes."""
+    copy = copy_state(database_settings(read_settings(), name))
     if copy["held"] and copy.get("io") == "Yes":
         return {}
-    if not replicates(copy):
-        why = copy["why"] or "its source does not answer yet"
-        raise RefusedError(f"the standby of {name} does not replicate: {why}")
+    if not is_replicating(copy):
+        reason = copy["why"] or "its source does not answer yet"
+        raise RefusedError(f"the standby of {name} does not replicate: {reason}")
     if copy["delay"] != copy["wanted"]:
         raise RefusedError(f"the standby of {name} has a delay of {copy['delay']} s, not {copy['wanted']} s")
     return {}
 
 
 def write_metrics(copy: Mapping[str, Any], name: str) -> None:
-    """Write the state of a copy for Prometheus. Role node_exporter adds it to its metrics."""
+    """Write the state of a copy for Prometheus. The role `node_exporter` exports this file."""
     labels = f'{{database="{name}"}}'
-    lines = [f"cluster_standby_follows{labels} {int(replicates(copy))}"]
+    lines = [f"cluster_standby_follows{labels} {int(is_replicating(copy))}"]
     if copy.get("lag") is not None:
         lines.append(f"cluster_standby_lag_seconds{labels} {copy['lag']:g}")
-    write_atomically(path_of(name, "standby.prom"), "".join(f"{line}\n" for line in lines), 0o600)
+    write_atomically(database_path(name, "standby.prom"), "".join(f"{line}\n" for line in lines), 0o600)

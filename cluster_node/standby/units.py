@@ -1,4 +1,4 @@
-"""The systemd units of the copies."""
+"""Name and stop the systemd units of the copies."""
 
 from cluster_node.base.commands import run
 from cluster_node.standby.settings import read_settings
@@ -14,13 +14,13 @@ def follow_unit(name: str) -> str:
     return f"cluster-standby@{name}.service"
 
 
-def stop_others() -> list[str]:
-    """Stop the units of databases that are no longer in the settings, and return them. Their data remains."""
-    names = {each["name"] for each in read_settings()["databases"]}
+def stop_obsolete_units() -> list[str]:
+    """Stop the units of databases that are no longer in the settings, and return these units. The data is kept."""
+    names = {config["name"] for config in read_settings()["databases"]}
     patterns = server_unit("*"), follow_unit("*")
-    listed = run("systemctl", "list-units", "--plain", "--no-legend", "--all", *patterns).split("\n")
-    units = [line.split()[0] for line in listed if line.strip()]
-    others = [unit for unit in units if unit.split("@")[1].removesuffix(".service") not in names]
-    if others:
-        run("systemctl", "disable", "--now", *others)
-    return others
+    lines = run("systemctl", "list-units", "--plain", "--no-legend", "--all", *patterns).split("\n")
+    units = [line.split()[0] for line in lines if line.strip()]
+    obsolete = [unit for unit in units if unit.split("@")[1].removesuffix(".service") not in names]
+    if obsolete:
+        run("systemctl", "disable", "--now", *obsolete)
+    return obsolete

@@ -1,1 +1,1 @@
-"""Updates of Debian packages."""
+"""The program that updates Debian packages."""

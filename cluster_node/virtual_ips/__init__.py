@@ -1,1 +1,1 @@
-"""The program that makes keepalived give up the virtual IPs of a node that cannot serve its clients."""
+"""The program that makes keepalived release a node's virtual IPs if the node cannot serve its clients."""

@@ -1,8 +1,8 @@
 """Decide whether the network of this node has failed.
 
-The node probes the other load balancers in every round. If one of them misses a probe, either node can be the
-cause. So for a while the node also probes the backend servers. If it has the same trouble with those, it is the
-cause. Time is counted in rounds, so a node that was too busy to run this program draws no wrong conclusion.
+This node probes the other load balancers in every round. If a probe gets no reply, the fault can be at either
+end. To find out, this node also probes the backend servers for a while. If those probes fail too, the fault is at
+this node. Time is counted in rounds, so a node that was too busy to run this program draws no wrong conclusion.
 """
 
 import random
@@ -11,18 +11,18 @@ from collections.abc import Callable, Sequence
 
 from cluster_node.virtual_ips.probes import Probe, Target
 
-ISOLATED = "this node reaches no other load balancer and no server"
-LOSSY = "this node loses packets"
-REMEMBERED = 15  # rounds
-SILENT = 3  # rounds in which the servers must answer no probe
-CHECK_EVERY = 100  # rounds between two checks whether any server answers probes at all
-SAMPLE = 8  # the most servers that are probed in one round
-# A probe needs two packets, so this share of probes is lost if about 10 % of the packets are.
-LOST_SHARE, LEAST_LOST = 0.2, 5
+ISOLATED = "this node cannot reach any other load balancer or any server"
+LOSSY = "this node is losing packets"
+HISTORY_ROUNDS = 15  # the number of rounds for which the result of a probe is kept
+SILENT_ROUNDS = 3  # this node counts as isolated after this many rounds without a reply
+CHECK_ROUNDS = 100  # the number of rounds between checks that at least one server responds to probes
+SAMPLE_SIZE = 8  # the maximum number of servers that are probed in one round
+# The thresholds for packet loss. A probe needs two packets, so 10 % packet loss makes about 20 % of probes fail.
+MIN_LOST_RATIO, MIN_LOST_PROBES = 0.2, 5
 
 
 class Network:
-    """The recent probes of this node, and what they show.
+    """Sends this node's probes, and evaluates their recent results.
 
     Args:
         send: A function that sends a probe. The caller marks the answered probes before each round.
@@ -32,80 +32,85 @@ class Network:
         self, peers: Sequence[Target], servers: Sequence[Target], send: Callable[[Target], Probe]
     ) -> None:
         self.peers, self.servers, self.send = peers, servers, send
-        self.sample = servers[:SAMPLE]
-        self.to_peers: list[Probe] = []
-        self.to_servers: list[Probe] = []
+        self.sample = servers[:SAMPLE_SIZE]
+        self.peer_probes: list[Probe] = []
+        self.server_probes: list[Probe] = []
         self.checks: list[Probe] = []
-        self.rounds, self.is_isolated, self.servers_answer = 0, False, False
+        self.rounds, self.is_isolated, self.servers_respond = 0, False, False
 
     def next_round(self) -> str:
-        """Evaluate the probes, and send new ones. Return ISOLATED, LOSSY, or "" if the network works."""
+        """Evaluate the probes, and send new ones. Return ISOLATED, LOSSY, or "" if the network is healthy."""
         self._forget_old_probes()
-        was_isolated, self.is_isolated = self.is_isolated, self._hears_nothing()
+        was_isolated, self.is_isolated = self.is_isolated, self._detect_isolation()
         if was_isolated and not self.is_isolated:
-            self.to_peers, self.to_servers = [], []  # the probes of an outage are not packet loss
+            self.peer_probes, self.server_probes = (
+                [],
+                [],
+            )  # probes that failed during an outage are not packet loss
             self.rounds = 0  # check the servers now
-        if self.is_isolated or misses_probes(self.to_peers):
+        if self.is_isolated or has_missed_probes(self.peer_probes):
             self._probe_servers()
-        self.to_peers += map(self.send, self.peers)
+        self.peer_probes += map(self.send, self.peers)
         self._check_servers()
         if self.is_isolated:
             return ISOLATED
-        return LOSSY if is_lossy(self.to_servers) else ""
+        return LOSSY if is_lossy(self.server_probes) else ""
 
     def _forget_old_probes(self) -> None:
-        for probes in (self.to_peers, self.to_servers):
+        for probes in (self.peer_probes, self.server_probes):
             for probe in probes:
                 probe.age += 1
-            probes[:] = [probe for probe in probes if probe.age <= REMEMBERED]
+            probes[:] = [probe for probe in probes if probe.age <= HISTORY_ROUNDS]
 
-    def _hears_nothing(self) -> bool:
-        ages = {probe.age for probe in self.to_servers}
-        recent = (probe for probe in (*self.to_peers, *self.to_servers) if probe.age <= SILENT + 1)
-        is_silent = ages >= set(range(1, SILENT + 1)) and not any(probe.answered for probe in recent)
-        return is_silent and (self.is_isolated or self.servers_answer)
+    def _detect_isolation(self) -> bool:
+        ages = {probe.age for probe in self.server_probes}
+        recent = (probe for probe in (*self.peer_probes, *self.server_probes) if probe.age <= SILENT_ROUNDS + 1)
+        is_silent = ages >= set(range(1, SILENT_ROUNDS + 1)) and not any(probe.answered for probe in recent)
+        return is_silent and (self.is_isolated or self.servers_respond)
 
     def _check_servers(self) -> None:
-        """Probe some servers now and then. The node can only count as isolated if they usually answer."""
-        if any(probe.answered for probe in (*self.checks, *self.to_servers)):
-            self.servers_answer = True
-        elif self.rounds % CHECK_EVERY == REMEMBERED:
-            self.servers_answer = False
-        if self.rounds % CHECK_EVERY == 0:
-            self.checks = list(map(self.send, self._some_servers()))
+        """Probe some servers periodically. The node counts as isolated only if the servers normally respond."""
+        if any(probe.answered for probe in (*self.checks, *self.server_probes)):
+            self.servers_respond = True
+        elif self.rounds % CHECK_ROUNDS == HISTORY_ROUNDS:
+            self.servers_respond = False
+        if self.rounds % CHECK_ROUNDS == 0:
+            self.checks = list(map(self.send, self._sample_servers()))
         self.rounds += 1
 
-    def _some_servers(self) -> list[Target]:
-        return random.sample(self.servers, min(SAMPLE, len(self.servers)))
+    def _sample_servers(self) -> list[Target]:
+        return random.sample(self.servers, min(SAMPLE_SIZE, len(self.servers)))
 
     def _probe_servers(self) -> None:
-        if not any(probe.answered for probe in self.to_servers if probe.age == 1):  # they may all be down
-            self.sample = self._some_servers()
-        self.to_servers += map(self.send, self.sample)
+        if not any(probe.answered for probe in self.server_probes if probe.age == 1):
+            self.sample = self._sample_servers()  # the sampled servers may all be down, so choose again
+        self.server_probes += map(self.send, self.sample)
 
 
-def histories(probes: Sequence[Probe]) -> dict[Target, str]:
-    """Return the results of each target that has answered at all, oldest first: "+" if answered, otherwise "-"."""
-    found: dict[Target, str] = defaultdict(str)
+def probe_histories(probes: Sequence[Probe]) -> dict[Target, str]:
+    """Return the results of each target that replied at least once, oldest first: "+" is a reply, "-" none."""
+    results: dict[Target, str] = defaultdict(str)
     for probe in probes:
         if probe.age:
-            found[probe.target] += "+" if probe.answered else "-"
-    return {target: history for target, history in found.items() if "+" in history}
+            results[probe.target] += "+" if probe.answered else "-"
+    return {target: history for target, history in results.items() if "+" in history}
 
 
-def misses_probes(probes: Sequence[Probe]) -> bool:
-    """Return whether a target has answered some of the probes, but not all."""
-    return any("-" in history for history in histories(probes).values())
+def has_missed_probes(probes: Sequence[Probe]) -> bool:
+    """Return whether a target has responded to some of the probes, but not all."""
+    return any("-" in history for history in probe_histories(probes).values())
 
 
 def is_lossy(probes: Sequence[Probe]) -> bool:
-    """Return whether many probes were lost, and on the way to most addresses.
+    """Return whether many probes were lost, and the losses affect most addresses.
 
-    A server counts only if it missed a probe between two answers. Otherwise, it may just have stopped or started.
+    A server counts only if it missed a probe between two replies. Otherwise, it may just have stopped or started.
     """
-    found = histories(probes)
-    addresses = {address for address, _ in found}
-    affected = {address for (address, _), history in found.items() if "-" in history.strip("-")}
-    results = "".join(history.rstrip("-") for history in found.values())  # the last answers may still come
+    by_target = probe_histories(probes)
+    addresses = {address for address, _ in by_target}
+    affected = {address for (address, _), history in by_target.items() if "-" in history.strip("-")}
+    results = "".join(history.rstrip("-") for history in by_target.values())  # the last replies may still arrive
     lost = results.count("-")
-    return len(affected) > max(1, len(addresses) / 2) and lost >= max(LEAST_LOST, LOST_SHARE * len(results))
+    return len(affected) > max(1, len(addresses) / 2) and lost >= max(
+        MIN_LOST_PROBES, MIN_LOST_RATIO * len(results)
+    )

@@ -1,4 +1,4 @@
-"""TCP connections that only test whether an address answers."""
+"""Send probes. A probe is a TCP connection that only tests whether an address responds."""
 
 import errno
 import select
@@ -7,12 +7,12 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 Target = tuple[str, int]  # an IP address and a port
-PATIENCE = 4  # rounds after which a probe is lost
-ANSWERS = (0, errno.ECONNREFUSED, errno.ECONNRESET)  # results of a connection attempt that came from its target
+TIMEOUT_ROUNDS = 4  # a probe counts as lost after this many rounds without a reply
+REPLY_CODES = (0, errno.ECONNREFUSED, errno.ECONNRESET)  # these results show that the target has responded
 
 
-def target_of(text: str) -> Target:
-    """Return the address and the port in a text such as "10.0.0.1:80" or "fd00::1:80"."""
+def parse_target(text: str) -> Target:
+    """Return the address and the port in a string such as "10.0.0.1:80" or "fd00::1:80"."""
     address, _, port = text.rpartition(":")
     return address, int(port)
 
@@ -27,15 +27,15 @@ class Probe:
 
 
 class Prober:
-    """Sends probes without waiting for them. The kernel of a target answers, unless the port's queue is full."""
+    """Sends probes without waiting for replies. The target's kernel replies unless the listen queue is full."""
 
     def __init__(self) -> None:
         self.waiting: dict[Probe, socket.socket] = {}
 
     def send(self, target: Target) -> Probe:
-        """Begin a connection, and return its probe."""
+        """Start a connection attempt, and return its probe."""
         probe = Probe(target)
-        with suppress(OSError):  # for example, there is no route: the probe is lost
+        with suppress(OSError):  # after an error, such as a missing route, the probe counts as lost
             connection = socket.socket(socket.AF_INET6 if ":" in target[0] else socket.AF_INET)
             connection.setblocking(False)
             try:
@@ -49,17 +49,17 @@ class Prober:
         return probe
 
     def collect(self) -> None:
-        """Mark the probes that got an answer, and close those that are over. A refusal is an answer, too."""
+        """Mark the answered probes, and close finished and expired ones. A refusal also counts as a reply."""
         for probe, connection in list(self.waiting.items()):
-            is_over = is_ready(connection, select.POLLOUT)
-            if is_over:
-                probe.answered = connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) in ANSWERS
-            if is_over or probe.age >= PATIENCE:
+            is_finished = is_ready(connection, select.POLLOUT)
+            if is_finished:
+                probe.answered = connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) in REPLY_CODES
+            if is_finished or probe.age >= TIMEOUT_ROUNDS:
                 self.waiting.pop(probe).close()
 
 
 def is_ready(connection: socket.socket, event: int) -> bool:
-    """Return whether a socket has an event of poll(2), or an error."""
+    """Return whether a socket has the given poll(2) event, or has an error."""
     poll = select.poll()
     poll.register(connection, event)
     return bool(poll.poll(0))

@@ -1,7 +1,7 @@
 """Decide whether the load balancer on this node hangs.
 
-A late answer alone is no proof, because the machine may be busy. But a busy process is running, or is waiting for
-a processor or a disk. A process that sleeps although a connection waits for it does hang.
+A late reply does not prove a hang, because the machine may be busy. However, a busy process is either running or
+waiting for a processor or a disk. So a process counts as hung only if it sleeps while a connection waits for it.
 """
 
 import http.client
@@ -12,12 +12,12 @@ from contextlib import closing, suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from cluster_node.virtual_ips.probes import PATIENCE, Target, is_ready
+from cluster_node.virtual_ips.probes import TIMEOUT_ROUNDS, Target, is_ready
 
 HUNG = "the load balancer hangs"
-SILENT = 3  # rounds in which the service must sleep without an answer
-CONNECT_SECONDS = 0.05  # a local connection takes longer only if the queue of the port is full
-BUSY = {"R", "D"}  # states of a thread: see proc_pid_stat(5)
+SILENT_ROUNDS = 3  # the service counts as hung after it has slept for this many rounds without responding
+CONNECT_SECONDS = 0.05  # a local connection takes longer only if the listen queue is full
+BUSY_STATES = {"R", "D"}  # thread states; see proc_pid_stat(5)
 
 
 class Service:
@@ -34,27 +34,27 @@ class Service:
         self.silent_rounds = 0
 
     def next_round(self) -> str:
-        """Evaluate the probes, and send a new one. Return HUNG, or "" if the service works or is stopped."""
+        """Evaluate the probes, and send a new one. Return HUNG, or "" if the service is healthy or stopped."""
         if any(is_ready(connection, select.POLLIN) for connection in self.waiting):
             self._keep_last(0)
         self.silent_rounds = self.silent_rounds + 1 if self.waiting and is_asleep(self.name) else 0
         self._send()
-        return HUNG if self.silent_rounds >= SILENT else ""
+        return HUNG if self.silent_rounds >= SILENT_ROUNDS else ""
 
     def _send(self) -> None:
-        """Open a connection, and end it without a request, so that it is neither logged nor counted as one."""
+        """Open a connection, and shut it down without sending data, so that no request is logged or counted."""
         with suppress(OSError):
             self.waiting.append(socket.create_connection(self.target, CONNECT_SECONDS))
             self.waiting[-1].shutdown(socket.SHUT_WR)
-        self._keep_last(PATIENCE)
+        self._keep_last(TIMEOUT_ROUNDS)
 
-    def _keep_last(self, number: int) -> None:
-        while len(self.waiting) > number:
+    def _keep_last(self, count: int) -> None:
+        while len(self.waiting) > count:
             self.waiting.pop(0).close()
 
 
 def has_no_server(url: str) -> bool:
-    """Return whether the load balancer reports at this URL that all servers are down; False if there is no URL."""
+    """Return whether the load balancer reports at `url` that all servers are down. Without a URL, return False."""
     if not url:
         return False
     parts = urlsplit(url)
@@ -68,14 +68,14 @@ def has_no_server(url: str) -> bool:
 
 def is_asleep(name: str) -> bool:
     """Return whether there are processes with this name, and none of their threads is busy."""
-    found = set(states(name))
-    return bool(found) and not found & BUSY
+    current_states = set(thread_states(name))
+    return bool(current_states) and not current_states & BUSY_STATES
 
 
-def states(name: str) -> Iterator[str]:
+def thread_states(name: str) -> Iterator[str]:
     """Yield the state of each thread of the processes with this name."""
     for file in Path("/proc").glob("[0-9]*/comm"):
-        with suppress(OSError):  # the process has ended
+        with suppress(OSError):  # the process has exited
             if file.read_bytes().strip() == name.encode():
                 for thread in file.parent.glob("task/*/stat"):
                     yield thread.read_bytes().rpartition(b")")[2].split()[0].decode()

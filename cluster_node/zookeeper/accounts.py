@@ -1,7 +1,7 @@
-"""Accounts of applications, and their rights on keys.
+"""Manage the application accounts and their permissions on keys (znodes).
 
-ZooKeeper has no list of accounts: each ACL entry ("right") names an account and a hash of its password. Rights on
-a key do not extend to the keys below it. Those keys belong to the application that creates them.
+ZooKeeper has no list of accounts. Instead, each ACL entry names an account and a hash of its password. The ACL of
+a key does not apply to the keys below it. Those keys belong to the application that creates them.
 """
 
 import json
@@ -12,73 +12,75 @@ from typing import Any
 from cluster_node.zookeeper import server
 from cluster_node.zookeeper.client import NO_KEY, ROOT, Client, ZooKeeperError
 from cluster_node.zookeeper.membership import log_in
-from cluster_node.zookeeper.messages import ALL, EVERYONE_READS, Right, identity
+from cluster_node.zookeeper.messages import ALL, EVERYONE_READS, AclEntry, identity
 
-RECORD = "/cluster"  # this key lists the keys whose rights the cluster manages
-Rights = dict[str, set[Right]]  # by key
+MANAGED_KEYS_PATH = "/cluster"  # this key lists the keys whose ACLs `cluster` manages
+AclsByKey = dict[str, set[AclEntry]]  # by key
 Change = tuple[str, Callable[[], object]]
 
 
 def update(mode: str = "") -> dict[str, Any]:
-    """Create the keys of the accounts in the settings, and correct their rights. Return the changes.
+    """Create the keys of the accounts in the settings, and correct their ACLs. Return the changes.
 
     The keys of removed accounts are kept, and only root can access them. If `mode` is "--check", the changes are
     only listed.
     """
-    settings, done = server.settings_of_node(), []
-    with log_in(settings) as cluster:
-        for text, make in changes(cluster, settings):
+    settings, descriptions = server.settings_of_node(), []
+    with log_in(settings) as client:
+        for description, apply_change in plan_changes(client, settings):
             if mode != "--check":
-                make()
-            done.append(text)
-    return {"changes": done}
+                apply_change()
+            descriptions.append(description)
+    return {"changes": descriptions}
 
 
-def changes(cluster: Client, settings: Mapping[str, Any]) -> Iterator[Change]:
-    """Yield the changes to rights, and then to the record of managed keys."""
-    root = {owner(ROOT, settings["password"])}
-    wanted = wanted_rights(settings["accounts"])
-    recorded = value(cluster, RECORD)
-    for key in sorted({*wanted, *json.loads(recorded or "[]")}):
-        for parent in parents(key):
-            if value(cluster, parent) is None:
-                yield f"create {parent}", partial(cluster.create, parent, b"", [EVERYONE_READS])
-        rights = wanted.get(key, root)
-        if value(cluster, key) is None:
-            yield f"create {key}", partial(cluster.create, key, b"", sorted(rights))
-        elif cluster.rights(key) != rights:
-            yield f"set the rights on {key}", partial(cluster.set_rights, key, sorted(rights))
-    record = json.dumps(sorted(wanted)).encode()
+def plan_changes(client: Client, settings: Mapping[str, Any]) -> Iterator[Change]:
+    """Yield the changes to keys and ACLs, and then the change to the list of managed keys."""
+    root_acl = {owner_entry(ROOT, settings["password"])}
+    desired = desired_acls(settings["accounts"])
+    recorded = read_value(client, MANAGED_KEYS_PATH)
+    for key in sorted({*desired, *json.loads(recorded or "[]")}):
+        for parent in parent_keys(key):
+            if read_value(client, parent) is None:
+                yield f"create {parent}", partial(client.create, parent, b"", [EVERYONE_READS])
+        acl = desired.get(key, root_acl)
+        if read_value(client, key) is None:
+            yield f"create {key}", partial(client.create, key, b"", sorted(acl))
+        elif client.rights(key) != acl:
+            yield f"set the ACL of {key}", partial(client.set_rights, key, sorted(acl))
+    record = json.dumps(sorted(desired)).encode()
     if recorded is None:
-        yield f"create {RECORD}", partial(cluster.create, RECORD, record, sorted(root))
+        yield f"create {MANAGED_KEYS_PATH}", partial(client.create, MANAGED_KEYS_PATH, record, sorted(root_acl))
     elif recorded != record:
-        yield f"update {RECORD}", partial(cluster.write, RECORD, record)
+        yield f"update {MANAGED_KEYS_PATH}", partial(client.write, MANAGED_KEYS_PATH, record)
 
 
-def wanted_rights(accounts: list[Mapping[str, Any]]) -> Rights:
-    """Return the rights on the keys of these accounts. Everyone with a certificate can list the top level."""
-    found: Rights = {"/": {EVERYONE_READS}}
+def desired_acls(accounts: list[Mapping[str, Any]]) -> AclsByKey:
+    """Return the ACLs for the keys of these accounts. Everyone with a certificate can list the top level."""
+    acls: AclsByKey = {"/": {EVERYONE_READS}}
     for account in accounts:
         for prefix in account["prefixes"]:
-            found.setdefault(prefix.rstrip("/") or "/", set()).add(owner(account["name"], account["password"]))
-    return found
+            acls.setdefault(prefix.rstrip("/") or "/", set()).add(
+                owner_entry(account["name"], account["password"])
+            )
+    return acls
 
 
-def owner(account: str, password: str) -> Right:
-    """Return all rights for an account."""
-    return Right(ALL, "digest", identity(account, password))
+def owner_entry(account: str, password: str) -> AclEntry:
+    """Return an ACL entry that grants all permissions to an account."""
+    return AclEntry(ALL, "digest", identity(account, password))
 
 
-def parents(key: str) -> list[str]:
+def parent_keys(key: str) -> list[str]:
     """Return the ancestors of a key, without the root key "/"."""
     names = key.strip("/").split("/")
     return ["/" + "/".join(names[:count]) for count in range(1, len(names))]
 
 
-def value(cluster: Client, key: str) -> bytes | None:
-    """Return the value of a key; None if it does not exist."""
+def read_value(client: Client, key: str) -> bytes | None:
+    """Return the value of a key, or None if the key does not exist."""
     try:
-        return cluster.get(key)[0]
+        return client.get(key)[0]
     except ZooKeeperError as error:
         if error.code != NO_KEY:
             raise

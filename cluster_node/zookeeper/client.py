@@ -1,4 +1,4 @@
-"""A ZooKeeper client, over TLS ("ZooKeeper Programmer's Guide")."""
+"""A ZooKeeper client that connects with TLS. See the "ZooKeeper Programmer's Guide"."""
 
 import itertools
 import socket
@@ -11,29 +11,30 @@ from typing import Any
 
 from cluster_node.base.copy_source import tls_context
 from cluster_node.base.errors import RefusedError
-from cluster_node.zookeeper.messages import Answer, Right, blob, packed, rights_field
+from cluster_node.zookeeper.messages import AclEntry, Reply, encode_acl, encode_bytes, encode_fields
 
-SETTINGS = "/etc/cluster/zookeeper/settings.json"  # of this node, written by role zookeeper
+SETTINGS = "/etc/cluster/zookeeper/settings.json"  # this node's settings, written by the role `zookeeper`
 CLIENT_PORT, PEER_PORT, ELECTION_PORT = 2281, 2888, 3888
-SECONDS, SESSION_MILLISECONDS = 5.0, 10_000
+TIMEOUT_SECONDS, SESSION_MILLISECONDS = 5.0, 10_000
 ROOT = "root"
-CREATE, DELETE, GET, SET, GET_RIGHTS, SET_RIGHTS, CHILDREN, RECONFIGURE, LOG_IN, COUNT, END = (
+# The operation codes of requests.
+CREATE, DELETE, GET, SET, GET_ACL, SET_ACL, CHILDREN, RECONFIGURE, LOG_IN, COUNT, CLOSE_SESSION = (
     1, 2, 4, 5, 6, 7, 8, 16, 100, 104, -11,
 )  # fmt: skip
-LOGIN_NUMBER = -4  # the fixed request number (xid) of a login
-NO_ANSWER, NOT_READY, BUSY, NO_RIGHT, NO_KEY = 0, -13, -14, -102, -101
+LOGIN_XID = -4  # the fixed request number (xid) of a login
+NO_REPLY, NOT_READY, BUSY, NO_PERMISSION, NO_KEY = 0, -13, -14, -102, -101
 REASONS = {
     NOT_READY: "the new members have no majority that is up to date",
-    BUSY: "another change of members is in progress",
-    NO_RIGHT: "this account has no right to do that",
+    BUSY: "another membership change is in progress",
+    NO_PERMISSION: "this account lacks the required permission",
     NO_KEY: "the key does not exist",
 }
 
 
 class ZooKeeperError(RefusedError):
-    """A request failed. `code` is ZooKeeper's error code, or NO_ANSWER if the member did not answer."""
+    """A request failed. `code` is ZooKeeper's error code, or NO_REPLY if the member did not respond."""
 
-    def __init__(self, reason: str, code: int = NO_ANSWER) -> None:
+    def __init__(self, reason: str, code: int = NO_REPLY) -> None:
         super().__init__(reason)
         self.code = code
 
@@ -46,11 +47,11 @@ class Client:
         node: The name of the member to connect to.
     """
 
-    def __init__(self, settings: Mapping[str, Any], node: str, seconds: float = SECONDS) -> None:
+    def __init__(self, settings: Mapping[str, Any], node: str, seconds: float = TIMEOUT_SECONDS) -> None:
         self.node, self.numbers = node, itertools.count(1)
         try:
             self.socket = connect(settings, node, seconds)
-            self.send(packed(0, bytes(8), SESSION_MILLISECONDS, bytes(8), blob(bytes(16)), False))
+            self.send(encode_fields(0, bytes(8), SESSION_MILLISECONDS, bytes(8), encode_bytes(bytes(16)), False))
             self.receive()
         except OSError as error:
             raise ZooKeeperError(f"ZooKeeper on {node} does not answer: {error}") from error
@@ -62,41 +63,41 @@ class Client:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         with suppress(OSError):  # if this fails, the server ends the session after a few seconds
-            self.send(packed(next(self.numbers), END))
+            self.send(encode_fields(next(self.numbers), CLOSE_SESSION))
         self.socket.close()
 
     def log_in(self, account: str, password: str) -> None:
-        """Add an account to this session."""
-        self.call(LOG_IN, 0, "digest", f"{account}:{password}", number=LOGIN_NUMBER)
+        """Authenticate this session as an account, in addition to any earlier logins."""
+        self.call(LOG_IN, 0, "digest", f"{account}:{password}", number=LOGIN_XID)
 
-    def call(self, operation: int, *fields: bool | int | str | bytes | None, number: int = 0) -> Answer:
-        """Send a request and return its answer. `number` is the request number, by default the next one."""
+    def call(self, operation: int, *fields: bool | int | str | bytes | None, number: int = 0) -> Reply:
+        """Send a request and return its reply. `number` is the request number, by default the next one."""
         number = number or next(self.numbers)
         try:
-            self.send(packed(number, operation, *fields))
-            answer = Answer(self.receive())
-            while answer.number() != number:
-                answer = Answer(self.receive())
+            self.send(encode_fields(number, operation, *fields))
+            reply = Reply(self.receive())
+            while reply.number() != number:
+                reply = Reply(self.receive())
         except OSError as error:
             raise ZooKeeperError(f"ZooKeeper on {self.node} does not answer: {error}") from error
-        answer.number("q")  # skips the id of the last transaction (zxid)
-        if code := answer.number():
+        reply.number("q")  # skips the ID of the last transaction (zxid)
+        if code := reply.number():
             raise ZooKeeperError(f"ZooKeeper on {self.node}: {REASONS.get(code, f'error {code}')}", code)
-        return answer
+        return reply
 
     def get(self, path: str) -> tuple[bytes, int]:
-        """Return the value of a key, and the transaction id (zxid) of its last change."""
-        answer = self.call(GET, path, False)
-        value, _ = answer.blob(), answer.number("q")
-        return value, answer.number("q")
+        """Return the value of a key, and the transaction ID (zxid) of its last change."""
+        reply = self.call(GET, path, False)
+        value, _ = reply.blob(), reply.number("q")
+        return value, reply.number("q")
 
-    def create(self, path: str, value: bytes, rights: Sequence[Right]) -> None:
+    def create(self, path: str, value: bytes, acl: Sequence[AclEntry]) -> None:
         """Create a key."""
-        self.call(CREATE, path, blob(value), rights_field(rights), 0)
+        self.call(CREATE, path, encode_bytes(value), encode_acl(acl), 0)
 
     def write(self, path: str, value: bytes) -> None:
         """Change the value of a key."""
-        self.call(SET, path, blob(value), -1)
+        self.call(SET, path, encode_bytes(value), -1)
 
     def delete(self, path: str) -> None:
         """Delete a key."""
@@ -104,21 +105,21 @@ class Client:
 
     def children(self, path: str) -> list[str]:
         """Return the names of the keys below a key."""
-        answer = self.call(CHILDREN, path, False)
-        return [answer.text() for _ in range(answer.number())]
+        reply = self.call(CHILDREN, path, False)
+        return [reply.text() for _ in range(reply.number())]
 
-    def rights(self, path: str) -> set[Right]:
-        """Return who has which rights on a key."""
-        answer = self.call(GET_RIGHTS, path)
-        return {Right(answer.number(), answer.text(), answer.text()) for _ in range(answer.number())}
+    def rights(self, path: str) -> set[AclEntry]:
+        """Return the ACL of a key."""
+        reply = self.call(GET_ACL, path)
+        return {AclEntry(reply.number(), reply.text(), reply.text()) for _ in range(reply.number())}
 
-    def set_rights(self, path: str, rights: Sequence[Right]) -> None:
-        """Replace the rights on a key."""
-        self.call(SET_RIGHTS, path, rights_field(rights), -1)
+    def set_rights(self, path: str, acl: Sequence[AclEntry]) -> None:
+        """Replace the ACL of a key."""
+        self.call(SET_ACL, path, encode_acl(acl), -1)
 
     def send(self, data: bytes) -> None:
         """Send a message."""
-        self.socket.sendall(blob(data))
+        self.socket.sendall(encode_bytes(data))
 
     def receive(self) -> bytes:
         """Return the next message."""
@@ -130,7 +131,7 @@ class Client:
         data = b""
         while len(data) < length:
             if not (part := self.socket.recv(length - len(data))):
-                raise ConnectionError("it ended the connection")
+                raise ConnectionError("it closed the connection")
             data += part
         return data
 
@@ -138,14 +139,15 @@ class Client:
 def connect(settings: Mapping[str, Any], node: str, seconds: float) -> ssl.SSLSocket:
     """Return a connection to a member."""
     address = settings["addresses"][node]
-    plain = socket.create_connection((address, settings.get("port", CLIENT_PORT)), seconds)
-    return tls_context(settings).wrap_socket(plain, server_hostname=address)
+    tcp_socket = socket.create_connection((address, settings.get("port", CLIENT_PORT)), seconds)
+    return tls_context(settings).wrap_socket(tcp_socket, server_hostname=address)
 
 
-def statistics(settings: Mapping[str, Any], node: str, seconds: float = SECONDS) -> dict[str, str]:
-    """Return the statistics of a member: mntr in "ZooKeeper Administrator's Guide", "The Four Letter Words".
+def read_statistics(settings: Mapping[str, Any], node: str, seconds: float = TIMEOUT_SECONDS) -> dict[str, str]:
+    """Return the statistics that a member reports for the command `mntr`.
 
-    The result is empty if the member has no majority. Raises ZooKeeperError if the member does not answer.
+    See "The Four Letter Words" in the "ZooKeeper Administrator's Guide". The result is empty if the member cannot
+    reach a majority. Raises ZooKeeperError if the member does not respond.
     """
     data = b""
     try:

@@ -1,26 +1,26 @@
-"""The command that runs a ZooKeeper server, with the packages of Debian."""
+"""Build the command that runs a ZooKeeper server from Debian's packages."""
 
 from pathlib import Path
 
 FOLDER = "/usr/share/java"
-# ZooKeeper's JAR file refers to most of its dependencies itself. The others are listed here.
-ARCHIVES = (
+# ZooKeeper's JAR file refers to most of its dependencies itself. The remaining dependencies are listed here.
+JARS = (
     "zookeeper", "netty-codec", "netty-resolver", "netty-transport-native-unix-common", "slf4j-simple",
 )  # fmt: skip
-CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
-LOG = "-Dorg.slf4j.simpleLogger"
+MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
+LOGGER_OPTION = "-Dorg.slf4j.simpleLogger"
 
 
-def command(configuration: str | Path, megabytes: int) -> list[str]:
+def server_command(configuration: str | Path, megabytes: int) -> list[str]:
     """Return the command that runs the server with a Java heap of `megabytes`."""
     return [
         "/usr/bin/java",
         f"-Xmx{megabytes}m",
         "-XX:+ExitOnOutOfMemoryError",
-        f"{LOG}.defaultLogLevel=warn",
-        f"{LOG}.log.org.apache.zookeeper.server.quorum.QuorumPeer=info",
+        f"{LOGGER_OPTION}.defaultLogLevel=warn",
+        f"{LOGGER_OPTION}.log.org.apache.zookeeper.server.quorum.QuorumPeer=info",
         "-cp",
-        ":".join(f"{FOLDER}/{name}.jar" for name in ARCHIVES),
-        CLASS,
+        ":".join(f"{FOLDER}/{name}.jar" for name in JARS),
+        MAIN_CLASS,
         str(configuration),
     ]

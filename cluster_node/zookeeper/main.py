@@ -9,7 +9,7 @@
   join                 add this node to the ensemble
   trim                 remove the members that are not in the topology
   accounts [--check]   update the accounts; with --check, only list the changes
-  retire               take this member out of service, and rename its data
+  retire               take this member out of service, and rename its data directory
   retire_if_removed    retire this member if the other members have removed it
   status               report the state of this member for `cluster status`
   healthy              fail unless this member reaches a majority
@@ -21,27 +21,27 @@ The result is JSON. On failure, the program prints the reason and exits with cod
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 from cluster_node.zookeeper import accounts, membership, server, status
 
 STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
-    "look": membership.look,
-    "begin": membership.begin,
+    "look": membership.node_state,
+    "begin": membership.create_ensemble,
     "start": membership.start,
     "prepare": server.prepare,
     "run": server.run,
     "withdraw": lambda: None,  # not needed: `join` replaces the lost member in one step
     "join": membership.join,
-    "trim": membership.trim,
+    "trim": membership.remove_former_members,
     "accounts": accounts.update,
     "retire": server.retire,
     "retire_if_removed": server.retire_if_removed,
     "status": status.status,
-    "healthy": status.healthy,
-    "leads": status.leads,
+    "healthy": status.check_health,
+    "leads": status.check_is_leader,
 }
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
-    execute(__doc__, STEPS)
+    """Execute the step that the command line names."""
+    run_step(__doc__, STEPS)

@@ -1,4 +1,7 @@
-"""ZooKeeper messages: numbers, texts and bytes in a fixed order (zookeeper.jute in its source)."""
+"""Encode and decode ZooKeeper messages.
+
+A message consists of numbers, strings and bytes in a fixed order. See zookeeper.jute in ZooKeeper's source code.
+"""
 
 import base64
 import hashlib
@@ -6,10 +9,10 @@ import struct
 from collections.abc import Sequence
 from typing import NamedTuple
 
-READ, ALL = 1, 31  # rights
+READ, ALL = 1, 31  # permission bit masks
 
 
-class Right(NamedTuple):
+class AclEntry(NamedTuple):
     """An ACL entry.
 
     Attributes:
@@ -23,7 +26,7 @@ class Right(NamedTuple):
     account: str
 
 
-EVERYONE_READS = Right(READ, "world", "anyone")
+EVERYONE_READS = AclEntry(READ, "world", "anyone")
 
 
 def identity(account: str, password: str) -> str:
@@ -32,17 +35,17 @@ def identity(account: str, password: str) -> str:
     return f"{account}:{base64.b64encode(digest).decode()}"
 
 
-class Answer:
-    """The fields of an answer, which are read in their order."""
+class Reply:
+    """Reads the fields of a reply, one after the other."""
 
     def __init__(self, data: bytes) -> None:
         self.data, self.position = data, 0
 
     def number(self, kind: str = "i") -> int:
         """Read a number. `kind` is "i" for 32 bits, or "q" for 64 bits."""
-        [found] = struct.unpack_from(f">{kind}", self.data, self.position)
+        [value] = struct.unpack_from(f">{kind}", self.data, self.position)
         self.position += struct.calcsize(f">{kind}")
-        return int(found)
+        return int(value)
 
     def blob(self) -> bytes:
         """Read a byte string that is preceded by its length."""
@@ -51,35 +54,35 @@ class Answer:
         return self.data[self.position - length : self.position]
 
     def text(self) -> str:
-        """Return a text."""
+        """Read a string."""
         return self.blob().decode(errors="replace")
 
 
-def packed(*values: bool | int | str | bytes | None) -> bytes:
-    """Return the fields of a request: numbers with 32 bits, booleans, texts or None, and bytes as they are."""
-    return b"".join(map(field, values))
+def encode_fields(*values: bool | int | str | bytes | None) -> bytes:
+    """Encode the fields of a request. Numbers get 32 bits. Bytes are included unchanged."""
+    return b"".join(map(encode_field, values))
 
 
-def field(value: bool | int | str | bytes | None) -> bytes:
-    """Return one field."""
+def encode_field(value: bool | int | str | bytes | None) -> bytes:
+    """Encode one field."""
     match value:
         case bool():
             return struct.pack(">?", value)
         case int():
             return struct.pack(">i", value)
         case str():
-            return blob(value.encode())
+            return encode_bytes(value.encode())
         case None:
             return struct.pack(">i", -1)
         case _:
             return value
 
 
-def blob(data: bytes) -> bytes:
-    """Return bytes as a field, which begins with their length."""
+def encode_bytes(data: bytes) -> bytes:
+    """Encode bytes as a field that begins with their length."""
     return struct.pack(">i", len(data)) + data
 
 
-def rights_field(rights: Sequence[Right]) -> bytes:
-    """Return an access control list as a field."""
-    return packed(len(rights), *(value for right in rights for value in right))
+def encode_acl(acl: Sequence[AclEntry]) -> bytes:
+    """Encode an ACL as a field."""
+    return encode_fields(len(acl), *(value for entry in acl for value in entry))

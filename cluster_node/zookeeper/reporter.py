@@ -1,11 +1,11 @@
-"""Write metrics of this member to a file that node_exporter reads. Usage: zookeeper-reporter SECONDS FILE."""
+"""Write this member's metrics to a file that node_exporter reads. Usage: zookeeper-reporter SECONDS FILE."""
 
 import sys
 import time
 from collections.abc import Mapping
 
 from cluster_node.base.files import write_atomically
-from cluster_node.zookeeper.client import ZooKeeperError, statistics
+from cluster_node.zookeeper.client import ZooKeeperError, read_statistics
 from cluster_node.zookeeper.server import settings_of_node
 
 METRICS = {  # maps each metric to its name in ZooKeeper's statistics
@@ -24,19 +24,21 @@ def main() -> None:
     settings = settings_of_node()
     while True:
         try:
-            found = statistics(settings, settings["node"])
+            stats = read_statistics(settings, settings["node"])
         except ZooKeeperError:
-            found = {}
-        write_atomically(path, text(settings["service"], settings["memory_megabytes"], found), durable=False)
+            stats = {}
+        write_atomically(
+            path, format_metrics(settings["service"], settings["memory_megabytes"], stats), durable=False
+        )
         time.sleep(seconds)
 
 
-def text(service: str, memory_megabytes: int, found: Mapping[str, str]) -> str:
+def format_metrics(service: str, memory_megabytes: int, stats: Mapping[str, str]) -> str:
     """Return the metrics in the Prometheus text format. `memory_megabytes` is the server's heap size."""
-    state = found.get("zk_server_state")
+    state = stats.get("zk_server_state")
     rows: dict[str, object] = {"majority": int(state is not None), "leader": int(state == "leader")}
-    rows |= {name: found[key] for name, key in METRICS.items() if key in found}
+    rows |= {name: stats[key] for name, key in METRICS.items() if key in stats}
     if state:
-        used = int(found["zk_approximate_data_size"]) + KEY_BYTES * int(found["zk_znode_count"])
+        used = int(stats["zk_approximate_data_size"]) + KEY_BYTES * int(stats["zk_znode_count"])
         rows["memory_share"] = round(used / (memory_megabytes * 2**20 / 2), 4)  # the other half is for requests
     return "".join(f'cluster_zookeeper_{name}{{service="{service}"}} {value}\n' for name, value in rows.items())

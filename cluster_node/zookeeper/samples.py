@@ -1,50 +1,59 @@
-"""Samples of keys, to compare a service with its restored snapshot."""
+"""Count and sample keys, so that a restored snapshot can be compared with the live service."""
 
 import hashlib
 import json
 import random
 
-from cluster_node.zookeeper.accounts import RECORD, parents, value
+from cluster_node.zookeeper.accounts import MANAGED_KEYS_PATH, parent_keys, read_value
 from cluster_node.zookeeper.client import COUNT, NO_KEY, Client, ZooKeeperError
 
-MOST = 1000
-OWN = "/zookeeper"  # keys of ZooKeeper itself
+MAX_KEYS = 1000
+INTERNAL_KEY = "/zookeeper"  # ZooKeeper keeps its internal keys below this key
 Sample = dict[str, tuple[str, int]]  # maps a key to the digest of its value and the zxid of its last change
 
 
-def count(server: Client) -> int:
+def count_keys(server: Client) -> int:
     """Return the number of keys that applications created."""
-    own = {key for each in json.loads(value(server, RECORD) or "[]") for key in (*parents(each), each)} - {"/"}
-    others = 1 + server.call(COUNT, OWN).number() + len(own) + (value(server, RECORD) is not None)
-    return server.call(COUNT, "/").number() - others
+    managed = {
+        key
+        for path in json.loads(read_value(server, MANAGED_KEYS_PATH) or "[]")
+        for key in (*parent_keys(path), path)
+    } - {"/"}
+    excluded = (
+        1
+        + server.call(COUNT, INTERNAL_KEY).number()
+        + len(managed)
+        + (read_value(server, MANAGED_KEYS_PATH) is not None)
+    )
+    return server.call(COUNT, "/").number() - excluded
 
 
-def some_keys(server: Client) -> list[str]:
-    """Return up to a thousand keys, from all levels."""
-    found, left = list[str](), ["/"]
-    while left and len(found) < MOST:
-        key = left.pop(random.randrange(len(left)))
+def sample_keys(server: Client) -> list[str]:
+    """Return up to MAX_KEYS randomly chosen keys from all levels of the tree."""
+    keys, pending = list[str](), ["/"]
+    while pending and len(keys) < MAX_KEYS:
+        key = pending.pop(random.randrange(len(pending)))
         try:
             names = server.children(key)
         except ZooKeeperError as error:
             if error.code != NO_KEY:
                 raise
-            continue  # deleted in the meantime, such as a lock that was released
-        found.append(key)
-        below = (f"{key.rstrip('/')}/{name}" for name in random.sample(names, min(len(names), MOST)))
-        left += [each for each in below if each != OWN]
-    return found
+            continue  # the key was deleted in the meantime, for example because a lock was released
+        keys.append(key)
+        children = (f"{key.rstrip('/')}/{name}" for name in random.sample(names, min(len(names), MAX_KEYS)))
+        pending += [child for child in children if child != INTERNAL_KEY]
+    return keys
 
 
-def sample(server: Client, keys: list[str]) -> Sample:
-    """Return the values of these keys. Missing ones are left out."""
-    found = {}
+def sample_values(server: Client, keys: list[str]) -> Sample:
+    """Return the digest and the zxid of each key's value. Keys that do not exist are left out."""
+    digests = {}
     for key in keys:
         try:
-            content, changed = server.get(key)
+            content, zxid = server.get(key)
         except ZooKeeperError as error:
             if error.code != NO_KEY:
                 raise
         else:
-            found[key] = (hashlib.sha256(content).hexdigest(), changed)
-    return found
+            digests[key] = (hashlib.sha256(content).hexdigest(), zxid)
+    return digests

@@ -1,4 +1,4 @@
-"""The ZooKeeper server of this node: its data directory, and its first start."""
+"""Manage this node's ZooKeeper server: its data directory, its first start and its retirement."""
 
 import os
 import re
@@ -9,15 +9,15 @@ from typing import Any
 from cluster_node.base import data_unit
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.zookeeper import ensemble, java
-from cluster_node.zookeeper.client import ROOT, SETTINGS, ZooKeeperError, statistics
+from cluster_node.zookeeper.client import ROOT, SETTINGS, ZooKeeperError, read_statistics
 from cluster_node.zookeeper.messages import identity
 
 UNIT = "cluster-zookeeper"
-OTHERS = ("cluster-zookeeper-members.path", "cluster-zookeeper-metrics")
-STATIC = "/etc/cluster/zookeeper/zoo.cfg"  # written by role zookeeper
+OTHER_UNITS = ("cluster-zookeeper-members.path", "cluster-zookeeper-metrics")
+STATIC_CONFIG = "/etc/cluster/zookeeper/zoo.cfg"  # written by the role `zookeeper`
 FOLDER = Path("/var/lib/cluster-zookeeper")
 DATA = FOLDER / "data"
-# ZooKeeper changes this file when its members change. The unit adds the settings of the role before each start.
+# ZooKeeper rewrites this file when the membership changes. The unit adds the role's settings before each start.
 CONFIGURATION = DATA / "configuration/zoo.cfg"
 NUMBER, MEMBERS = DATA / "myid", DATA / "configuration/members"
 # While this file exists, the ensemble has never been complete, so no application has used it.
@@ -35,17 +35,17 @@ def has_data() -> bool:
 
 
 def prepare() -> None:
-    """Write zoo.cfg from the role's settings, and keep its link to the member list. This step needs root."""
+    """Write zoo.cfg from the role's settings, and keep its reference to the member list. This step needs root."""
     members = re.findall(r"^dynamicConfigFile=.*$", CONFIGURATION.read_text(encoding="utf-8"), re.MULTILINE)
-    static = Path(STATIC).read_text(encoding="utf-8")
+    static = Path(STATIC_CONFIG).read_text(encoding="utf-8")
     root = f"DigestAuthenticationProvider.superDigest={identity(ROOT, settings_of_node()['password'])}"
     write_atomically(CONFIGURATION, f"{static}{root}\n{members[-1]}\n", 0o600)
 
 
 def run(megabytes: str) -> None:
     """Replace this process with the server."""
-    words = java.command(CONFIGURATION, int(megabytes))
-    os.execv(words[0], words)
+    args = java.server_command(CONFIGURATION, int(megabytes))
+    os.execv(args[0], args)
 
 
 def start_first(number: int, members: ensemble.Members) -> None:
@@ -60,48 +60,48 @@ def write_members(data: Path, number: int, members: ensemble.Members) -> None:
     """Write this member's number and the member list to `data`, which is DATA or will be moved there."""
     (data / CONFIGURATION.relative_to(DATA)).parent.mkdir(parents=True, exist_ok=True)
     write_atomically(data / NUMBER.relative_to(DATA), f"{number}\n")
-    write_atomically(data / MEMBERS.relative_to(DATA), ensemble.text_of(members))
+    write_atomically(data / MEMBERS.relative_to(DATA), ensemble.format_members(members))
     write_atomically(data / CONFIGURATION.relative_to(DATA), f"dynamicConfigFile={MEMBERS}\n")
 
 
-def works(settings: Mapping[str, Any], node: str, seconds: float = ATTEMPT_SECONDS) -> bool:
-    """Return whether a member leads or follows, and so has a majority."""
+def has_majority(settings: Mapping[str, Any], node: str, seconds: float = ATTEMPT_SECONDS) -> bool:
+    """Return whether a member is the leader or a follower, which means that it reaches a majority."""
     try:
-        return statistics(settings, node, seconds).get("zk_server_state") in ("leader", "follower")
+        return read_statistics(settings, node, seconds).get("zk_server_state") in ("leader", "follower")
     except ZooKeeperError:
         return False
 
 
 def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_SECONDS) -> None:
-    """Wait until this node has a majority. Raises RefusedError with the last log lines."""
-    why = "ZooKeeper found no majority of its members"
-    data_unit.wait_until_votes(UNIT, lambda: works(settings, settings["node"]), seconds, why)
+    """Wait until this node reaches a majority. On failure, raises RefusedError with the last log lines."""
+    reason = "ZooKeeper did not reach a majority of its members"
+    data_unit.wait_until_voting(UNIT, lambda: has_majority(settings, settings["node"]), seconds, reason)
 
 
 def set_aside() -> str:
-    """Stop the server and rename its data. Return the new path; empty if there is no data."""
-    aside = data_unit.set_aside(UNIT, DATA)
+    """Stop the server and rename its data directory. Return the new path, or "" if there is no data."""
+    new_path = data_unit.set_aside(UNIT, DATA)
     FIRST_START.unlink(missing_ok=True)
     INCOMPLETE.unlink(missing_ok=True)
-    return aside
+    return new_path
 
 
 def retire() -> None:
     """Take ZooKeeper on this node out of service."""
-    data_unit.retire(UNIT, DATA, *OTHERS, stopped=False)
+    data_unit.retire(UNIT, DATA, *OTHER_UNITS, stopped=False)
 
 
 def own_number() -> int:
-    """Return the member number in this node's data; -1 if it has no data."""
+    """Return the member number in this node's data, or -1 if the node has no data."""
     return int(NUMBER.read_text(encoding="utf-8")) if NUMBER.exists() else -1
 
 
 def retire_if_removed() -> None:
-    """Retire this member if the other members removed it. A joining member, not yet listed, is left alone."""
+    """Retire this member if the other members removed it. A member that is still joining is left alone."""
     try:
         number = int(NUMBER.read_text(encoding="utf-8"))
-        changed = CONFIGURATION.read_text(encoding="utf-8").partition("dynamicConfigFile=")[2].split()[0]
-        members = ensemble.parsed(Path(changed).read_text(encoding="utf-8"))
+        members_file = CONFIGURATION.read_text(encoding="utf-8").partition("dynamicConfigFile=")[2].split()[0]
+        members = ensemble.parse_members(Path(members_file).read_text(encoding="utf-8"))
     except FileNotFoundError:  # the data was set aside
         return
     if number not in members and not FIRST_START.exists():
@@ -110,5 +110,5 @@ def retire_if_removed() -> None:
 
 def settings_of_node() -> dict[str, Any]:
     """Return the settings of this node."""
-    found: dict[str, Any] = read_json(SETTINGS)
-    return found
+    settings: dict[str, Any] = read_json(SETTINGS)
+    return settings

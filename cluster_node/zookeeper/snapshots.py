@@ -1,8 +1,9 @@
 """Write, test and restore snapshots of ZooKeeper. Usage: zookeeper-snapshots STEP [FOLDER [TARGET]].
 
-The steps are count, write, prove (the restore test) and put (cluster_cli/contract/snapshots.py). A snapshot
-consists of one member's files: ZooKeeper's own snapshot files, which it writes while data changes, and the
-transaction logs that make them consistent.
+The steps are `count`, `write`, `prove` (the restore test) and `put`. See cluster_cli/contract/snapshots.py.
+
+A snapshot consists of one member's snapshot files and transaction logs. ZooKeeper writes its snapshot files while
+the data is changing, so they are consistent only together with the logs.
 """
 
 import json
@@ -14,92 +15,97 @@ from typing import Any
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 from cluster_node.zookeeper import samples
 from cluster_node.zookeeper.client import ROOT, Client
-from cluster_node.zookeeper.membership import new_members
+from cluster_node.zookeeper.membership import initial_members
 from cluster_node.zookeeper.server import DATA, settings_of_node, write_members
 from cluster_node.zookeeper.temporary_server import TemporaryServer
 
-FILES, ABOUT = "version-2", "about.json"
-EPOCHS = ("acceptedEpoch", "currentEpoch")  # files with the epoch, which numbers the leader elections
-ELECTIONS = 10  # a restore adds this to the epoch, to cover elections held while the members were stopping
-SECONDS = 60.0
+DATA_SUBFOLDER, METADATA_FILE = "version-2", "about.json"
+EPOCH_FILES = ("acceptedEpoch", "currentEpoch")  # files with the epoch, which numbers the leader elections
+EPOCH_MARGIN = 10  # a restore adds this to the epoch, to cover elections held while the members were stopping
+REPLY_SECONDS = 60.0
 
 
-def here() -> Client:
-    """Return a session with this member, with all rights."""
+def connect_locally() -> Client:
+    """Connect to this member, and log in as root, which has all permissions."""
     settings = settings_of_node()
-    client = Client(settings, settings["node"], SECONDS)
+    client = Client(settings, settings["node"], REPLY_SECONDS)
     client.log_in(ROOT, settings["password"])
     return client
 
 
-def count() -> int:
+def count_keys() -> int:
     """Return the number of keys."""
-    with here() as member:
-        return samples.count(member)
+    with connect_locally() as member:
+        return samples.count_keys(member)
 
 
-def write(folder: str) -> None:
-    """Copy this member's files to a directory, with digests of sampled values that did not change meanwhile."""
-    with here() as member:
-        before = samples.sample(member, samples.some_keys(member))
-        copy = Path(folder, FILES)
+def write_snapshot(folder: str) -> None:
+    """Copy this member's files to a directory. Add digests of the sampled values that did not change meanwhile."""
+    with connect_locally() as member:
+        before = samples.sample_values(member, samples.sample_keys(member))
+        copy = Path(folder, DATA_SUBFOLDER)
         copy.mkdir()
-        names = needed([path.name for path in (DATA / FILES).iterdir()])
-        run("cp", "--sparse=always", *(f"{DATA / FILES / name}" for name in names), str(copy))
-        after = samples.sample(member, list(before))
-    about = {
-        "epoch": epoch(DATA / FILES),
+        names = required_files([path.name for path in (DATA / DATA_SUBFOLDER).iterdir()])
+        run("cp", "--sparse=always", *(f"{DATA / DATA_SUBFOLDER / name}" for name in names), str(copy))
+        after = samples.sample_values(member, list(before))
+    metadata = {
+        "epoch": highest_epoch(DATA / DATA_SUBFOLDER),
         "megabytes": settings_of_node()["memory_megabytes"],
         "values": {key: before[key] for key in before if after.get(key) == before[key]},
     }
-    Path(folder, ABOUT).write_text(json.dumps(about), encoding="utf-8")
+    Path(folder, METADATA_FILE).write_text(json.dumps(metadata), encoding="utf-8")
 
 
-def needed(names: Iterable[str]) -> list[str]:
+def required_files(names: Iterable[str]) -> list[str]:
     """Return the last two snapshot files (the last may be incomplete), and the logs since the older one."""
     files = sorted((int(name.split(".")[1], 16), name) for name in names if name.startswith(("snapshot.", "log.")))
-    kept = [file for file in files if file[1].startswith("snapshot.")][-2:]
+    snapshots = [file for file in files if file[1].startswith("snapshot.")][-2:]
     logs = [file for file in files if file[1].startswith("log.")]
-    earlier = [file for file in logs if file[0] <= kept[0][0]][-1:]
-    return [name for _, name in (*kept, *earlier, *(file for file in logs if file[0] > kept[0][0]))]
+    earlier = [file for file in logs if file[0] <= snapshots[0][0]][-1:]
+    return [name for _, name in (*snapshots, *earlier, *(file for file in logs if file[0] > snapshots[0][0]))]
 
 
-def epoch(folder: Path) -> int:
+def highest_epoch(folder: Path) -> int:
     """Return the highest epoch that the files in a directory record."""
-    found = [folder / name for name in EPOCHS]
-    return max((int(path.read_text(encoding="utf-8")) for path in found if path.exists()), default=0)
+    paths = [folder / name for name in EPOCH_FILES]
+    return max((int(path.read_text(encoding="utf-8")) for path in paths if path.exists()), default=0)
 
 
-def prove(folder: str) -> dict[str, int]:
-    """Start a server on a snapshot, and compare the sampled values. Raises RefusedError if one differs."""
-    about = read_json(f"{folder}/{ABOUT}")
-    expected = {key: tuple(row) for key, row in about["values"].items()}
-    with TemporaryServer(folder, about["megabytes"]) as server:
-        entries, found = samples.count(server), samples.sample(server, list(expected))
-    if wrong := sum(1 for key in expected if found.get(key) != expected[key]):
-        raise RefusedError(f"{wrong} values are missing in the snapshot, or differ")
-    return {"entries": entries, "compared": len(found)}
+def verify_snapshot(folder: str) -> dict[str, int]:
+    """Start a server on a snapshot, and compare the sampled values. Raises RefusedError if any value differs."""
+    metadata = read_json(f"{folder}/{METADATA_FILE}")
+    expected = {key: tuple(row) for key, row in metadata["values"].items()}
+    with TemporaryServer(folder, metadata["megabytes"]) as server:
+        entries, restored = samples.count_keys(server), samples.sample_values(server, list(expected))
+    if mismatches := sum(1 for key in expected if restored.get(key) != expected[key]):
+        raise RefusedError(f"{mismatches} values differ or are missing from the snapshot")
+    return {"entries": entries, "compared": len(restored)}
 
 
-def put(folder: str, target: str) -> None:
+def install_snapshot(folder: str, target: str) -> None:
     """Create this member's data below `target` from a snapshot. The restored members form a new ensemble.
 
-    The next leader gets a higher epoch than all earlier ones. Otherwise, clients would reject the new ensemble.
+    The next leader gets a higher epoch than all earlier leaders. Otherwise, clients would reject the new ensemble.
     """
     data = Path(f"{target}{DATA}")
-    write_members(data, *new_members(settings_of_node()))
-    shutil.move(f"{folder}/{FILES}", data)
-    last = max(read_json(f"{folder}/{ABOUT}")["epoch"], epoch(DATA / FILES))
-    for name in EPOCHS:
-        (data / FILES / name).write_text(str(last + ELECTIONS), encoding="utf-8")
+    write_members(data, *initial_members(settings_of_node()))
+    shutil.move(f"{folder}/{DATA_SUBFOLDER}", data)
+    last_epoch = max(read_json(f"{folder}/{METADATA_FILE}")["epoch"], highest_epoch(DATA / DATA_SUBFOLDER))
+    for name in EPOCH_FILES:
+        (data / DATA_SUBFOLDER / name).write_text(str(last_epoch + EPOCH_MARGIN), encoding="utf-8")
 
 
-STEPS: Mapping[str, Callable[..., Any]] = {"count": count, "write": write, "prove": prove, "put": put}
+STEPS: Mapping[str, Callable[..., Any]] = {
+    "count": count_keys,
+    "write": write_snapshot,
+    "prove": verify_snapshot,
+    "put": install_snapshot,
+}
 
 
 def main() -> None:
-    """Execute the step in the arguments."""
-    execute(__doc__, STEPS)
+    """Execute the step that the command line names."""
+    run_step(__doc__, STEPS)

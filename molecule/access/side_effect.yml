@@ -38,7 +38,7 @@
       rescue:
         - name: Check that the error says that the role did not create the account
           ansible.builtin.assert:
-            that: ansible_failed_result.msg is search('did not make')
+            that: ansible_failed_result.msg is search('did not create')
             fail_msg: "{{ ansible_failed_result.msg }}"
             quiet: true
 

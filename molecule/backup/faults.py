@@ -1,4 +1,4 @@
-"""Make backups in an S3 store on a backup node, while the store fails in different ways.
+"""Run on a backup node, and back up to an S3 store while the store fails in different ways.
 
 Every failed run must report its cause and leave no backup in the list. The next run must succeed.
 """
@@ -15,8 +15,8 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 PROGRAM = ["python3", "-B", "/usr/local/lib/cluster/backup"]
-SETTINGS, ACCESS = Path("/etc/cluster/backup.json"), Path("/etc/cluster/backup-s3.ini")
-AUTHORITY, ANOTHER = Path("/etc/cluster/backup-s3.pem"), Path("/etc/cluster/certificates/ca.pem")
+SETTINGS, CREDENTIALS = Path("/etc/cluster/backup.json"), Path("/etc/cluster/backup-s3.ini")
+AUTHORITY, OTHER_AUTHORITY = Path("/etc/cluster/backup-s3.pem"), Path("/etc/cluster/certificates/ca.pem")
 S3 = json.loads(SETTINGS.read_text())["s3"]
 STORE = urlsplit(S3["endpoint"])
 
@@ -32,19 +32,19 @@ def backup_ids() -> list[str]:
     return [backup["id"] for backup in json.loads(output)["backups"] if backup["kind"] != "binlogs"]
 
 
-def check_failure(verb: str, error: str) -> None:
+def check_failure(command: str, error: str) -> None:
     """Run a command, and check that it fails with this error and records it."""
-    result = subprocess.run([*PROGRAM, *verb.split()], capture_output=True, text=True, check=False)
+    result = subprocess.run([*PROGRAM, *command.split()], capture_output=True, text=True, check=False)
     print(result.stderr.strip())
     assert result.returncode == 1, result
     assert error in result.stderr, result
     state = json.loads(Path("/var/lib/cluster-backup/state.json").read_text())
-    assert verb == "init" or error in state["databases"]["main"]["copies"]["bad"]["why"]
+    assert command == "init" or error in state["databases"]["main"]["copies"]["bad"]["why"]
 
 
 @contextmanager
-def changed(file: Path, old: str, new: str) -> Iterator[None]:
-    """Replace a text in a file, and restore it at the end. The owner of the file stays the same."""
+def replaced_text(file: Path, old: str, new: str) -> Iterator[None]:
+    """Replace text in a file, and restore the file at the end. The owner of the file stays the same."""
     text = file.read_text()
     assert old in text, file
     file.write_text(text.replace(old, new))
@@ -66,55 +66,55 @@ def store_unreachable() -> Iterator[None]:
 
 
 @contextmanager
-def quota(count: int) -> Iterator[None]:
+def bucket_quota(max_bytes: int) -> Iterator[None]:
     """Limit the bucket to a number of bytes, and remove the limit at the end."""
-    set_quota(str(count))
+    set_quota(str(max_bytes))
     try:
         yield
     finally:
         set_quota("")
 
 
-def set_quota(count: str) -> None:
+def set_quota(max_bytes: str) -> None:
     """Set the quota through Swift's own API. It accepts the same access key as the S3 API."""
-    name, key = keys()
-    trust = ssl.create_default_context(cafile=S3["authority"])
-    connection = http.client.HTTPSConnection(STORE.hostname or "", STORE.port, context=trust)
-    connection.request("GET", "/auth/v1.0", headers={"X-Auth-User": name, "X-Auth-Key": key})
+    key_id, key = read_access_key()
+    context = ssl.create_default_context(cafile=S3["authority"])
+    connection = http.client.HTTPSConnection(STORE.hostname or "", STORE.port, context=context)
+    connection.request("GET", "/auth/v1.0", headers={"X-Auth-User": key_id, "X-Auth-Key": key})
     response = connection.getresponse()
     response.read()
     token = response.getheader("X-Auth-Token", "")
-    headers = {"X-Auth-Token": token, "X-Container-Meta-Quota-Bytes": count}
-    connection.request("POST", f"/v1/AUTH_{name.partition(':')[0]}/{S3['bucket']}", headers=headers)
+    headers = {"X-Auth-Token": token, "X-Container-Meta-Quota-Bytes": max_bytes}
+    connection.request("POST", f"/v1/AUTH_{key_id.partition(':')[0]}/{S3['bucket']}", headers=headers)
     assert connection.getresponse().status == http.client.NO_CONTENT
 
 
-def keys() -> tuple[str, str]:
+def read_access_key() -> tuple[str, str]:
     """Return the id of the access key and the secret access key."""
-    file = configparser.RawConfigParser()
-    file.read(ACCESS)
-    return file["default"]["aws_access_key_id"], file["default"]["aws_secret_access_key"]
+    parser = configparser.RawConfigParser()
+    parser.read(CREDENTIALS)
+    return parser["default"]["aws_access_key_id"], parser["default"]["aws_secret_access_key"]
 
 
 def main() -> None:
     subprocess.run(["systemctl", "stop", "cluster-backup.target"], check=True)
-    for task in ("binlogs", "full", "incremental", "prove", "verify"):  # waits for binlogs if it still runs
+    for task in ("binlogs", "full", "incremental", "prove", "verify"):  # waits if `binlogs` is still running
         run_unit(task)
     before = backup_ids()
     assert len(before) > 1, before
-    name, key = keys()
-    with changed(ACCESS, key, key[::-1]):
+    name, key = read_access_key()
+    with replaced_text(CREDENTIALS, key, key[::-1]):
         check_failure("incremental:main", "the secret access key does not belong to the access key id")
-    with changed(AUTHORITY, AUTHORITY.read_text(), ANOTHER.read_text()):
+    with replaced_text(AUTHORITY, AUTHORITY.read_text(), OTHER_AUTHORITY.read_text()):
         check_failure("incremental:main", "its certificate is not trusted")
     with store_unreachable():
         check_failure("incremental:main", "it does not answer")
-    with quota(0):
-        check_failure("incremental:main", "is full: it has a quota")
-    with changed(SETTINGS, S3["bucket"], "none"):
+    with bucket_quota(0):
+        check_failure("incremental:main", "is full: its quota is used up")
+    with replaced_text(SETTINGS, S3["bucket"], "none"):
         check_failure("full:main", "there is no bucket none")
-    with changed(SETTINGS, f"/{S3['bucket']}/m-backup", f"/{S3['bucket']}/elsewhere"):
-        check_failure("init", "where there was one: was it removed?")
+    with replaced_text(SETTINGS, f"/{S3['bucket']}/m-backup", f"/{S3['bucket']}/elsewhere"):
+        check_failure("init", "but one existed: was it removed?")
     assert backup_ids() == before
     run_unit("incremental")
     run_unit("prove")

@@ -21,9 +21,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 
-def expanded(value):
+def expand_files(value):
     """Replace each `$__file{PATH}` in a value with the stripped content of the file."""
-    return re.sub(r"\$__file\{([^}]+)\}", lambda found: Path(found[1]).read_text().strip(), value)
+    return re.sub(r"\$__file\{([^}]+)\}", lambda match: Path(match[1]).read_text().strip(), value)
 
 
 class Settings:
@@ -33,7 +33,7 @@ class Settings:
         parser = configparser.RawConfigParser(strict=True)
         parser.read_string(Path(path).read_text())
         self.options = {
-            name: {key: expanded(value) for key, value in parser.items(name)} for name in parser.sections()
+            name: {key: expand_files(value) for key, value in parser.items(name)} for name in parser.sections()
         }
         self.database = Path(self.options["paths"]["data"]) / "grafana.db"
         if not self.options["security"]["secret_key"]:
@@ -45,60 +45,60 @@ class Settings:
             self.database.write_text(json.dumps({"admin": new or self.options["security"]["admin_password"]}))
         return json.loads(self.database.read_text())["admin"]
 
-    def provisioned(self, kind):
+    def read_provisioning(self, kind):
         """Return the content of the provisioning file for data sources or dashboards."""
         return json.loads((Path(self.options["paths"]["provisioning"]) / kind / "cluster.yaml").read_text())
 
     def sources(self):
         """Return the data sources by uid."""
-        return {each["uid"]: each for each in self.provisioned("datasources")["datasources"]}
+        return {source["uid"]: source for source in self.read_provisioning("datasources")["datasources"]}
 
     def dashboards(self):
         """Return the dashboards by uid."""
-        folders = (each["options"]["path"] for each in self.provisioned("dashboards")["providers"])
-        found = (json.loads(path.read_text()) for folder in folders for path in Path(folder).glob("*.json"))
-        return {each["uid"]: each for each in found}
+        folders = (entry["options"]["path"] for entry in self.read_provisioning("dashboards")["providers"])
+        documents = (json.loads(path.read_text()) for folder in folders for path in Path(folder).glob("*.json"))
+        return {entry["uid"]: entry for entry in documents}
 
 
 def query(source, path):
     """Query a data source with the client certificate from its settings, and return the response body."""
-    texts = {name: expanded(value) for name, value in source["secureJsonData"].items()}
-    context = ssl.create_default_context(cadata=texts["tlsCACert"])
-    with tempfile.NamedTemporaryFile("w", suffix=".pem") as both:
-        both.write(texts["tlsClientKey"] + "\n" + texts["tlsClientCert"] + "\n")
-        both.flush()
-        context.load_cert_chain(both.name)
+    credentials = {name: expand_files(value) for name, value in source["secureJsonData"].items()}
+    context = ssl.create_default_context(cadata=credentials["tlsCACert"])
+    with tempfile.NamedTemporaryFile("w", suffix=".pem") as key_and_certificate:
+        key_and_certificate.write(credentials["tlsClientKey"] + "\n" + credentials["tlsClientCert"] + "\n")
+        key_and_certificate.flush()
+        context.load_cert_chain(key_and_certificate.name)
     return urllib.request.urlopen(source["url"] + path, timeout=5, context=context).read()
 
 
-class Server(BaseHTTPRequestHandler):
-    """The pages that the tests request."""
+class RequestHandler(BaseHTTPRequestHandler):
+    """Serves the API endpoints that the tests request."""
 
     settings = None
 
     def do_GET(self):
-        allowed = self.settings.password()
-        expected = "Basic " + base64.b64encode(f"admin:{allowed}".encode()).decode()
+        password = self.settings.password()
+        expected = "Basic " + base64.b64encode(f"admin:{password}".encode()).decode()
         if self.path == "/api/health":
-            self.answer(200, b'{"database": "ok", "version": "stand-in"}')
+            self.respond(200, b'{"database": "ok", "version": "stand-in"}')
         elif self.headers["Authorization"] != expected:
-            self.answer(401, b'{"message": "Unauthorized"}')
+            self.respond(401, b'{"message": "Unauthorized"}')
         else:
-            self.answer_authorized()
+            self.respond_authorized()
 
-    def answer_authorized(self):
-        """Answer a request with the correct password."""
+    def respond_authorized(self):
+        """Respond to a request that has the correct password."""
         if self.path == "/api/user":
-            self.answer(200, b'{"id": 1, "login": "admin"}')
-        elif found := re.fullmatch(r"/api/datasources/proxy/uid/([^/]+)(/api/.*)", self.path):
-            self.answer(200, query(self.settings.sources()[found[1]], found[2]))
-        elif found := re.fullmatch(r"/api/dashboards/uid/(.+)", self.path):
-            dashboard = self.settings.dashboards().get(found[1])
-            self.answer(200 if dashboard else 404, json.dumps({"dashboard": dashboard}).encode())
+            self.respond(200, b'{"id": 1, "login": "admin"}')
+        elif match := re.fullmatch(r"/api/datasources/proxy/uid/([^/]+)(/api/.*)", self.path):
+            self.respond(200, query(self.settings.sources()[match[1]], match[2]))
+        elif match := re.fullmatch(r"/api/dashboards/uid/(.+)", self.path):
+            dashboard = self.settings.dashboards().get(match[1])
+            self.respond(200 if dashboard else 404, json.dumps({"dashboard": dashboard}).encode())
         else:
-            self.answer(404, b"{}")
+            self.respond(404, b"{}")
 
-    def answer(self, status, body):
+    def respond(self, status, body):
         """Send a response."""
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
@@ -107,11 +107,11 @@ class Server(BaseHTTPRequestHandler):
 
 
 def serve(settings):
-    """Serve requests until the process ends."""
+    """Serve requests until the process exits."""
     settings.password()
     options = settings.options["server"]
-    Server.settings = settings
-    server = ThreadingHTTPServer((options["http_addr"], int(options["http_port"])), Server)
+    RequestHandler.settings = settings
+    server = ThreadingHTTPServer((options["http_addr"], int(options["http_port"])), RequestHandler)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(options["cert_file"], options["cert_key"])
     server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)

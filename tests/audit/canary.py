@@ -7,10 +7,10 @@ import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from cluster_cli.security.secrets.redact import notations
+from cluster_cli.security.secrets.redact import encoded_forms
 
 PERIOD = 0.05  # seconds between two searches
-OLD = 20  # number of searches after which a process is read less often, to save processor time
+OLD_PROCESS_AGE = 20  # number of searches after which a process is read less often, to save processor time
 LARGEST = 64 * 1024 * 1024
 # Directories that are written to by programs other than the package manager.
 WRITABLE = ("/etc", "/var", "/root", "/home", "/srv", "/opt", "/run", "/tmp", "/dev/shm", "/usr/local")
@@ -20,36 +20,40 @@ class Canaries:
     """Known secrets (canaries) that must not appear anywhere."""
 
     def __init__(self, secrets: Iterable[str]) -> None:
-        self.needles = sorted({form for text in secrets for form in notations(text)})
-        self._any = re.compile(b"|".join(re.escape(needle.encode()) for needle in self.needles))
+        self.needles = sorted({form for text in secrets for form in encoded_forms(text)})
+        self._pattern = re.compile(b"|".join(re.escape(needle.encode()) for needle in self.needles))
 
     def found_in(self, content: bytes) -> bool:
         """Return whether `content` contains one of the secrets."""
-        return self._any.search(content) is not None
+        return self._pattern.search(content) is not None
 
-    def in_files(self, *roots: Path) -> Iterator[Path]:
+    def search_files(self, *roots: Path) -> Iterator[Path]:
         """Yield the files at or below `roots` that contain a secret."""
         for root in roots:
             for path in [root] if root.is_file() else root.rglob("*"):
-                if is_plain(path) and self.found_in(path.read_bytes()):
+                if is_searchable_file(path) and self.found_in(path.read_bytes()):
                     yield path
 
-    def on_node(self, container: str) -> dict[str, str]:
+    def search_node(self, container: str) -> dict[str, str]:
         """Return the files of a lab node that contain a secret, with mode and owner such as "640 root:_chrony"."""
-        asked = "\n".join(
+        patterns = "\n".join(
             needle for needle in self.needles if "\n" not in needle
         )  # the single lines of a longer secret are already among the needles
-        found = (
-            inside(container, ["grep", "-rlaFs", "--devices=skip", "-f", "-", *WRITABLE], asked).decode().split()
+        paths = (
+            run_in_container(container, ["grep", "-rlaFs", "--devices=skip", "-f", "-", *WRITABLE], patterns)
+            .decode()
+            .split()
         )
-        return {path: inside(container, ["stat", "-c", "%a %U:%G", path]).decode().strip() for path in found}
+        return {
+            path: run_in_container(container, ["stat", "-c", "%a %U:%G", path]).decode().strip() for path in paths
+        }
 
-    def in_journal_of(self, container: str) -> bool:
+    def found_in_journal(self, container: str) -> bool:
         """Return whether the journal of a lab node contains a secret."""
-        return self.found_in(inside(container, ["journalctl", "--no-pager", "-o", "export"]))
+        return self.found_in(run_in_container(container, ["journalctl", "--no-pager", "-o", "export"]))
 
 
-def is_plain(path: Path) -> bool:
+def is_searchable_file(path: Path) -> bool:
     """Return whether a path is a regular file of less than LARGEST bytes."""
     try:
         return path.is_file() and not path.is_symlink() and path.stat().st_size < LARGEST
@@ -57,51 +61,51 @@ def is_plain(path: Path) -> bool:
         return False
 
 
-def inside(container: str, command: list[str], given: str = "") -> bytes:
-    """Return the output of a command in a lab node, with `given` as its standard input."""
-    words = ["podman", "exec", "-i", container, *command]
-    return subprocess.run(words, input=given.encode(), capture_output=True, check=False).stdout
+def run_in_container(container: str, command: list[str], stdin: str = "") -> bytes:
+    """Return the output of a command in a lab node, which reads `stdin` from standard input."""
+    argv = ["podman", "exec", "-i", container, *command]
+    return subprocess.run(argv, input=stdin.encode(), capture_output=True, check=False).stdout
 
 
-class Watch:
+class ProcessWatcher:
     """Searches the arguments and environment of all processes on this machine and in its containers.
 
-    New processes are read in every search, because they may start another program. Older ones are read once a
-    second.
+    New processes are read in every search, because they may start another program. Older processes are read once
+    a second.
 
     Attributes:
         seen: Every command line and environment that was read.
-        looks: Number of searches so far.
+        search_count: Number of searches so far.
     """
 
     def __init__(self) -> None:
         self.seen: set[bytes] = set()
-        self.looks = 0
-        self._over = threading.Event()
+        self.search_count = 0
+        self._stopped = threading.Event()
 
-    def __enter__(self) -> "Watch":
+    def __enter__(self) -> "ProcessWatcher":
         self._thread = threading.Thread(target=self._watch)
         self._thread.start()
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._over.set()
+        self._stopped.set()
         self._thread.join()
 
     def _watch(self) -> None:
         ages: dict[Path, int] = {}
-        while not self._over.is_set():
-            began = time.monotonic()
+        while not self._stopped.is_set():
+            start_time = time.monotonic()
             ages = {path: ages.get(path, 0) + 1 for path in Path("/proc").iterdir() if path.name.isdecimal()}
             for path, age in ages.items():
-                if age < OLD or age % OLD == 0:
-                    self.seen |= {shown(path / "cmdline"), shown(path / "environ")}
-            self.looks += 1
-            self._over.wait(max(0.0, PERIOD - (time.monotonic() - began)))
+                if age < OLD_PROCESS_AGE or age % OLD_PROCESS_AGE == 0:
+                    self.seen |= {read_proc_file(path / "cmdline"), read_proc_file(path / "environ")}
+            self.search_count += 1
+            self._stopped.wait(max(0.0, PERIOD - (time.monotonic() - start_time)))
 
 
-def shown(path: Path) -> bytes:
-    """Return the content of a process's file in /proc, or b"" if the process has ended."""
+def read_proc_file(path: Path) -> bytes:
+    """Return the content of a process's file in /proc, or b"" if the process has exited."""
     try:
         return path.read_bytes()
     except OSError:

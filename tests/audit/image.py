@@ -9,7 +9,7 @@ from pathlib import Path
 
 from cluster_cli.base.paths import cache_dir
 from cluster_cli.lab.apt_sources import apt_options, host_sources
-from cluster_cli.lab.recipe import DPKG_OPTIONS, SUITE
+from cluster_cli.lab.recipe import DEFAULT_SUITE, DPKG_OPTIONS
 
 PACKAGES = (
     *("systemd-sysv", "udev", "dbus", "linux-image-cloud-amd64", "kmod", "ifupdown", "iproute2", "netbase"),
@@ -17,7 +17,7 @@ PACKAGES = (
     *("auditd", "logrotate", "rsyslog", "rsyslog-relp", "python3-cryptography"),
 )
 # ifupdown manages the first interface, as after an installation of Debian.
-FINISH = r"""set -eu
+SETUP_SCRIPT = r"""set -eu
 rm -f /etc/ssh/ssh_host_*
 cat >/etc/systemd/system/host-key.service <<'UNIT'
 [Unit]
@@ -48,46 +48,46 @@ TEXT
 """
 
 
-def image(kind: str = "machine", more: Sequence[str] = (), then: str = "") -> Path:
+def ensure_image(kind: str = "machine", extra_packages: Sequence[str] = (), extra_commands: str = "") -> Path:
     """Return the directory with base.qcow2, vmlinuz, initrd.img and `key`, the SSH key.
 
     Args:
-        kind: The name of the image. A new image replaces older ones of its kind.
-        more: Additional packages to preinstall, because the machine cannot reach a package mirror.
-        then: Additional shell commands that finish the image.
+        kind: The name of the image. A new image replaces older images of the same kind.
+        extra_packages: Additional packages to preinstall, because the machine cannot reach a package mirror.
+        extra_commands: Additional shell commands that finish the image.
     """
-    packages, finish = (*PACKAGES, *more), FINISH + then
-    name = hashlib.sha256(repr((packages, finish, SUITE)).encode()).hexdigest()[:12]
-    folder = cache_dir() / f"{kind}-{name}"
+    packages, setup_script = (*PACKAGES, *extra_packages), SETUP_SCRIPT + extra_commands
+    digest = hashlib.sha256(repr((packages, setup_script, DEFAULT_SUITE)).encode()).hexdigest()[:12]
+    folder = cache_dir() / f"{kind}-{digest}"
     if not (folder / "base.qcow2").exists():
         for old in filter(Path.is_dir, cache_dir().glob(f"{kind}-*")):  # skip lock files with this prefix
             shutil.rmtree(old)
         folder.mkdir()
-        build(folder, packages, finish)
+        build(folder, packages, setup_script)
     return folder
 
 
-def build(folder: Path, packages: Sequence[str], finish: str) -> None:
+def build(folder: Path, packages: Sequence[str], setup_script: str) -> None:
     """Build the image, which takes about two minutes."""
     key, root, raw = folder / "key", folder / "root", folder / "disk.raw"
-    call("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "machine", "-f", key)
+    run_checked("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "machine", "-f", key)
     options = [f"--dpkgopt={option}" for option in DPKG_OPTIONS]
     options += [f'--aptopt={name} "{value}"' for name, value in sorted(apt_options().items())]
-    words = ["mmdebstrap", "--variant=minbase", f"--include={','.join(packages)}", *options, SUITE, root]
-    call(*words, *host_sources(SUITE))
-    call("chroot", root, "sh", "-s", key.with_suffix(".pub").read_text().strip(), stdin=finish)
+    argv = ["mmdebstrap", "--variant=minbase", f"--include={','.join(packages)}", *options, DEFAULT_SUITE, root]
+    run_checked(*argv, *host_sources(DEFAULT_SUITE))
+    run_checked("chroot", root, "sh", "-s", key.with_suffix(".pub").read_text().strip(), stdin=setup_script)
     for name in ("vmlinuz", "initrd.img"):
         shutil.copy(next((root / "boot").glob(f"{name}-*")), folder / name)
-    call("mkfs.ext4", "-q", "-F", "-d", root, raw, "2G")
-    call("qemu-img", "convert", "-O", "qcow2", raw, folder / "new.qcow2")
+    run_checked("mkfs.ext4", "-q", "-F", "-d", root, raw, "2G")
+    run_checked("qemu-img", "convert", "-O", "qcow2", raw, folder / "new.qcow2")
     shutil.rmtree(root)
     raw.unlink()
     (folder / "new.qcow2").rename(folder / "base.qcow2")
 
 
-def call(*words: str | Path, stdin: str = "") -> None:
+def run_checked(*args: str | Path, stdin: str = "") -> None:
     """Run a program that must succeed."""
     env = {**os.environ, "PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin"}
-    argv = [str(word) for word in words]
-    done = subprocess.run(argv, capture_output=True, text=True, env=env, input=stdin, check=False)
-    assert done.returncode == 0, f"{words[0]} failed: {done.stderr[-2000:]}"
+    argv = [str(arg) for arg in args]
+    result = subprocess.run(argv, capture_output=True, text=True, env=env, input=stdin, check=False)
+    assert result.returncode == 0, f"{args[0]} failed: {result.stderr[-2000:]}"

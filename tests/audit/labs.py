@@ -15,6 +15,6 @@ web: {shop: {nodes: [web1]}}
 """
 
 
-def both_engines(name: str, subnet: str) -> str:
+def both_engines_topology(name: str, subnet: str) -> str:
     """Return a topology with an haproxy and an nginx load balancer, one web server, and two time servers."""
     return f"name: {name}\nnetwork: {{subnet: {subnet}}}\n{BOTH_ENGINES}"

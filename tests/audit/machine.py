@@ -20,7 +20,7 @@ from tests.e2e.support.command import CLUSTER, Done, wait_for
 MANAGEMENT, CLUSTER_SIDE = "10.89.134.1", "10.89.124.1"
 CLONE_NEWNET = 0x40000000  # sched.h
 BOOT_SECONDS = 300
-CABLES = {"tm": "brm", "tb1": "brb", "tb2": "brb"}  # end of the cable -> switch
+CABLES = {"tm": "brm", "tb1": "brb", "tb2": "brb"}  # maps each tap device (a cable) to its bridge (a switch)
 QEMU = """qemu-system-x86_64 -M q35 -accel tcg,tb-size=128 -cpu max -smp 1 -m 512
 -nodefaults -no-user-config -display none -device virtio-rng-pci"""
 SSH_OPTIONS = (
@@ -29,8 +29,8 @@ SSH_OPTIONS = (
 )
 
 
-def missing() -> str:
-    """Return what this host lacks to run a virtual machine, or an empty string."""
+def missing_requirements() -> str:
+    """Return the unmet requirements for running a virtual machine on this host, or an empty string."""
     programs = [name for name in ("qemu-system-x86_64", "qemu-img", "mmdebstrap", "ip") if not shutil.which(name)]
     if os.geteuid() != 0:
         return "root, for a network namespace"
@@ -43,46 +43,48 @@ class Machine:
     """A machine. Its first interface (enp0s4) is for management; the others (enp0s5, enp0s6) share a switch."""
 
     def __init__(self, image: Path, folder: Path, name: str = "cluster-audit") -> None:
-        self.image, self.folder, self.space = image, folder, name
+        self.image, self.folder, self.netns = image, folder, name
         self.key = folder / "key"
         self.process: subprocess.Popen[bytes] | None = None
         shutil.copy(image / "key", self.key)
         self.disk, self.monitor = folder / "disk.qcow2", folder / "monitor"
-        run("qemu-img", "create", "-q", "-f", "qcow2", "-b", image / "base.qcow2", "-F", "qcow2", self.disk)
+        run_checked(
+            "qemu-img", "create", "-q", "-f", "qcow2", "-b", image / "base.qcow2", "-F", "qcow2", self.disk
+        )
 
-    def plug(self) -> None:
+    def create_network(self) -> None:
         """Create the switches and cables."""
-        self.unplug()
-        run("ip", "netns", "add", self.space)
-        self.inside("ip", "link", "set", "lo", "up")
+        self.remove_network()
+        run_checked("ip", "netns", "add", self.netns)
+        self.run_in_namespace("ip", "link", "set", "lo", "up")
         for bridge, address in {"brm": MANAGEMENT, "brb": CLUSTER_SIDE}.items():
-            self.inside("ip", "link", "add", bridge, "type", "bridge")
-            self.inside("ip", "address", "add", f"{address}/24", "dev", bridge)
-            self.inside("ip", "link", "set", bridge, "up")
+            self.run_in_namespace("ip", "link", "add", bridge, "type", "bridge")
+            self.run_in_namespace("ip", "address", "add", f"{address}/24", "dev", bridge)
+            self.run_in_namespace("ip", "link", "set", bridge, "up")
         for cable, bridge in CABLES.items():
-            self.inside("ip", "tuntap", "add", "dev", cable, "mode", "tap")
-            self.inside("ip", "link", "set", cable, "master", bridge, "up")
+            self.run_in_namespace("ip", "tuntap", "add", "dev", cable, "mode", "tap")
+            self.run_in_namespace("ip", "link", "set", cable, "master", bridge, "up")
 
-    def unplug(self) -> None:
+    def remove_network(self) -> None:
         """Remove the switches and cables."""
-        subprocess.run(["ip", "netns", "del", self.space], capture_output=True, check=False)
+        subprocess.run(["ip", "netns", "del", self.netns], capture_output=True, check=False)
 
     def power_on(self) -> None:
         """Boot, and wait for SSH."""
-        words = QEMU.split()
-        words += ["-kernel", self.image / "vmlinuz", "-initrd", self.image / "initrd.img"]
-        words += ["-append", "root=/dev/vda rw console=ttyS0 quiet"]
-        words += ["-drive", f"id=d0,file={self.disk},format=qcow2,if=none,cache=unsafe"]
-        words += ["-device", "virtio-blk-pci,drive=d0", "-monitor", f"unix:{self.monitor},server,nowait"]
+        argv = QEMU.split()
+        argv += ["-kernel", self.image / "vmlinuz", "-initrd", self.image / "initrd.img"]
+        argv += ["-append", "root=/dev/vda rw console=ttyS0 quiet"]
+        argv += ["-drive", f"id=d0,file={self.disk},format=qcow2,if=none,cache=unsafe"]
+        argv += ["-device", "virtio-blk-pci,drive=d0", "-monitor", f"unix:{self.monitor},server,nowait"]
         for number, cable in enumerate(CABLES):
-            words += ["-netdev", f"tap,id=n{number},ifname={cable},script=no,downscript=no"]
-            place = f"id=nic{number},addr={hex(4 + number)},mac=52:54:00:00:00:{10 + number}"
-            words += ["-device", f"virtio-net-pci,netdev=n{number},{place}"]
-        words += ["-serial", f"file:{self.folder / 'console'}"]
+            argv += ["-netdev", f"tap,id=n{number},ifname={cable},script=no,downscript=no"]
+            nic_options = f"id=nic{number},addr={hex(4 + number)},mac=52:54:00:00:00:{10 + number}"
+            argv += ["-device", f"virtio-net-pci,netdev=n{number},{nic_options}"]
+        argv += ["-serial", f"file:{self.folder / 'console'}"]
         self.process = subprocess.Popen(
-            ["ip", "netns", "exec", self.space, *map(str, words)], start_new_session=True, stdin=subprocess.DEVNULL
+            ["ip", "netns", "exec", self.netns, *map(str, argv)], start_new_session=True, stdin=subprocess.DEVNULL
         )
-        self.wait_up()
+        self.wait_for_ssh()
 
     def power_off(self) -> None:
         """Cut the power."""
@@ -100,101 +102,108 @@ class Machine:
             300,
         )
 
-    def wait_up(self) -> float:
-        """Wait until sshd answers at the management address, and return the seconds waited."""
+    def wait_for_ssh(self) -> float:
+        """Wait until sshd responds at the management address, and return the seconds waited."""
         return wait_for(
-            "sshd to answer at the management address",
-            lambda: self.greets("10.89.134.31"),
+            "sshd to respond at the management address",
+            lambda: self.ssh_responds("10.89.134.31"),
             BOOT_SECONDS,
             every=0.5,
         )
 
-    def cable(self, number: int, plugged: bool) -> None:
+    def set_cable(self, number: int, plugged: bool) -> None:
         """Connect or disconnect cable 0, 1 or 2."""
-        with socket.socket(socket.AF_UNIX) as link:
-            link.connect(str(self.monitor))
-            link.recv(4096)
-            link.sendall(f"set_link nic{number} {'on' if plugged else 'off'}\n".encode())
+        with socket.socket(socket.AF_UNIX) as connection:
+            connection.connect(str(self.monitor))
+            connection.recv(4096)
+            connection.sendall(f"set_link nic{number} {'on' if plugged else 'off'}\n".encode())
             time.sleep(0.2)  # the next prompt of the monitor shows that the command has finished
-            link.recv(4096)
+            connection.recv(4096)
 
-    def greets(self, address: str, source: str = "", seconds: float = 2) -> bool:
-        """Return whether sshd answers at `address` to a client in the switches' namespace, bound to `source`."""
+    def ssh_responds(self, address: str, source: str = "", seconds: float = 2) -> bool:
+        """Return whether sshd responds at `address`. The client binds to `source` in the switches' namespace."""
         with self.namespace():
             try:
-                with socket.create_connection((address, 22), seconds, (source, 0) if source else None) as link:
-                    link.settimeout(seconds * 5)
-                    return link.recv(4) == b"SSH-"
+                with socket.create_connection(
+                    (address, 22), seconds, (source, 0) if source else None
+                ) as connection:
+                    connection.settimeout(seconds * 5)
+                    return connection.recv(4) == b"SSH-"
             except OSError:
                 return False
 
     def ssh(self, command: str, check: bool = True) -> str:
         """Run a command in the machine as root."""
-        words = [word for option in SSH_OPTIONS for word in ("-o", option)]
-        done = self.inside("ssh", *words, "-i", self.key, "root@10.89.134.31", command, check=check, seconds=120)
-        return done.stdout.strip()
+        options = [arg for option in SSH_OPTIONS for arg in ("-o", option)]
+        result = self.run_in_namespace(
+            "ssh", *options, "-i", self.key, "root@10.89.134.31", command, check=check, seconds=120
+        )
+        return result.stdout.strip()
 
-    def cluster(self, *words: str | Path, seconds: float = 900) -> Done:
+    def cluster(self, *args: str | Path, seconds: float = 900) -> Done:
         """Run `cluster WORDS...` from the management network."""
-        began = time.monotonic()
-        done = self.inside(CLUSTER, *words, check=False, seconds=seconds)
-        return Done(done.returncode, done.stdout, done.stderr, time.monotonic() - began)
+        start_time = time.monotonic()
+        result = self.run_in_namespace(CLUSTER, *args, check=False, seconds=seconds)
+        return Done(result.returncode, result.stdout, result.stderr, time.monotonic() - start_time)
 
-    def inside(
-        self, *words: str | Path, check: bool = True, seconds: float = 60
+    def run_in_namespace(
+        self, *args: str | Path, check: bool = True, seconds: float = 60
     ) -> "subprocess.CompletedProcess[str]":
         """Run a program in the namespace of the switches."""
-        call = ["ip", "netns", "exec", self.space, *map(str, words)]
-        done = subprocess.run(
-            call,
+        argv = ["ip", "netns", "exec", self.netns, *map(str, args)]
+        result = subprocess.run(
+            argv,
             capture_output=True,
             text=True,
             timeout=seconds,
             check=False,
-            env=slow(),
+            env=long_timeout_env(),
             stdin=subprocess.DEVNULL,
         )
-        assert not check or done.returncode == 0, done
-        return done
+        assert not check or result.returncode == 0, result
+        return result
 
     @contextmanager
     def namespace(self) -> Iterator[None]:
         """Create the sockets of this thread in the namespace of the switches."""
         libc = ctypes.CDLL(None, use_errno=True)
-        with Path("/run/netns", self.space).open() as there, Path("/proc/thread-self/ns/net").open() as here:
-            assert libc.setns(there.fileno(), CLONE_NEWNET) == 0, os.strerror(ctypes.get_errno())
+        with (
+            Path("/run/netns", self.netns).open() as target_netns,
+            Path("/proc/thread-self/ns/net").open() as original_netns,
+        ):
+            assert libc.setns(target_netns.fileno(), CLONE_NEWNET) == 0, os.strerror(ctypes.get_errno())
             try:
                 yield
             finally:
-                libc.setns(here.fileno(), CLONE_NEWNET)
+                libc.setns(original_netns.fileno(), CLONE_NEWNET)
 
 
 @contextmanager
-def booted(image: Callable[[], Path], folder: Path, name: str) -> Iterator[Machine]:
-    """Run a machine, and remove it at the end. If this host cannot run one, skip the test, or fail it in CI.
+def booted_machine(build_image: Callable[[], Path], folder: Path, name: str) -> Iterator[Machine]:
+    """Run a machine, and remove it at the end. If this host cannot run it, skip the test, or fail it in CI.
 
     Args:
-        image: A function that builds the image, and returns its directory.
+        build_image: A function that builds the image, and returns its directory.
     """
-    if lacks := missing():
-        assert os.environ.get("CI") != "true", f"this needs {lacks}"
-        pytest.skip(f"this needs {lacks}")
-    machine = Machine(image(), folder, name)
-    machine.plug()
+    if unmet := missing_requirements():
+        assert os.environ.get("CI") != "true", f"this needs {unmet}"
+        pytest.skip(f"this needs {unmet}")
+    machine = Machine(build_image(), folder, name)
+    machine.create_network()
     try:
         machine.power_on()
         yield machine
     finally:
         machine.power_off()
-        machine.unplug()
+        machine.remove_network()
 
 
-def slow() -> dict[str, str]:
+def long_timeout_env() -> dict[str, str]:
     """Return the environment with a longer timeout, because an emulated machine is slow."""
     return {**os.environ, "ANSIBLE_TIMEOUT": "90"}
 
 
-def run(*words: str | Path) -> None:
+def run_checked(*args: str | Path) -> None:
     """Run a program that must succeed."""
-    done = subprocess.run([str(word) for word in words], capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done
+    result = subprocess.run([str(arg) for arg in args], capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result

@@ -8,55 +8,55 @@ from contextlib import contextmanager
 
 ETH_P_ALL, ETH_P_8021Q, ETH_P_ARP = 0x0003, 0x8100, 0x0806
 SOL_PACKET, PACKET_AUXDATA = 263, 8  # linux/if_packet.h
-TAG_IS_THERE = 1 << 4  # TP_STATUS_VLAN_VALID
+VLAN_TAG_VALID = 1 << 4  # TP_STATUS_VLAN_VALID
 AUXDATA = struct.Struct("IIIHHHH")  # struct tpacket_auxdata
 REQUEST, REPLY = 1, 2
 
 
-def asked_over_vlan(interface: str, tag: int, target: str, source: str, seconds: float = 5) -> str:
-    """Send an ARP request for `target` in a VLAN, and return the MAC address that answers, or ""."""
-    with wire(interface) as link:
-        own = link.getsockname()[
+def resolve_over_vlan(interface: str, tag: int, target: str, source: str, seconds: float = 5) -> str:
+    """Send an ARP request for `target` in a VLAN, and return the MAC address that replies, or ""."""
+    with raw_socket(interface) as sock:
+        own_mac = sock.getsockname()[
             4
         ]  # use the interface's own MAC address; the bridge would not deliver a reply to any other address
-        question = struct.pack("!HHBBH", 1, 0x0800, 6, 4, REQUEST) + own + socket.inet_aton(source)
-        question += bytes(6) + socket.inet_aton(target)
-        header = b"\xff" * 6 + own + struct.pack("!HHH", ETH_P_8021Q, tag, ETH_P_ARP)
-        link.send(header + question)
-        for seen, kind, payload in frames(link, seconds):
-            answer = kind == ETH_P_ARP and struct.unpack("!H", payload[6:8])[0] == REPLY
-            if answer and seen == tag and payload[14:18] == socket.inet_aton(target):
+        request = struct.pack("!HHBBH", 1, 0x0800, 6, 4, REQUEST) + own_mac + socket.inet_aton(source)
+        request += bytes(6) + socket.inet_aton(target)
+        header = b"\xff" * 6 + own_mac + struct.pack("!HHH", ETH_P_8021Q, tag, ETH_P_ARP)
+        sock.send(header + request)
+        for frame_tag, ether_type, payload in read_frames(sock, seconds):
+            is_reply = ether_type == ETH_P_ARP and struct.unpack("!H", payload[6:8])[0] == REPLY
+            if is_reply and frame_tag == tag and payload[14:18] == socket.inet_aton(target):
                 return payload[8:14].hex(":")
     return ""
 
 
 @contextmanager
-def wire(interface: str) -> Iterator[socket.socket]:
-    """Open a socket that receives all frames of an interface with their tags."""
-    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(ETH_P_ALL)) as link:
-        link.bind((interface, ETH_P_ALL))
-        link.setsockopt(SOL_PACKET, PACKET_AUXDATA, 1)
-        yield link
+def raw_socket(interface: str) -> Iterator[socket.socket]:
+    """Open a raw socket that receives all frames of an interface with their VLAN tags."""
+    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(ETH_P_ALL)) as sock:
+        sock.bind((interface, ETH_P_ALL))
+        sock.setsockopt(SOL_PACKET, PACKET_AUXDATA, 1)
+        yield sock
 
 
-def frames(link: socket.socket, seconds: float) -> Iterator[tuple[int, int, bytes]]:
+def read_frames(sock: socket.socket, seconds: float) -> Iterator[tuple[int, int, bytes]]:
     """Yield (VLAN id or 0, EtherType, payload) of every frame until the time limit.
 
     If the kernel has stripped the tag from a frame, the VLAN id comes from the auxiliary data.
     """
     deadline = time.monotonic() + seconds
-    while (left := deadline - time.monotonic()) > 0:
-        link.settimeout(left)
+    while (remaining := deadline - time.monotonic()) > 0:
+        sock.settimeout(remaining)
         try:
-            frame, auxiliary, _, _ = link.recvmsg(2048, socket.CMSG_SPACE(AUXDATA.size))
+            frame, auxiliary, _, _ = sock.recvmsg(2048, socket.CMSG_SPACE(AUXDATA.size))
         except TimeoutError:
             return
-        tag, kind, payload = 0, struct.unpack("!H", frame[12:14])[0], frame[14:]
-        if kind == ETH_P_8021Q:
-            tag, kind = struct.unpack("!HH", payload[:4])
+        tag, ether_type, payload = 0, struct.unpack("!H", frame[12:14])[0], frame[14:]
+        if ether_type == ETH_P_8021Q:
+            tag, ether_type = struct.unpack("!HH", payload[:4])
             payload = payload[4:]
-        for level, what, data in auxiliary:
+        for level, message_type, data in auxiliary:
             status, *_, tci, _ = AUXDATA.unpack(data[: AUXDATA.size])
-            if (level, what) == (SOL_PACKET, PACKET_AUXDATA) and status & TAG_IS_THERE:
+            if (level, message_type) == (SOL_PACKET, PACKET_AUXDATA) and status & VLAN_TAG_VALID:
                 tag = tci & 0x0FFF
-        yield tag & 0x0FFF, kind, payload
+        yield tag & 0x0FFF, ether_type, payload

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.audit.image import image
-from tests.audit.machine import Machine, missing
+from tests.audit.image import ensure_image
+from tests.audit.machine import Machine, missing_requirements
 from tests.e2e.support.command import CHECKOUT, wait_for
 
 RULES = CHECKOUT / "roles/audit/files/cluster.rules"
-PLACE = "/etc/audit/rules.d/50-cluster.rules"
-PERSON = """
+RULES_PATH = "/etc/audit/rules.d/50-cluster.rules"
+CREATE_SUDO_USER = """
 useradd --create-home --shell /bin/bash person
 install -d -m 700 -o person /home/person/.ssh
 install -m 600 -o person /root/.ssh/authorized_keys /home/person/.ssh/
@@ -24,31 +24,31 @@ mkdir -p /etc/cluster /var/lib/cluster
 @pytest.fixture(scope="module")
 def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     """Run a machine with an account that may use sudo."""
-    if lacks := missing():
-        assert os.environ.get("CI") != "true", f"the test machine cannot start without {lacks}"
-        pytest.skip(f"this needs {lacks}")
-    found = Machine(image(), tmp_path_factory.mktemp("kernel"), "cluster-kernel")
-    found.plug()
+    if unmet := missing_requirements():
+        assert os.environ.get("CI") != "true", f"the test machine cannot start without {unmet}"
+        pytest.skip(f"this needs {unmet}")
+    vm = Machine(ensure_image(), tmp_path_factory.mktemp("kernel"), "cluster-kernel")
+    vm.create_network()
     try:
-        found.power_on()
-        found.ssh(PERSON)
-        yield found
-        found.power_off()
+        vm.power_on()
+        vm.ssh(CREATE_SUDO_USER)
+        yield vm
+        vm.power_off()
     finally:
-        found.unplug()
+        vm.remove_network()
 
 
-def recorded(machine: Machine, key: str) -> str:
+def audit_records(machine: Machine, key: str) -> str:
     """Return the kernel's audit records that are tagged with `key`."""
     return machine.ssh(f"ausearch --input-logs -k {key} -i 2>/dev/null", check=False)
 
 
 def test_the_rules_load(machine: Machine) -> None:
     text = base64.b64encode(RULES.read_bytes()).decode()
-    machine.ssh(f"echo {text} | base64 -d > {PLACE}; augenrules --load")
+    machine.ssh(f"echo {text} | base64 -d > {RULES_PATH}; augenrules --load")
     loaded = machine.ssh("auditctl -l").splitlines()
-    written = [line for line in RULES.read_text().splitlines() if line.startswith(("-a", "-w"))]
-    assert len(loaded) == len(written), loaded
+    declared = [line for line in RULES.read_text().splitlines() if line.startswith(("-a", "-w"))]
+    assert len(loaded) == len(declared), loaded
     assert "No change" in machine.ssh("augenrules --load 2>&1"), (
         "the second `augenrules --load` did not report that the rules are unchanged"
     )
@@ -62,12 +62,12 @@ def test_root_commands_are_recorded_with_the_login_name(machine: Machine) -> Non
     machine.ssh(f"{as_person} sudo -n touch /etc/cluster/by-person")
     wait_for(
         "the audit record of the command that was run with sudo",
-        lambda: "by-person" in recorded(machine, "people-as-root"),
+        lambda: "by-person" in audit_records(machine, "people-as-root"),
         30,
         every=1,
     )
-    assert "auid=person" in recorded(machine, "people-as-root")
-    assert "by-person" in recorded(machine, "cluster")
+    assert "auid=person" in audit_records(machine, "people-as-root")
+    assert "by-person" in audit_records(machine, "cluster")
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_change_is_recorded(machine: Machine, key: str, command: str) -> None:
     machine.ssh(command)
     wait_for(
         f"an audit record with the key {key}",
-        lambda: recorded(machine, key).count("type=SYSCALL") > 0,
+        lambda: audit_records(machine, key).count("type=SYSCALL") > 0,
         30,
         every=1,
     )

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from tests.e2e.conftest import Stack, running
+from tests.e2e.conftest import Stack, running_lab
 from tests.e2e.support.command import cluster
 
-VERSION = "6.3.1"
-SECONDS = 300
+SSLYZE_VERSION = "6.3.1"
+TIMEOUT = 300
 LAB = """\
 name: audit-tls
 provider: podman
@@ -35,79 +35,82 @@ load_balancers:
 web: {shop: {nodes: [web1]}}
 """
 ADDRESSES = {"haproxy": "10.89.69.11", "nginx": "10.89.69.12"}
-INTERMEDIATE, MODERN = (443, 9443), (8443,)
-OLD = ("ssl_2_0", "ssl_3_0", "tls_1_0", "tls_1_1")
+INTERMEDIATE_PORTS, MODERN_PORTS = (443, 9443), (8443,)
+OBSOLETE_PROTOCOLS = ("ssl_2_0", "ssl_3_0", "tls_1_0", "tls_1_1")
 
 
 @pytest.fixture(scope="module")
 def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     folder = tmp_path_factory.mktemp("tls")
-    with running(folder, LAB) as found:
+    with running_lab(folder, LAB) as lab:
         (folder / "root.pem").write_text(cluster("certs", "authority", "-C", folder).out)
-        yield found
+        yield lab
 
 
 @pytest.fixture(scope="module")
 def sslyze() -> Path:
     """Install sslyze in a separate environment, because it needs an older version of `cryptography`."""
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    folder = cache / "cluster" / f"sslyze-{VERSION}"
+    folder = cache / "cluster" / f"sslyze-{SSLYZE_VERSION}"
     program = folder / "bin" / "sslyze"
     if not program.exists():
-        subprocess.run([sys.executable, "-m", "venv", "--clear", folder], check=True, timeout=SECONDS)
-        words = [folder / "bin" / "pip", "install", "--quiet", f"sslyze=={VERSION}"]
-        subprocess.run(words, check=True, timeout=SECONDS)
+        subprocess.run([sys.executable, "-m", "venv", "--clear", folder], check=True, timeout=TIMEOUT)
+        argv = [folder / "bin" / "pip", "install", "--quiet", f"sslyze=={SSLYZE_VERSION}"]
+        subprocess.run(argv, check=True, timeout=TIMEOUT)
     return program
 
 
 def scan(sslyze: Path, stack: Stack, profile: str, address: str, port: int) -> tuple[dict[str, Any], str]:
     """Return the report about an endpoint, as data and as text."""
     report = stack.folder / f"sslyze-{address}-{port}.json"
-    words = [sslyze, f"--mozilla_config={profile}", "--certinfo_ca_file", stack.folder / "root.pem"]
-    words += ["--compression", "--reneg", "--heartbleed", "--json_out", report, f"{address}:{port}"]
-    done = subprocess.run(words, capture_output=True, text=True, timeout=SECONDS, check=False)
-    verdict = done.stdout[done.stdout.index("COMPLIANCE") :] if "COMPLIANCE" in done.stdout else done.stdout
+    argv = [sslyze, f"--mozilla_config={profile}", "--certinfo_ca_file", stack.folder / "root.pem"]
+    argv += ["--compression", "--reneg", "--heartbleed", "--json_out", report, f"{address}:{port}"]
+    process = subprocess.run(argv, capture_output=True, text=True, timeout=TIMEOUT, check=False)
+    verdict = (
+        process.stdout[process.stdout.index("COMPLIANCE") :] if "COMPLIANCE" in process.stdout else process.stdout
+    )
     (result,) = json.loads(report.read_text())["server_scan_results"]
     return result["scan_result"], verdict
 
 
-@pytest.mark.parametrize("port", [*INTERMEDIATE, *MODERN])
+@pytest.mark.parametrize("port", [*INTERMEDIATE_PORTS, *MODERN_PORTS])
 @pytest.mark.parametrize("engine", ADDRESSES)
 def test_no_weak_protocol_or_cipher(stack: Stack, sslyze: Path, engine: str, port: int) -> None:
-    profile = "modern" if port in MODERN else "intermediate"
-    found, verdict = scan(sslyze, stack, profile, ADDRESSES[engine], port)
-    ciphers = {version: accepted(found, version) for version in (*OLD, "tls_1_2", "tls_1_3")}
-    print(
-        f"sslyze {VERSION}, {engine} on port {port}, Mozilla {profile}: {verdict.strip().splitlines()[-1].strip()}"
-    )
+    profile = "modern" if port in MODERN_PORTS else "intermediate"
+    report, verdict = scan(sslyze, stack, profile, ADDRESSES[engine], port)
+    ciphers = {
+        version: accepted_ciphers(report, version) for version in (*OBSOLETE_PROTOCOLS, "tls_1_2", "tls_1_3")
+    }
+    last_line = verdict.strip().splitlines()[-1].strip()
+    print(f"sslyze {SSLYZE_VERSION}, {engine} on port {port}, Mozilla {profile}: {last_line}")
     for version in ("tls_1_2", "tls_1_3"):
         print(f"  {version}: {' '.join(ciphers[version]) or 'none'}")
-    assert not any(ciphers[version] for version in OLD)
+    assert not any(ciphers[version] for version in OBSOLETE_PROTOCOLS)
     assert ciphers["tls_1_3"]
-    assert bool(ciphers["tls_1_2"]) is (port in INTERMEDIATE)
+    assert bool(ciphers["tls_1_2"]) is (port in INTERMEDIATE_PORTS)
     assert all("ECDHE" in name and ("GCM" in name or "CHACHA20" in name) for name in ciphers["tls_1_2"])
-    assert not found["tls_compression"]["result"]["supports_compression"]
-    assert not found["heartbleed"]["result"]["is_vulnerable_to_heartbleed"]
-    if port in INTERMEDIATE:
-        assert found["session_renegotiation"]["result"]["supports_secure_renegotiation"]
-    assert not found["session_renegotiation"]["result"]["is_vulnerable_to_client_renegotiation_dos"]
+    assert not report["tls_compression"]["result"]["supports_compression"]
+    assert not report["heartbleed"]["result"]["is_vulnerable_to_heartbleed"]
+    if port in INTERMEDIATE_PORTS:
+        assert report["session_renegotiation"]["result"]["supports_secure_renegotiation"]
+    assert not report["session_renegotiation"]["result"]["is_vulnerable_to_client_renegotiation_dos"]
     assert ": OK" in verdict or "Compliant" in verdict, verdict
 
 
 @pytest.mark.parametrize("engine", ADDRESSES)
 def test_the_scanner_trusts_the_chain(stack: Stack, sslyze: Path, engine: str) -> None:
-    found, _ = scan(sslyze, stack, "intermediate", ADDRESSES[engine], 443)
-    (deployment,) = found["certificate_info"]["result"]["certificate_deployments"]
+    report, _ = scan(sslyze, stack, "intermediate", ADDRESSES[engine], 443)
+    (deployment,) = report["certificate_info"]["result"]["certificate_deployments"]
     assert deployment["received_chain_has_valid_order"]
     assert not deployment["received_chain_contains_anchor_certificate"]
-    believed = {
+    trusted_by_store = {
         Path(row["trust_store"]["path"]).name: row["was_validation_successful"]
         for row in deployment["path_validation_results"]
     }
-    assert believed["root.pem"]
+    assert trusted_by_store["root.pem"]
 
 
-def accepted(found: dict[str, Any], version: str) -> list[str]:
+def accepted_ciphers(report: dict[str, Any], version: str) -> list[str]:
     """Return the cipher suites that a server accepts in one version of the protocol."""
-    rows = found[f"{version}_cipher_suites"]["result"]["accepted_cipher_suites"]
+    rows = report[f"{version}_cipher_suites"]["result"]["accepted_cipher_suites"]
     return [row["cipher_suite"]["name"] for row in rows]

@@ -7,7 +7,7 @@ packages, accounts, files and units that it installed. The time to create the co
 differences remain:
 
 - Only `cluster up` and `ansible-playbook` check the configuration, change redundant nodes one at a time, and wait
-  until services answer. Only `cluster up` verifies the nodes.
+  until services respond. Only `cluster up` verifies the nodes.
 - The shell script does everything again in each run, and restarts all services.
 """
 
@@ -19,7 +19,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from statistics import median
 
-from tests.bench.content import Content, read
+from tests.bench.content import Content, read_contents
 from tests.bench.lab import new_nodes, write_topology
 from tests.bench.tools import TOOLS, Cluster, Shell, Tool
 from tests.bench.usage import Usage, measure
@@ -37,7 +37,7 @@ def measure_tool(tool: Tool, contents: dict[int, Sequence[Content]]) -> Iterator
     """Set up new nodes with a tool, and yield each kind of run with its resource use.
 
     Args:
-        contents: What the nodes should have, keyed by the weight of web1. The first tool's runs fill this in.
+        contents: The content to install, keyed by the weight of web1. The first tool's runs fill this in.
     """
     for with_packages, runs in SERIES.items():
         with new_nodes(tool.folder, with_packages=with_packages) as hosts:
@@ -48,7 +48,7 @@ def measure_tool(tool: Tool, contents: dict[int, Sequence[Content]]) -> Iterator
                 print(f"{tool.name}, {kind}: {usage}", flush=True)
                 yield kind, usage
                 if weight not in contents:
-                    contents[weight] = read(tool.folder)
+                    contents[weight] = read_contents(tool.folder)
 
 
 def format_table(usages: Usages, tools: Sequence[type[Tool]]) -> Iterator[str]:
@@ -60,36 +60,40 @@ def format_table(usages: Usages, tools: Sequence[type[Tool]]) -> Iterator[str]:
             wall, own = (format_cell(usages, kind, tool, key) for key in ("wall", "own"))
             yield f"  {tool.name:18}{wall:>16}{own:>18}"
     yield "Processor time includes the nodes. The ratio to the shell script is in brackets."
-    if any(usage.busy for found in usages.values() for usage in found):
+    if any(usage.busy for samples in usages.values() for usage in samples):
         yield "The machine was busy: other programs used more than a tenth of the processors."
 
 
 def format_cell(usages: Usages, kind: str, tool: type[Tool], key: str) -> str:
-    """Return the median of a value, and its ratio to that of the shell script; "-" if it was not measured."""
-    own, shell = (
-        [getattr(each, key) for each in usages.get((kind, name), ())] for name in (tool.name, Shell.name)
+    """Return the median of a value and its ratio to the shell script's median, or "-" if it was not measured."""
+    tool_values, shell_values = (
+        [getattr(usage, key) for usage in usages.get((kind, name), ())] for name in (tool.name, Shell.name)
     )
-    return f"{median(own):.1f} s ({median(own) / median(shell):.2f})" if own and shell else "-"
+    return (
+        f"{median(tool_values):.1f} s ({median(tool_values) / median(shell_values):.2f})"
+        if tool_values and shell_values
+        else "-"
+    )
 
 
 def select_tools(names: Sequence[str]) -> list[type[Tool]]:
     """Return the named tools, or all if there are no names. `cluster up` and the shell script always run."""
-    known = [tool.name.split()[0] for tool in TOOLS]
-    if unknown := sorted(set(names) - set(known)):
-        sys.exit(f"unknown tool {unknown[0]}; choose from {', '.join(known)}")
+    available = [tool.name.split()[0] for tool in TOOLS]
+    if unknown := sorted(set(names) - set(available)):
+        sys.exit(f"unknown tool {unknown[0]}; choose from {', '.join(available)}")
     return [
         tool
-        for tool, name in zip(TOOLS, known, strict=True)
-        if name in (names or known) or tool in (Cluster, Shell)
+        for tool, name in zip(TOOLS, available, strict=True)
+        if name in (names or available) or tool in (Cluster, Shell)
     ]
 
 
 def main(rounds: int, tools: list[type[Tool]]) -> None:
     """Measure the tools `rounds` times. Print the result, even after an error or Ctrl-C."""
     usages = defaultdict(list)
-    with tempfile.TemporaryDirectory(prefix="cluster-bench-") as place:
-        os.environ |= {"XDG_STATE_HOME": f"{place}/state", "XDG_CONFIG_HOME": f"{place}/config"}
-        folder = Path(place) / "bench"
+    with tempfile.TemporaryDirectory(prefix="cluster-bench-") as temp_dir:
+        os.environ |= {"XDG_STATE_HOME": f"{temp_dir}/state", "XDG_CONFIG_HOME": f"{temp_dir}/config"}
+        folder = Path(temp_dir) / "bench"
         folder.mkdir()
         contents: dict[int, Sequence[Content]] = {}
         try:

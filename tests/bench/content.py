@@ -11,8 +11,8 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 
-# ledger.json on a node lists what the roles changed.
-LIST = """
+# ledger.json on a node lists the changes that the roles made.
+LIST_CHANGES = """
 import json, os, pwd
 ledger, before = (json.load(open(f"/var/lib/cluster/{name}.json")) for name in ("ledger", "before"))
 written = ledger["created"] + ledger["replaced"]
@@ -35,24 +35,24 @@ class Content:
     archive: str
 
 
-def run(host: Host, script: str, given: str = "") -> str:
+def run_script(host: Host, script: str, stdin: str = "") -> str:
     """Run a shell script on a node as root and return its output. Raises RuntimeError if it fails."""
-    answer = ssh.run(host, script, stdin=given, timeout=300)
-    if answer.rc != 0:
-        raise RuntimeError(f"{host.name}: {(answer.err or answer.out)[-2000:]}")
-    return answer.out
+    result = ssh.run(host, script, stdin=stdin, timeout=300)
+    if result.rc != 0:
+        raise RuntimeError(f"{host.name}: {(result.err or result.out)[-2000:]}")
+    return result.out
 
 
-def read(folder: Path) -> list[Content]:
+def read_contents(folder: Path) -> list[Content]:
     """Return the content of all nodes of a cluster that is up."""
 
-    def one(host: Host) -> Content:
-        found = json.loads(run(host, "python3 -", LIST))
-        archive = run(host, "tar -c --null -T - | base64", "\0".join(found["files"]))
+    def read_node(host: Host) -> Content:
+        changes = json.loads(run_script(host, "python3 -", LIST_CHANGES))
+        archive = run_script(host, "tar -c --null -T - | base64", "\0".join(changes["files"]))
         packages = tuple(host.vars["base_packages"])
-        return Content(host, packages, tuple(found["accounts"]), tuple(found["units"]), archive)
+        return Content(host, packages, tuple(changes["accounts"]), tuple(changes["units"]), archive)
 
-    return list(ssh.on_all(Workspace.open(folder).inventory.hosts, one).values())
+    return list(ssh.on_all(Workspace.open(folder).inventory.hosts, read_node).values())
 
 
 def unpack(content: Content, folder: Path) -> list[dict[str, str]]:

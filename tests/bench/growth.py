@@ -13,7 +13,7 @@ from pathlib import Path
 from statistics import median
 
 from cluster_cli.render.workspace import Workspace
-from tests.bench.tools import BIN, call
+from tests.bench.tools import BIN, run_checked
 from tests.bench.usage import measure
 
 TOPOLOGY = """name: growth
@@ -34,31 +34,31 @@ ROUNDS = 3
 COMMANDS = ("plan", "up --no-verify", "up")
 
 
-def rows(folder: Path, nodes: int) -> Iterator[str]:
+def measure_size(folder: Path, nodes: int) -> Iterator[str]:
     """Bring the lab to this number of nodes, and yield the median times of runs without changes."""
     (folder / "topology.yml").write_text(TOPOLOGY.replace("LAST", f"{nodes - BALANCERS:02}"))
-    call(BIN / "cluster", "up", folder, "--yes")
+    run_checked(BIN / "cluster", "up", folder, "--yes")
     hosts = Workspace.open(folder).inventory.hosts
     for command in COMMANDS:
-        run = partial(call, BIN / "cluster", *command.split(), folder)
+        run = partial(run_checked, BIN / "cluster", *command.split(), folder)
         usages = [measure(hosts, run) for _ in range(ROUNDS)]
-        wall, own = median(each.wall for each in usages), median(each.own for each in usages)
-        busy = "  busy machine" if any(each.busy for each in usages) else ""
-        yield f"{nodes:5}  {command:14} {wall:6.1f} s {own:7.1f} s {own / nodes:6.2f} s{busy}"
+        wall, cpu_time = median(usage.wall for usage in usages), median(usage.own for usage in usages)
+        busy = "  busy machine" if any(usage.busy for usage in usages) else ""
+        yield f"{nodes:5}  {command:14} {wall:6.1f} s {cpu_time:7.1f} s {cpu_time / nodes:6.2f} s{busy}"
 
 
 def main(sizes: Sequence[int]) -> None:
     """Print a table for all sizes, and remove the lab."""
-    with tempfile.TemporaryDirectory(prefix="cluster-growth-") as place:
-        os.environ |= {"XDG_STATE_HOME": f"{place}/state", "XDG_CONFIG_HOME": f"{place}/config"}
-        folder = Path(place) / "growth"
+    with tempfile.TemporaryDirectory(prefix="cluster-growth-") as temp_dir:
+        os.environ |= {"XDG_STATE_HOME": f"{temp_dir}/state", "XDG_CONFIG_HOME": f"{temp_dir}/config"}
+        folder = Path(temp_dir) / "growth"
         folder.mkdir()
         print(f"nodes  {'command':14} {'time':>8} processor per node", flush=True)
         try:
             for nodes in sorted(sizes):
-                print(*rows(folder, nodes), sep="\n", flush=True)
+                print(*measure_size(folder, nodes), sep="\n", flush=True)
         finally:
-            call(BIN / "cluster", "down", folder, "--yes")
+            run_checked(BIN / "cluster", "down", folder, "--yes")
 
 
 if __name__ == "__main__":

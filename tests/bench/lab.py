@@ -8,15 +8,15 @@ from pathlib import Path
 import yaml
 
 from cluster_cli.contract.host import Host
-from cluster_cli.lab.recipe import COMMON, SERVERS
+from cluster_cli.lab.recipe import COMMON_PACKAGES, SERVER_PACKAGES
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
-from tests.bench.content import run
-from tests.bench.tools import BIN, call
+from tests.bench.content import run_script
+from tests.bench.tools import BIN, run_checked
 from tests.paths import ROOT
 
 # The packages that the node image has in addition to a minimal server. The SSH server needs openssh-client.
-EXTRA_PACKAGES = sorted({*COMMON, *SERVERS} - {"openssh-client"})
+EXTRA_PACKAGES = sorted({*COMMON_PACKAGES, *SERVER_PACKAGES} - {"openssh-client"})
 PURGE = f"""set -e
 export DEBIAN_FRONTEND=noninteractive
 apt-get purge -yq --autoremove -o APT::AutoRemove::RecommendsImportant=false \\
@@ -41,11 +41,11 @@ def new_nodes(folder: Path, *, with_packages: bool) -> Iterator[Sequence[Host]]:
         with_packages: If false, the nodes lack the packages of all services, as newly installed machines do.
     """
     write_topology(folder, 1)
-    call(BIN / "cluster", "up", folder, "--yes", "--only", "lab")
+    run_checked(BIN / "cluster", "up", folder, "--yes", "--only", "lab")
     try:
         hosts = Workspace.open(folder).inventory.hosts
         if not with_packages:
-            ssh.on_all(hosts, lambda host: run(host, PURGE))
+            ssh.on_all(hosts, lambda host: run_script(host, PURGE))
         yield hosts
     finally:
-        call(BIN / "cluster", "down", folder, "--yes")
+        run_checked(BIN / "cluster", "down", folder, "--yes")

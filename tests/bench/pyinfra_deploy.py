@@ -14,14 +14,16 @@ for account in node["accounts"]:
 written = {row["dest"]: files.put(**row) for row in node["files"]}
 
 
-def changed(word: str) -> Callable[[], bool]:
-    """Return a condition: whether a file with this word in its path was changed."""
-    found = [result for path, result in written.items() if word in path]
-    return lambda: any(result.did_change() for result in found)
+def if_changed(fragment: str) -> Callable[[], bool]:
+    """Return a function that tells whether a file with `fragment` in its path was changed."""
+    matching = [result for path, result in written.items() if fragment in path]
+    return lambda: any(result.did_change() for result in matching)
 
 
-server.shell(commands=["sysctl --system || true"], _if=changed("/sysctl.d/"))  # containers cannot set all of them
-systemd.daemon_reload(_if=changed("/systemd/"))
+server.shell(
+    commands=["sysctl --system || true"], _if=if_changed("/sysctl.d/")
+)  # containers cannot set all of them
+systemd.daemon_reload(_if=if_changed("/systemd/"))
 for unit in node["units"]:
     systemd.service(service=unit, running=True, enabled=True)
-    systemd.service(service=unit, restarted=True, _if=changed(f"/{unit.split('.')[0]}"))
+    systemd.service(service=unit, restarted=True, _if=if_changed(f"/{unit.split('.')[0]}"))

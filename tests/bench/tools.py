@@ -11,7 +11,7 @@ from pathlib import Path
 
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from tests.bench.content import Content, run, unpack
+from tests.bench.content import Content, run_script, unpack
 from tests.paths import ROOT
 
 BIN = Path(sys.executable).parent
@@ -27,13 +27,13 @@ systemctl restart {units}
 """
 
 
-def call(*words: str | Path, cwd: Path = ROOT) -> None:
+def run_checked(*args: str | Path, cwd: Path = ROOT) -> None:
     """Run a command with all ANSIBLE_* variables unset. Raises RuntimeError if it fails."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    command = list(map(str, words))
-    done = subprocess.run(command, cwd=cwd, env=environment, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise RuntimeError(f"{shlex.join(command)}: {(done.stdout + done.stderr)[-3000:]}")
+    command = list(map(str, args))
+    result = subprocess.run(command, cwd=cwd, env=environment, capture_output=True, text=True, check=False)
+    if result.returncode != 0:
+        raise RuntimeError(f"{shlex.join(command)}: {(result.stdout + result.stderr)[-3000:]}")
 
 
 class Tool:
@@ -45,7 +45,7 @@ class Tool:
         self.folder = folder
 
     def prepare(self, contents: Sequence[Content]) -> None:
-        """Write what the tool needs to install `contents` on the nodes. This is not measured."""
+        """Write the files that the tool needs to install `contents` on the nodes. This is not measured."""
 
     def apply(self) -> None:
         """Set up the nodes."""
@@ -58,16 +58,16 @@ class Shell(Tool):
     name = "shell script"
 
     def prepare(self, contents: Sequence[Content]) -> None:
-        self.contents = {each.host.name: each for each in contents}
+        self.contents = {content.host.name: content for content in contents}
 
     def apply(self) -> None:
-        ssh.on_all((each.host for each in self.contents.values()), self.set_up)
+        ssh.on_all((content.host for content in self.contents.values()), self.set_up)
 
     def set_up(self, host: Host) -> None:
         """Run the script on a node."""
         content = self.contents[host.name]
         lists = {name: shlex.join(getattr(content, name)) for name in ("packages", "accounts", "units")}
-        run(host, SCRIPT.format(**lists), content.archive)
+        run_script(host, SCRIPT.format(**lists), content.archive)
 
 
 class Pyinfra(Tool):
@@ -76,29 +76,31 @@ class Pyinfra(Tool):
     name = "pyinfra"
 
     def apply(self) -> None:
-        call(ROOT / ".venv-bench/bin/pyinfra", "-y", "inventory.py", "deploy.py", cwd=self.folder / "pyinfra")
+        run_checked(
+            ROOT / ".venv-bench/bin/pyinfra", "-y", "inventory.py", "deploy.py", cwd=self.folder / "pyinfra"
+        )
 
     def prepare(self, contents: Sequence[Content]) -> None:
         shutil.rmtree(self.folder / "pyinfra", ignore_errors=True)
-        nodes = [(each.host.vars["ansible_host"], self.data(each)) for each in contents]
+        nodes = [(content.host.vars["ansible_host"], self.data(content)) for content in contents]
         (self.folder / "pyinfra/inventory.py").write_text(f"nodes = {nodes!r}\n")
         shutil.copy(Path(__file__).with_name("pyinfra_deploy.py"), self.folder / "pyinfra/deploy.py")
 
     def data(self, content: Content) -> dict[str, object]:
         """Write the content of a node, and return its data for the inventory."""
-        place = self.folder / "pyinfra" / content.host.name
-        files = unpack(content, place / "files")
-        wanted = {"packages": content.packages, "accounts": content.accounts, "units": content.units}
-        (place / "content.json").write_text(json.dumps({**wanted, "files": files}))
-        known = content.host.vars
-        options = dict(word.split("=", 1) for word in known["ansible_ssh_common_args"].split() if "=" in word)
+        node_dir = self.folder / "pyinfra" / content.host.name
+        files = unpack(content, node_dir / "files")
+        lists = {"packages": content.packages, "accounts": content.accounts, "units": content.units}
+        (node_dir / "content.json").write_text(json.dumps({**lists, "files": files}))
+        host_vars = content.host.vars
+        options = dict(word.split("=", 1) for word in host_vars["ansible_ssh_common_args"].split() if "=" in word)
         return {
-            "ssh_user": known["ansible_user"],
-            "ssh_key": known["ansible_ssh_private_key_file"],
+            "ssh_user": host_vars["ansible_user"],
+            "ssh_key": host_vars["ansible_ssh_private_key_file"],
             "ssh_known_hosts_file": options["UserKnownHostsFile"],
             "ssh_strict_host_key_checking": "yes",
             "ssh_allow_agent": False,
-            "content": str(place / "content.json"),
+            "content": str(node_dir / "content.json"),
             "_sudo": True,
         }
 
@@ -109,7 +111,7 @@ class Playbook(Tool):
     name = "ansible-playbook"
 
     def apply(self) -> None:
-        call(BIN / "ansible-playbook", "-i", self.folder / "topology.yml", "playbooks/site.yml")
+        run_checked(BIN / "ansible-playbook", "-i", self.folder / "topology.yml", "playbooks/site.yml")
 
 
 class Cluster(Tool):
@@ -118,7 +120,7 @@ class Cluster(Tool):
     name = "cluster up"
 
     def apply(self) -> None:
-        call(BIN / "cluster", "up", self.folder, "--yes")
+        run_checked(BIN / "cluster", "up", self.folder, "--yes")
 
 
-TOOLS = (Cluster, Shell, Pyinfra, Playbook)  # the others install what the first one has installed
+TOOLS = (Cluster, Shell, Pyinfra, Playbook)  # Cluster is first, because the others copy its result

@@ -11,7 +11,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 TICKS = os.sysconf("SC_CLK_TCK")
-# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). PID 1 accounts for exited ones.
+# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). PID 1 includes exited processes.
 NODE_TICKS = (
     "cat /proc/[0-9]*/stat | awk '{ sub(/.*\\) /, \"\"); sum += $12 + $13 + $14 + $15 } END { print sum }'"
 )
@@ -40,20 +40,20 @@ class Usage:
 def measure(hosts: Iterable[Host], work: Callable[[], None]) -> Usage:
     """Call `work`, which changes `hosts`, and return the time that it used."""
     hosts = tuple(hosts)
-    before, machine, began = own_seconds(hosts), machine_seconds(), monotonic()
+    before, machine, start_time = tool_cpu_seconds(hosts), machine_cpu_seconds(), monotonic()
     work()
-    wall, machine = monotonic() - began, machine_seconds() - machine
-    return Usage(wall, own_seconds(hosts) - before, machine)
+    wall, machine = monotonic() - start_time, machine_cpu_seconds() - machine
+    return Usage(wall, tool_cpu_seconds(hosts) - before, machine)
 
 
-def own_seconds(hosts: Iterable[Host]) -> float:
-    """Return the processor time of the ended children of this process, and of all processes on the nodes."""
-    here = getrusage(RUSAGE_CHILDREN)
+def tool_cpu_seconds(hosts: Iterable[Host]) -> float:
+    """Return the processor time of the exited children of this process, and of all processes on the nodes."""
+    local_usage = getrusage(RUSAGE_CHILDREN)
     nodes = ssh.on_all(hosts, lambda host: float(ssh.run(host, NODE_TICKS).out) / TICKS)
-    return here.ru_utime + here.ru_stime + sum(nodes.values())
+    return local_usage.ru_utime + local_usage.ru_stime + sum(nodes.values())
 
 
-def machine_seconds() -> float:
+def machine_cpu_seconds() -> float:
     """Return the time in which the processors of this machine were not idle (proc_stat(5))."""
     user, nice, system, _idle, _iowait, *others = Path("/proc/stat").read_text().splitlines()[0].split()[1:9]
     return sum(map(int, (user, nice, system, *others))) / TICKS

@@ -6,53 +6,54 @@ All defects of a group are planted at once, except those that would hide others.
 Each defect names a test, and only those tests run.
 Groups with nodes create the same labs as `make test`, so do not run the two commands at the same time.
 
-Exit codes: 0 all defects were caught, 1 one was not, 2 there is no such group.
+Exit codes: 0 if all defects were caught, 1 if a defect was missed, 2 if there is no such group.
 """
 
 import sys
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 
-from tests.defects.checkout import copied
+from tests.defects.checkout import temporary_checkout
 from tests.defects.defect import Defect
 from tests.defects.defects import DEFECTS
-from tests.defects.execution import outcomes
+from tests.defects.execution import run_tests
 
 
-def main(wanted: str) -> int:
-    """Plant the defects of the groups that begin with `wanted`."""
-    chosen = [defect for defect in DEFECTS if defect.group.startswith(wanted)]
-    if not chosen:
-        print(f"there is no group {wanted}; there are {', '.join(sorted({each.group for each in DEFECTS}))}")
+def main(prefix: str) -> int:
+    """Plant the defects of the groups whose names begin with `prefix`."""
+    selected = [defect for defect in DEFECTS if defect.group.startswith(prefix)]
+    if not selected:
+        print(f"there is no group {prefix}; there are {', '.join(sorted({defect.group for defect in DEFECTS}))}")
         return 2
-    missed = [line for run in runs(chosen) for line in not_caught(run)]
-    print(f"\n{len(chosen) - len(missed)} of {len(chosen)} defects were caught", *missed, sep="\n")
+    missed = [line for batch in split_into_batches(selected) for line in find_missed_defects(batch)]
+    print(f"\n{len(selected) - len(missed)} of {len(selected)} defects were caught", *missed, sep="\n")
     return 1 if missed else 0
 
 
-def runs(defects: Iterable[Defect]) -> list[list[Defect]]:
+def split_into_batches(defects: Iterable[Defect]) -> list[list[Defect]]:
     """Split the defects into batches. The defects of a batch are planted together."""
-    found: defaultdict[object, list[Defect]] = defaultdict(list)
+    batches: defaultdict[object, list[Defect]] = defaultdict(list)
     for defect in defects:
-        found[defect if defect.alone else defect.group].append(defect)
-    return list(found.values())
+        batches[defect if defect.alone else defect.group].append(defect)
+    return list(batches.values())
 
 
-def not_caught(defects: Sequence[Defect]) -> list[str]:
+def find_missed_defects(defects: Sequence[Defect]) -> list[str]:
     """Plant defects of one group, run their tests, and return a line for each defect that was not caught.
 
-    Only a failed test catches a defect. A test that did not start says nothing about it.
+    Only a failed test catches a defect. A test that did not start proves nothing.
     """
     group = defects[0].group
     print(f"\n=== {group}: {len(defects)} defects", flush=True)
-    with copied() as checkout:
+    with temporary_checkout() as checkout:
         for defect in defects:
             checkout.plant(defect)
-        found = outcomes(checkout, group, [defect.test for defect in defects])
+        results = run_tests(checkout, group, [defect.test for defect in defects])
     return [
-        f"not caught: {each.promise} ({group}, {each.test}: {' and '.join(sorted(found[each.test])) or 'not run'})"
-        for each in defects
-        if "failure" not in found[each.test]
+        f"not caught: {defect.promise} "
+        f"({group}, {defect.test}: {' and '.join(sorted(results[defect.test])) or 'not run'})"
+        for defect in defects
+        if "failure" not in results[defect.test]
     ]
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from tests.defects.defect import Defect
 from tests.paths import ROOT
 
-LISTED = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+LIST_FILES = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
 
 
 @dataclass(frozen=True)
@@ -26,15 +26,15 @@ class Checkout:
         path = self.folder / defect.file
         path.write_text(path.read_text().replace(defect.old, defect.new))
 
-    def run(self, words: Sequence[str], more: Mapping[str, str]) -> int:
-        """Run a program of the virtual environment with `more` environment variables, and return its exit code.
+    def run(self, argv: Sequence[str], extra_env: Mapping[str, str]) -> int:
+        """Run a program of the virtual environment with the variables in `extra_env`, and return its exit code.
 
         The virtual environment points to the original checkout. PYTHONPATH takes precedence, so the program and
         all its child processes import this copy. After Ctrl-C, the program gets time to remove its nodes.
         """
-        tools = f"{self.folder}/.venv/bin:{os.environ['PATH']}"
-        environment = {**os.environ, "PATH": tools, "PYTHONPATH": str(self.folder), **more}
-        process = subprocess.Popen(words, cwd=self.folder, env=environment, stdin=subprocess.DEVNULL)
+        search_path = f"{self.folder}/.venv/bin:{os.environ['PATH']}"
+        environment = {**os.environ, "PATH": search_path, "PYTHONPATH": str(self.folder), **extra_env}
+        process = subprocess.Popen(argv, cwd=self.folder, env=environment, stdin=subprocess.DEVNULL)
         try:
             return process.wait()
         except KeyboardInterrupt:
@@ -43,12 +43,12 @@ class Checkout:
 
 
 @contextmanager
-def copied() -> Iterator[Checkout]:
+def temporary_checkout() -> Iterator[Checkout]:
     """Copy the checkout to a temporary directory, including uncommitted changes."""
-    files = subprocess.run(LISTED, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split("\0")
+    files = subprocess.run(LIST_FILES, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split("\0")
     with tempfile.TemporaryDirectory(prefix="defects-", ignore_cleanup_errors=True) as name:
         folder = Path(name)
-        for file in filter(os.path.lexists, (ROOT / each for each in files if each)):
+        for file in filter(os.path.lexists, (ROOT / path for path in files if path)):
             target = folder / file.relative_to(ROOT)
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(file, target, follow_symlinks=False)

@@ -7,13 +7,13 @@ from shlex import join
 from xml.etree import ElementTree
 
 from tests.defects.checkout import Checkout
-from tests.defects.groups import files_of
+from tests.defects.groups import group_files
 from tests.paths import ROOT
 
 MOLECULE = ("molecule", "-c", ".config/molecule/config.yml")
 
 
-def outcomes(checkout: Checkout, group: str, tests: Sequence[str]) -> Mapping[str, set[str]]:
+def run_tests(checkout: Checkout, group: str, tests: Sequence[str]) -> Mapping[str, set[str]]:
     """Run tests of a group, and return their outcomes by name: passed, failure, error, skipped."""
     results = checkout.folder / "results.xml"
     options = [f"--junitxml={results}", "-k", " or ".join(tests)]
@@ -21,9 +21,9 @@ def outcomes(checkout: Checkout, group: str, tests: Sequence[str]) -> Mapping[st
     if kind == "molecule":
         run_scenario(checkout, name, options)
     else:
-        files = [str(file.relative_to(ROOT)) for file in files_of(group)]
+        files = [str(file.relative_to(ROOT)) for file in group_files(group)]
         checkout.run(["pytest", "-v", "--tb=short", *options, *files], {})
-    return read(results)
+    return read_outcomes(results)
 
 
 def run_scenario(checkout: Checkout, name: str, options: Sequence[str]) -> None:
@@ -36,10 +36,10 @@ def run_scenario(checkout: Checkout, name: str, options: Sequence[str]) -> None:
         checkout.run([*MOLECULE, "destroy", "-s", name], state)
 
 
-def read(results: Path) -> Mapping[str, set[str]]:
-    """Return the outcomes in a JUnit file by test function; none if there is no file."""
-    found: defaultdict[str, set[str]] = defaultdict(set)
+def read_outcomes(results: Path) -> Mapping[str, set[str]]:
+    """Return the outcomes in a JUnit file by test function. The result is empty if the file does not exist."""
+    outcomes_by_test: defaultdict[str, set[str]] = defaultdict(set)
     for case in ElementTree.parse(results).iter("testcase") if results.exists() else ():
         kinds = {child.tag for child in case} & {"failure", "error", "skipped"}
-        found[case.get("name", "").partition("[")[0]] |= kinds or {"passed"}
-    return found
+        outcomes_by_test[case.get("name", "").partition("[")[0]] |= kinds or {"passed"}
+    return outcomes_by_test

@@ -10,11 +10,11 @@ from types import ModuleType
 
 from tests.paths import ROOT
 
-DRILL = "only_in_drills"
+DRILL_DECORATOR = "only_in_drills"
 
 
 @cache
-def script(name: str) -> ModuleType:
+def load_script(name: str) -> ModuleType:
     """Return a program in scripts/ as a module."""
     if str(ROOT / "scripts") not in sys.path:
         sys.path.append(str(ROOT / "scripts"))
@@ -26,34 +26,34 @@ def script(name: str) -> ModuleType:
     return module
 
 
-def files_of(group: str) -> list[Path]:
-    """Return the files with the tests of a group; none if `make test` does not run it."""
+def group_files(group: str) -> list[Path]:
+    """Return the test files of a group, or an empty list if `make test` does not run the group."""
     kind, name = group.split(" ", 1)
     if kind == "unit":
         return [ROOT / name] if name.startswith(("tests/unit/", "tests/golden/")) else []
     if kind == "e2e":
-        files = script("e2e").groups_and_modules().get(name, [])
-        return [Path(file) for file in files] if files and script("e2e").has_tests(files) else []
+        files = load_script("e2e").groups_and_modules().get(name, [])
+        return [Path(file) for file in files] if files and load_script("e2e").has_tests(files) else []
     if name not in scenarios():
         return []
     tests, faults = ROOT / "tests/testinfra", ROOT / "molecule" / name / "side_effect.yml"
-    of_several_roles = script("molecule").IMPORTED.search(faults.read_text())
-    return sorted((tests if of_several_roles else tests / name).rglob("test_*.py"))
+    covers_several_roles = load_script("molecule").IMPORTED.search(faults.read_text())
+    return sorted((tests if covers_several_roles else tests / name).rglob("test_*.py"))
 
 
 def scenarios() -> set[str]:
     """Return the molecule scenarios that `make test` runs."""
-    molecule = script("molecule")
+    molecule = load_script("molecule")
     return (
         set(molecule.scenarios()) - molecule.tested_in_another() - molecule.SECOND_ENGINE - molecule.ONLY_FOR_LABS
     )
 
 
-def functions_in(file: Path) -> set[str]:
+def list_test_functions(file: Path) -> set[str]:
     """Return the names of the test functions in a file, except those that run only in `make drill`."""
-    functions = (each for each in ast.parse(file.read_text()).body if isinstance(each, ast.FunctionDef))
+    functions = (node for node in ast.parse(file.read_text()).body if isinstance(node, ast.FunctionDef))
     return {
-        each.name
-        for each in functions
-        if each.name.startswith("test_") and DRILL not in map(ast.unparse, each.decorator_list)
+        node.name
+        for node in functions
+        if node.name.startswith("test_") and DRILL_DECORATOR not in map(ast.unparse, node.decorator_list)
     }

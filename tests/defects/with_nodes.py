@@ -62,7 +62,7 @@ WITH_NODES = (
         "test_killing_the_writers_node_loses_nothing",
     ),
     Defect(
-        "The first failure stops a change of redundant nodes.",
+        "A rolling change of redundant nodes stops at the first failure.",
         f"{PLUGINS}/action/service_config.py",
         'if failed := messages.senders("failed"):\n                self._call(',
         'if failed := messages.senders("never"):\n                self._call(',
@@ -70,7 +70,7 @@ WITH_NODES = (
         "test_a_failed_reload_stops_the_run_without_effect_on_clients",
     ),
     Defect(
-        "`down` removes the packages that were installed.",
+        "`down` removes the packages that `up` installed.",
         f"{PLUGINS}/modules/undo.py",
         'purge(module, installed, changes["configured"])',
         "purge(module, [], [])",
@@ -105,7 +105,7 @@ WITH_NODES = (
     Defect(
         "A restore ends at the requested position.",
         "cluster_node/backup/restore.py",
-        "goal=chosen.goal",
+        "goal=plan.goal",
         'goal=""',
         "e2e backup",
         "test_a_position_during_writes_is_restored_exactly",

@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING
 import pytest
 
 from cluster_cli.lab.lab import Lab
-from cluster_cli.lab.workspace_lab import lab_of
+from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.render.workspace import Workspace
 
 from .support import small_lab
 from .support.command import CHECKOUT, Done, cluster, wait_for
-from .support.lean import lean, with_slow_vrrp
-from .support.peek import AWAY, Peek
+from .support.lean import with_slow_vrrp, without_hardening
+from .support.peek import NODE_DOWN, NodeExecutor
 
 if TYPE_CHECKING:
     from .support.alert_receiver import Receiver
@@ -38,11 +38,11 @@ class Stack:
     @cached_property
     def lab(self) -> Lab:
         """The containers of the lab. A changed topology has no effect on them."""
-        return lab_of(self.workspace)
+        return open_lab(self.workspace)
 
     @cached_property
-    def peek(self) -> Peek:
-        return Peek(self.lab)
+    def peek(self) -> NodeExecutor:
+        return NodeExecutor(self.lab)
 
     def status(self) -> dict:  # type: ignore[type-arg]
         return cluster("status", self.folder, "-o", "json").json
@@ -66,24 +66,24 @@ class Stack:
 
     def on(self, node: str, command: str, seconds: float = 60) -> str:
         """Run a command as root on a node, without SSH."""
-        words = ["sh", "-c", command]
-        done = self.peek.run(node, words, seconds)
-        if done.returncode == AWAY:
-            done = self.lab.exec(node, words, timeout=seconds)
-        assert done.returncode == 0, done
-        return str(done.stdout)
+        argv = ["sh", "-c", command]
+        result = self.peek.run(node, argv, seconds)
+        if result.returncode == NODE_DOWN:
+            result = self.lab.exec(node, argv, timeout=seconds)
+        assert result.returncode == 0, result
+        return str(result.stdout)
 
 
 # Directory of labs that stay up after the tests, so that the next run can reuse them. For debugging, not for CI.
-KEPT = os.environ.get("CLUSTER_LABS")
-FAILURE_CHARACTERS = 4000  # how much of a failure is printed
+KEPT_LABS_DIR = os.environ.get("CLUSTER_LABS")
+FAILURE_CHARACTERS = 4000  # maximum number of characters to print for a failure
 LOCKED = 75  # exit code while another run is active
 
 
 @pytest.fixture(scope="session", autouse=True)
 def own_places(tmp_path_factory: pytest.TempPathFactory) -> None:
     """Separate the state, secrets and sockets of the tests from those of the user."""
-    root = Path(KEPT) / "xdg" if KEPT else tmp_path_factory.mktemp("xdg")
+    root = Path(KEPT_LABS_DIR) / "xdg" if KEPT_LABS_DIR else tmp_path_factory.mktemp("xdg")
     for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME"):
         os.environ[name] = str(root / name.lower())
     os.environ.pop("CLUSTER_TOPOLOGY", None)
@@ -95,11 +95,11 @@ def pytest_runtest_logreport(report: pytest.TestReport) -> None:
         print(f"\n{report.longreprtext[-FAILURE_CHARACTERS:]}\n", flush=True)
 
 
-UP: list[Path] = []  # the labs of this session
+ACTIVE_LABS: list[Path] = []  # the labs of this session
 
 
-def remove(folder: Path) -> None:
-    """Remove a lab. If an interrupted run still holds its lock, wait for that run to end."""
+def remove_lab(folder: Path) -> None:
+    """Remove a lab. If an interrupted run still holds its lock, wait for that run to exit."""
     wait_for(
         "the interrupted run to release the lock of the lab",
         lambda: cluster("down", folder, "--yes").code != LOCKED,
@@ -108,49 +108,49 @@ def remove(folder: Path) -> None:
     )
 
 
-def make_room() -> None:
+def remove_earlier_labs() -> None:
     """Remove the labs of earlier modules, because memory and inotify instances suffice for only a few labs."""
-    while UP:
-        remove(UP.pop())
+    while ACTIVE_LABS:
+        remove_lab(ACTIVE_LABS.pop())
 
 
 def bring_up(folder: Path, text: str, *options: str) -> Done:
     """Write a topology and run `up`, after removing the remains of an aborted test."""
-    if not KEPT:
-        make_room()
-        UP.append(folder)
+    if not KEPT_LABS_DIR:
+        remove_earlier_labs()
+        ACTIVE_LABS.append(folder)
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(text)
-    if not KEPT:
-        remove(folder)
+    if not KEPT_LABS_DIR:
+        remove_lab(folder)
     return cluster("up", folder, "-o", "json", *options, timeout=1200)
 
 
-def kept(folder: Path, text: str) -> Done | None:
-    """Return the status of a lab from an earlier run if it is healthy and has this topology, or None."""
+def reusable_lab_status(folder: Path, text: str) -> Done | None:
+    """Return the status of an earlier run's lab if it is healthy and has this topology. Otherwise, return None."""
     path = folder / "topology.yml"
-    if not KEPT or not path.exists() or path.read_text() != text:
+    if not KEPT_LABS_DIR or not path.exists() or path.read_text() != text:
         return None
-    done = cluster("status", folder, "-o", "json")
-    return done if done.code == 0 else None
+    result = cluster("status", folder, "-o", "json")
+    return result if result.code == 0 else None
 
 
-def place(folder: Path) -> Path:
-    """Return the directory of a lab: the given one, or one in CLUSTER_LABS."""
-    return Path(KEPT) / folder.name if KEPT else folder
+def lab_folder(folder: Path) -> Path:
+    """Return the directory of a lab: `folder`, or a directory of that name in CLUSTER_LABS if it is set."""
+    return Path(KEPT_LABS_DIR) / folder.name if KEPT_LABS_DIR else folder
 
 
 @contextmanager
-def running(folder: Path, text: str, *options: str) -> Iterator[Stack]:
+def running_lab(folder: Path, text: str, *options: str) -> Iterator[Stack]:
     """Run a lab with this topology, and remove it at the end. `options` are passed to `cluster up`."""
-    folder = place(folder)
+    folder = lab_folder(folder)
     try:
-        done = kept(folder, text) or bring_up(folder, text, *options)
-        assert done.code == 0, done
-        yield Stack(folder, done)
+        result = reusable_lab_status(folder, text) or bring_up(folder, text, *options)
+        assert result.code == 0, result
+        yield Stack(folder, result)
     finally:
-        if not KEPT:
-            remove(folder)
+        if not KEPT_LABS_DIR:
+            remove_lab(folder)
 
 
 @pytest.fixture(scope="session")
@@ -159,31 +159,31 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     folder = tmp_path_factory.mktemp("e2e")
     text = (CHECKOUT / "inventories/lab/topology.yml").read_text()
     text = text.replace("name: lab", "name: e2e").replace("10.89.40.", "10.89.60.")
-    with running(folder, text) as found:
-        print(json.dumps(found.first.json["stages"]))
-        yield found
+    with running_lab(folder, text) as running_stack:
+        print(json.dumps(running_stack.first.json["stages"]))
+        yield running_stack
 
 
 @pytest.fixture(scope="session")
 def four_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Return a lab with two load balancers and two web servers, for tests that run `up` many times."""
-    text = lean((Path(__file__).parent / "support/four_nodes.yml").read_text())
-    with running(tmp_path_factory.mktemp("changes"), with_slow_vrrp(text), "--no-verify") as found:
-        yield found
+    text = without_hardening((Path(__file__).parent / "support/four_nodes.yml").read_text())
+    with running_lab(tmp_path_factory.mktemp("changes"), with_slow_vrrp(text), "--no-verify") as running_stack:
+        yield running_stack
 
 
 @pytest.fixture(scope="session")
 def keys(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a directory with the SSH keys of the operators of the small lab."""
-    return small_lab.create_keys(place(tmp_path_factory.mktemp("keys")))
+    return small_lab.create_keys(lab_folder(tmp_path_factory.mktemp("keys")))
 
 
 @pytest.fixture(scope="session")
 def lab(tmp_path_factory: pytest.TempPathFactory, keys: Path) -> Iterator[Stack]:
     """Return the three-node lab that is shared by the tests of operators, logs and the firewall."""
     text = with_slow_vrrp(small_lab.topology(keys))
-    with running(tmp_path_factory.mktemp("small"), text, "--no-verify") as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("small"), text, "--no-verify") as running_stack:
+        yield running_stack
 
 
 @pytest.fixture(scope="module")
@@ -191,6 +191,6 @@ def receiver() -> Iterator["Receiver"]:
     """Return a receiver of alerts that listens on this machine."""
     from .support.alert_receiver import Receiver  # imported here to avoid a circular import
 
-    found = Receiver()
-    with found.listening():
-        yield found
+    alert_receiver = Receiver()
+    with alert_receiver.listening():
+        yield alert_receiver

@@ -30,39 +30,41 @@ SSH = """Host {name}
 RELOAD_SECONDS = 1.2  # a connection during a reload may need a TCP retransmission, a second later
 
 
-def address_of(found: Machines, text: str) -> str:
+def fill_in_addresses(hosts: Machines, text: str) -> str:
     """Return `text` with its placeholders replaced by the addresses of the machines."""
-    for number, address in enumerate(found.addresses.values(), 1):
+    for number, address in enumerate(hosts.addresses.values(), 1):
         text = text.replace(f"NODE{number}", address)
-    return text.replace("APP", found.addresses.get("app1", "")).replace("SHARED", str(found.subnet[SHARED]))
+    return text.replace("APP", hosts.addresses.get("app1", "")).replace("SHARED", str(hosts.subnet[SHARED]))
 
 
-def prepare(found: Machines, set_up: SetUp) -> None:
+def prepare(hosts: Machines, set_up: SetUp) -> None:
     """Install the packages, and write the configurations."""
 
     def install(name: str) -> None:
-        done = found.run(name, machines.install(set_up.packages[name]))
-        assert done.returncode == 0, done
+        result = hosts.run(name, machines.install_command(set_up.packages[name]))
+        assert result.returncode == 0, result
 
     with ThreadPoolExecutor() as pool:
         list(pool.map(install, set_up.packages))
     for name, command in set_up.commands.items():
-        done = found.run(name, address_of(found, command))
-        assert done.returncode == 0, done
+        result = hosts.run(name, fill_in_addresses(hosts, command))
+        assert result.returncode == 0, result
 
 
-def starts(found: Machines, set_up: SetUp) -> dict[str, str]:
+def start_times(hosts: Machines, set_up: SetUp) -> dict[str, str]:
     """Return when the services of each machine were started."""
     show = "systemctl show --property=Id,ActiveEnterTimestampMonotonic"
-    return {name: str(found.run(name, f"{show} {' '.join(units)}").stdout) for name, units in set_up.units.items()}
+    return {name: str(hosts.run(name, f"{show} {' '.join(units)}").stdout) for name, units in set_up.units.items()}
 
 
 def write_row(address: str, timeout: float) -> tuple[int, str]:
-    """Write a row over a new connection without TLS, and return the status of a successful request."""
+    """Write a row over a new connection without TLS. Return status 200, as a successful web request does."""
     account = {"user": "shop", "password": "shop", "database": "shop", "ssl_disabled": True}
     try:
-        with pymysql.connect(host=address, connect_timeout=min(timeout, 1), autocommit=True, **account) as opened:
-            opened.cursor().execute("INSERT INTO orders (text) VALUES ('one')")
+        with pymysql.connect(
+            host=address, connect_timeout=min(timeout, 1), autocommit=True, **account
+        ) as connection:
+            connection.cursor().execute("INSERT INTO orders (text) VALUES ('one')")
     except pymysql.MySQLError as error:
         raise OSError(str(error)) from error
     return 200, ""
@@ -73,56 +75,56 @@ def in_use(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[Mac
     """Return machines whose services are already configured and running."""
     set_up = SET_UPS[request.param]
     releases = dict.fromkeys(set_up.packages, "trixie") | set_up.releases
-    with machines.running("adopt-e2e", SUBNET, releases, tmp_path / "key") as found:
-        prepare(found, set_up)
-        yield found, set_up
+    with machines.running("adopt-e2e", SUBNET, releases, tmp_path / "key") as hosts:
+        prepare(hosts, set_up)
+        yield hosts, set_up
 
 
-def take_over(found: Machines, set_up: SetUp, folder: Path, *options: str) -> None:
+def take_over(hosts: Machines, set_up: SetUp, folder: Path, *options: str) -> None:
     """Take the machines over while clients send requests, and check that a second run changes nothing.
 
     Args:
         options: Further options for `cluster up`.
     """
     (config := folder / "ssh_config").write_text(
-        "".join(SSH.format(name=name, address=each, key=found.key) for name, each in found.addresses.items())
+        "".join(SSH.format(name=name, address=address, key=hosts.key) for name, address in hosts.addresses.items())
     )
-    before, office = starts(found, set_up), folder / "office"
+    before, cluster_dir = start_times(hosts, set_up), folder / "office"
     request = {"get": write_row} if set_up.database else {"patience": 0.1}  # a long wait would add to the gap
-    with Load(address_of(found, set_up.address), 1, POLL_SECONDS, **request) as clients:
-        wait_for("the first answers", lambda: len(clients.moments) > 10, 30)
-        began = clients.moments[-1]
-        adopted = cluster("adopt", "-C", office, "-F", config, *found.addresses)
+    with Load(fill_in_addresses(hosts, set_up.address), 1, POLL_SECONDS, **request) as clients:
+        wait_for("the first responses", lambda: len(clients.moments) > 10, 30)
+        start_time = clients.moments[-1]
+        adopted = cluster("adopt", "-C", cluster_dir, "-F", config, *hosts.addresses)
         assert adopted.code == 0, adopted
         print(adopted.out)
-        first = cluster("up", office, "--replace-services", *options)
-        assert first.code == 0, first
+        first_run = cluster("up", cluster_dir, "--replace-services", *options)
+        assert first_run.code == 0, first_run
         if set_up.database:
-            assert_replicated(found, len(clients.moments))
-    gap = clients.gap(began)
-    seen = f"{len(clients.moments)} answers, {len(clients.bad)} failures, longest gap {gap:.2f} s"
-    print(f"{seen}; the first run took {first.seconds:.0f} s")
+            assert_replicated(hosts, len(clients.moments))
+    gap = clients.gap(start_time)
+    summary = f"{len(clients.moments)} answers, {len(clients.bad)} failures, longest gap {gap:.2f} s"
+    print(f"{summary}; the first run took {first_run.seconds:.0f} s")
     assert gap < RELOAD_SECONDS
-    assert starts(found, set_up) == before
-    again = cluster("up", office, "--no-verify", "-o", "json", *options)
-    assert json.loads(again.out)["changed"] == 0, again
+    assert start_times(hosts, set_up) == before
+    second_run = cluster("up", cluster_dir, "--no-verify", "-o", "json", *options)
+    assert json.loads(second_run.out)["changed"] == 0, second_run
     if set_up.database:
-        wait_for("the same rows on all machines", lambda: len(rows(found)) == 1, 30)
-        assert rows(found).pop() >= len(clients.moments)
+        wait_for("the same rows on all machines", lambda: len(row_counts(hosts)) == 1, 30)
+        assert row_counts(hosts).pop() >= len(clients.moments)
 
 
-def assert_replicated(found: Machines, written: int) -> None:
+def assert_replicated(hosts: Machines, written: int) -> None:
     """Check that all machines get the rows within ten seconds.
 
-    The short limit exposes a replica that lost its connection, because it would notice that only after a minute.
+    The short limit exposes a replica that lost its connection, because a replica notices that only after a minute.
     """
-    wait_for("replication", lambda: min(rows(found)) >= written, 10, every=1)
+    wait_for("replication", lambda: min(row_counts(hosts)) >= written, 10, every=1)
 
 
-def rows(found: Machines) -> set[int]:
+def row_counts(hosts: Machines) -> set[int]:
     """Return the set of the machines' row counts. It has one element if all machines agree."""
     count = "$(command -v mariadb || echo mysql) -BNe 'SELECT COUNT(*) FROM shop.orders'"
-    return {int(found.run(name, count).stdout) for name in found.addresses}
+    return {int(hosts.run(name, count).stdout) for name in hosts.addresses}
 
 
 @pytest.mark.parametrize("in_use", ["nginx"], indirect=True)
@@ -138,20 +140,20 @@ def test_machines_in_use_are_taken_over(in_use: tuple[Machines, SetUp], tmp_path
         hand_over_database(in_use[0], tmp_path / "office")
 
 
-def hand_over_database(found: Machines, office: Path) -> None:
+def hand_over_database(hosts: Machines, cluster_dir: Path) -> None:
     """Follow the steps in docs/how-to/adopt.md, and check that all nodes have all rows afterwards."""
-    before = rows(found)
-    for name in list(found.addresses)[1:]:
+    before = row_counts(hosts)
+    for name in list(hosts.addresses)[1:]:
         stop = "systemctl stop $(command -v mariadb >/dev/null && echo mariadb || echo mysql)"
-        assert found.run(name, f"{stop} && mv /var/lib/mysql /var/lib/mysql.old").returncode == 0
-    path = office / "topology.yml"
+        assert hosts.run(name, f"{stop} && mv /var/lib/mysql /var/lib/mysql.old").returncode == 0
+    path = cluster_dir / "topology.yml"
     text = re.sub(r"^# (databases:|  \w+: \{)", r"\1", path.read_text(), flags=re.MULTILINE)
     assert "\ndatabases:" in text, text
     path.write_text(text.partition("\nfirewall:")[0] + "\n")  # drop `firewall`; it only opens database ports
-    done = cluster("up", office, "--replace-services", timeout=1500)
-    assert done.code == 0, done
-    print(f"the database is managed after {done.seconds:.0f} s")
-    assert rows(found) == before
-    assert all(row["writable"] for row in cluster("status", office, "-o", "json").json["databases"].values())
-    again = cluster("up", office, "--no-verify", "-o", "json")
-    assert again.json["changed"] == 0, again
+    result = cluster("up", cluster_dir, "--replace-services", timeout=1500)
+    assert result.code == 0, result
+    print(f"the database is managed after {result.seconds:.0f} s")
+    assert row_counts(hosts) == before
+    assert all(row["writable"] for row in cluster("status", cluster_dir, "-o", "json").json["databases"].values())
+    second_run = cluster("up", cluster_dir, "--no-verify", "-o", "json")
+    assert second_run.json["changed"] == 0, second_run

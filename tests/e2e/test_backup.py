@@ -18,23 +18,23 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.operations.backups.recovery_sheet import check
+from cluster_cli.operations.backups.recovery_sheet import check_value
 from cluster_cli.security.secrets.store import Secrets
 from cluster_node.drill.verdict import OK, UNKNOWN
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import dumps, sysbench
 from .support.backup_killed import check_killed_node_restore, check_killed_restore
-from .support.backup_lab import CHANGE_SITE, DIGESTS, OWN, SITE, Backups
+from .support.backup_lab import CHANGE_SITE, CHECK_FROM_BACKUP, CREATE_SITE, DIGESTS, Backups
 from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import Done, wait_for
 from .support.data_tier import DRILL, only_in_drills
-from .support.lean import lean
+from .support.lean import without_hardening
 
 # In `make test`, an arbiter takes the place of the third server, because each restore restarts all servers.
 NODES, ARBITER = (("db1", "db2", "db3"), "") if DRILL else (("db1", "db2"), "arbiter: bak1")
-WITH_SITE = NODES[-2:]  # the nodes whose files are backed up
+FILE_NODES = NODES[-2:]  # the nodes whose files are backed up
 TOPOLOGY = f"""
 name: e2e-backup
 provider: podman
@@ -53,14 +53,14 @@ backup:
   nodes: [bak1]
   schedule: {{binlogs: {"10s" if DRILL else "1m"}, jitter: 0s}}
   files:
-    site: {{nodes: [{", ".join(WITH_SITE)}], paths: [/srv/site, /etc/issue]}}
+    site: {{nodes: [{", ".join(FILE_NODES)}], paths: [/srv/site, /etc/issue]}}
 """
-ROWS, PATIENCE, POINTS = 300, 180, 20
-BENCH_SECONDS, ALONE_SECONDS, SETTLING, COPIES = 600, 15, 3, 3  # for sysbench during backups
-GENTLE, MAY_LOSE = 50, 0.15  # rate limit in MB/s; largest acceptable drop in throughput during a backup
+ROWS, TIMEOUT, POINTS = 300, 180, 20
+BENCH_SECONDS, BASELINE_SECONDS, WARM_UP_SECONDS, COPIES = 600, 15, 3, 3  # for sysbench during backups
+RATE_LIMIT, MAX_SLOWDOWN = 50, 0.15  # rate limit in MB/s; largest acceptable drop in throughput during a backup
 GCACHE_MEGABYTES = 128  # default size of the write-set cache of Galera
 MEGABYTES = int(os.environ.get("CLUSTER_BACKUP_MB", "300"))
-KILL = """
+KILL_BACKUP = """
 systemctl start --no-block cluster-backup@full:main
 until pgrep -f '[r]estic backup --json --stdin' >/dev/null; do sleep 0.02; done
 {0}
@@ -73,7 +73,7 @@ POSITION = "mariadb --no-defaults --skip-ssl -BNe 'SELECT @@gtid_binlog_pos'"
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("backup"), lean(TOPOLOGY), "--no-verify") as stack:
+    with running_lab(tmp_path_factory.mktemp("backup"), without_hardening(TOPOLOGY), "--no-verify") as stack:
         yield stack
 
 
@@ -94,26 +94,28 @@ def test_backups_start_automatically(backups: Backups) -> None:
 def test_a_position_during_writes_is_restored_exactly(shop: Shop, backups: Backups) -> None:
     """After a full and an incremental backup, rows are deleted. A restore to an earlier position is exact."""
     with shop.ledger("orders") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
         full = backups.run("--full")
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
         increment = backups.run()
-        ledger.wait_for(ROWS, PATIENCE)
-        before = {each.number for each in ledger.records() if each.kind == OK}
-        position, there = shop.marker("orders")
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
+        before = {record.number for record in ledger.records() if record.kind == OK}
+        position, expected = shop.snapshot("orders")
+        ledger.wait_for(ROWS, TIMEOUT)
     with closing(shop.connect()) as connection, connection.cursor() as cursor:
         cursor.execute("DELETE FROM orders WHERE writer = 0")
-    done = backups.verb("restore", "main", "--to", "scratch", "--at", position, "-o", "json").json
-    assert done["copies"] == [full["id"], increment["id"]]
-    found = {int(line) for line in backups.restored("SELECT id FROM shop.orders").splitlines()}
-    acknowledged = {each.number for each in ledger.records() if each.kind == OK}
-    unknown = {each.number for each in ledger.records() if each.kind == UNKNOWN}
-    assert found == there
-    assert before <= found <= acknowledged | unknown
-    assert acknowledged - found, "no row was acknowledged after the restore position"
-    print(f"{len(found)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
-    backups.verb("restore", "main", "--to", "scratch", "--discard")
+    result = backups.cli("restore", "main", "--to", "scratch", "--at", position, "-o", "json").json
+    assert result["copies"] == [full["id"], increment["id"]]
+    restored = {int(line) for line in backups.query_scratch("SELECT id FROM shop.orders").splitlines()}
+    acknowledged = {record.number for record in ledger.records() if record.kind == OK}
+    unknown = {record.number for record in ledger.records() if record.kind == UNKNOWN}
+    assert restored == expected
+    assert before <= restored <= acknowledged | unknown
+    assert acknowledged - restored, "no row was acknowledged after the restore position"
+    print(
+        f"{len(restored)} of {len(acknowledged)} rows at {position}, in {result['seconds']} s: {result['stages']}"
+    )
+    backups.cli("restore", "main", "--to", "scratch", "--discard")
     assert full["node"] != shop.app_node, "the backup was taken from the node that applications use"
     assert increment["kind"] == "incremental"
 
@@ -137,72 +139,72 @@ def test_a_killed_dump_leaves_only_a_partial_file(shop: Shop, backups: Backups, 
 
 
 def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
-    rows = backups.verb("backup", "verify", "main", "-o", "json").json["runs"]
-    proof = next(each["result"] for each in rows if each["step"] == "prove")
+    rows = backups.cli("backup", "verify", "main", "-o", "json").json["runs"]
+    proof = next(entry["result"] for entry in rows if entry["step"] == "prove")
     assert proof["rows"] > ROWS
-    assert [each["id"] for each in backups.all() if each["proven"]] == proof["chain"]
+    assert [entry["id"] for entry in backups.all() if entry["proven"]] == proof["chain"]
     status = backups.stack.status()
-    found = status["backups"]["main"]["bak1"]
+    backup_status = status["backups"]["main"]["bak1"]
     assert status["backups"]["cluster"]["bak1"]["own"]["id"].startswith("cluster-")
-    assert found["proof"]["age_seconds"] < 300
-    assert found["proof"]["failed"] is None
-    assert not [each for each in status["problems"] if "bak1" in each], status["problems"]
+    assert backup_status["proof"]["age_seconds"] < 300
+    assert backup_status["proof"]["failed"] is None
+    assert not [entry for entry in status["problems"] if "bak1" in entry], status["problems"]
     print(f"proof: {proof['rows']} rows, {proof['stages']}")
 
 
 def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path) -> None:
-    """The restored files match the originals. Their backup opens only with the keys of the recovery sheet."""
-    assert not own_of(backups.verb("backup", "run", "cluster", "-o", "json"))["new"], (
+    """The restored files match the originals. Their backup is decrypted only by the keys of the recovery sheet."""
+    assert not own_files_result(backups.cli("backup", "run", "cluster", "-o", "json"))["new"], (
         "`up` did not back up the current topology and secrets"
     )
-    backups.verb("backup", "verify", "cluster")
-    backups.verb("restore", "cluster", "--into", str(tmp_path / "own"))
-    here = backups.stack.folder
+    backups.cli("backup", "verify", "cluster")
+    backups.cli("restore", "cluster", "--into", str(tmp_path / "own"))
+    original = backups.stack.folder
     for name in ("topology.yml", "secrets.yml"):
         assert (tmp_path / "own" / name).is_file(), name
-    assert (tmp_path / "own/topology.yml").read_bytes() == (here / "topology.yml").read_bytes()
+    assert (tmp_path / "own/topology.yml").read_bytes() == (original / "topology.yml").read_bytes()
     before, after = (
-        Secrets.open(each / "secrets.yml", "e2e-backup").entries() for each in (here, tmp_path / "own")
+        Secrets.open(folder / "secrets.yml", "e2e-backup").entries() for folder in (original, tmp_path / "own")
     )
     assert after == before
     sheet, wrong = tmp_path / "sheet", tmp_path / "wrong"
-    backups.verb("backup", "keys", "--print", code=2)
-    backups.verb("backup", "keys", "--print", "--to", str(sheet))
+    backups.cli("backup", "keys", "--print", code=2)
+    backups.cli("backup", "keys", "--print", "--to", str(sheet))
     assert stat.S_IMODE(sheet.stat().st_mode) == 0o600
-    assert "are correct" in backups.verb("backup", "keys", "--check", str(sheet)).out
+    assert "are correct" in backups.cli("backup", "keys", "--check", str(sheet)).out
     key = before["backup_recovery"].value
     other = key[::-1]
-    wrong.write_text(sheet.read_text().replace(key, other).replace(check(key), check(other)))
-    assert "does not open" in backups.verb("backup", "keys", "--check", str(wrong), code=1).out
-    kept = backups.stack.on(backups.node, "python3 -B /usr/local/lib/cluster/backup own-give")
-    assert json.loads(kept)["sealed"].startswith("$ANSIBLE_VAULT;")
+    wrong.write_text(sheet.read_text().replace(key, other).replace(check_value(key), check_value(other)))
+    assert "does not open" in backups.cli("backup", "keys", "--check", str(wrong), code=1).out
+    stored = backups.stack.on(backups.node, "python3 -B /usr/local/lib/cluster/backup own-give")
+    assert json.loads(stored)["sealed"].startswith("$ANSIBLE_VAULT;")
 
 
 def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
     """Files are restored to a directory and in place, with owners and modes. Then the restore is undone."""
-    there = {node: backups.stack.on(node, SITE).strip() for node in WITH_SITE}
-    backups.verb("backup", "run", "site")
-    again = backups.verb("backup", "run", "site", "-o", "json").json["runs"][0]["result"]
-    assert again["stored"] < again["bytes"] / 2, "the second backup stored unchanged files again"
-    backups.verb("backup", "verify", "site")
-    backups.verb("restore", "site", "--into", str(tmp_path / "site"))
+    digests = {node: backups.stack.on(node, CREATE_SITE).strip() for node in FILE_NODES}
+    backups.cli("backup", "run", "site")
+    second_backup = backups.cli("backup", "run", "site", "-o", "json").json["runs"][0]["result"]
+    assert second_backup["stored"] < second_backup["bytes"] / 2, "the second backup stored unchanged files again"
+    backups.cli("backup", "verify", "site")
+    backups.cli("restore", "site", "--into", str(tmp_path / "site"))
     page = (tmp_path / "site/db2/srv/site/deep/page").read_bytes()
-    assert hashlib.sha256(page).hexdigest() == there["db2"].splitlines()[0].split()[0]
-    assert all((tmp_path / "site" / node / "etc/issue").read_text().strip() for node in WITH_SITE)
-    changed = {node: backups.stack.on(node, CHANGE_SITE + DIGESTS).strip() for node in there}
-    assert all(changed[node] != there[node] for node in there)
-    backups.verb("restore", "site", "--to", "cluster", "--yes")
-    assert {node: backups.stack.on(node, DIGESTS).strip() for node in there} == there
-    assert "kept aside" in backups.verb("restore", "site", "--to", "cluster", "--yes", code=1).err
-    backups.verb("restore", "site", "--undo", "--yes")
-    assert {node: backups.stack.on(node, DIGESTS).strip() for node in there} == changed
-    backups.verb("restore", "site", "--confirm", "--yes")
+    assert hashlib.sha256(page).hexdigest() == digests["db2"].splitlines()[0].split()[0]
+    assert all((tmp_path / "site" / node / "etc/issue").read_text().strip() for node in FILE_NODES)
+    changed = {node: backups.stack.on(node, CHANGE_SITE + DIGESTS).strip() for node in digests}
+    assert all(changed[node] != digests[node] for node in digests)
+    backups.cli("restore", "site", "--to", "cluster", "--yes")
+    assert {node: backups.stack.on(node, DIGESTS).strip() for node in digests} == digests
+    assert "kept aside" in backups.cli("restore", "site", "--to", "cluster", "--yes", code=1).err
+    backups.cli("restore", "site", "--undo", "--yes")
+    assert {node: backups.stack.on(node, DIGESTS).strip() for node in digests} == changed
+    backups.cli("restore", "site", "--confirm", "--yes")
 
 
-def own_of(done: Done) -> dict[str, Any]:
-    """Return the result for the cluster's own files in a run."""
-    found: dict[str, Any] = done.json["runs"][0]["result"]
-    return found
+def own_files_result(result: Done) -> dict[str, Any]:
+    """Return the result of a backup of the cluster's own files."""
+    backup_result: dict[str, Any] = result.json["runs"][0]["result"]
+    return backup_result
 
 
 @pytest.mark.parametrize(
@@ -216,70 +218,70 @@ def own_of(done: Done) -> dict[str, Any]:
 )
 def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
     before = backups.ids("full", "incremental")
-    assert backups.stack.on("bak1", KILL.format(kill), 120).strip() != "success"
+    assert backups.stack.on("bak1", KILL_BACKUP.format(kill), 120).strip() != "success"
     assert backups.ids("full", "incremental") == before
-    made = backups.run("--full")
-    assert made["id"] in backups.ids("full")
+    backup = backups.run("--full")
+    assert backup["id"] in backups.ids("full")
 
 
 def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
-    """A wrong statement deletes rows. The restore is killed, repeated, and starts a new history."""
+    """A wrong statement deletes rows. The restore is killed and repeated. It starts a new binlog history."""
     with shop.ledger("kept") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-    there = shop.everywhere("kept")[0]
-    shop.say("DELETE FROM kept WHERE id > 0")
-    shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (1, 0, 0, '')")
+        ledger.wait_for(ROWS, TIMEOUT)
+    expected = shop.ids_per_node("kept")[0]
+    shop.execute("DELETE FROM kept WHERE id > 0")
+    shop.execute("INSERT INTO kept (id, writer, sequence, payload) VALUES (1, 0, 0, '')")
     before = backups.ids("full", "incremental")
     query = ("--before-query", "delete from kept")
-    found = backups.verb("restore", "main", "--to", "cluster", *query, "--dry-run")
-    assert "DELETE FROM kept WHERE id > 0" in found.err
-    position = re.findall(r"--at (\S+)", found.err)[0]  # the newest
-    words = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
-    backups.killed("exchange", *words, after=2.0)
-    problems = [each for each in backups.stack.status()["problems"] if "interrupted restore" in each]
+    dry_run = backups.cli("restore", "main", "--to", "cluster", *query, "--dry-run")
+    assert "DELETE FROM kept WHERE id > 0" in dry_run.err
+    position = re.findall(r"--at (\S+)", dry_run.err)[0]  # the newest
+    args = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
+    backups.run_and_kill("exchange", *args, after=2.0)
+    problems = [problem for problem in backups.stack.status()["problems"] if "interrupted restore" in problem]
     assert len(problems) == 1, problems
-    assert "interrupted restore" in backups.verb("db", "unfence", "main", code=1).err
-    done = backups.verb(*words, "-o", "json").json
-    print(f"back in service after {done['seconds']} s: {done['stages']}")
-    assert shop.everywhere("kept") == [there] * len(shop.nodes)
+    assert "interrupted restore" in backups.cli("db", "unfence", "main", code=1).err
+    result = backups.cli(*args, "-o", "json").json
+    print(f"back in service after {result['seconds']} s: {result['stages']}")
+    assert shop.ids_per_node("kept") == [expected] * len(shop.nodes)
     wait_for(
-        "a new full backup after the restore", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1
+        "a new full backup after the restore", lambda: set(backups.ids("full")) - set(before), TIMEOUT, every=1
     )
-    with backups.quiet():  # waits until the running backup has applied the retention policy
+    with backups.timers_stopped():  # waits until the running backup has applied the retention policy
         assert min(before) in backups.ids("full"), "the oldest full backup from before the restore was deleted"
-        backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
-    shop.say("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
-    backups.verb("backup", "verify", "main")
-    backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")  # old history still works
+        backups.cli("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
+    shop.execute("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
+    backups.cli("backup", "verify", "main")
+    backups.cli("restore", "main", "--to", "scratch", "--at", position, "--dry-run")  # old history still works
     backups.stack.settle()
 
 
 @only_in_drills
 def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups) -> None:
     """Both tables of a foreign key are restored, one at a time, to the moment before a wrong statement."""
-    which = "CONSTRAINT which FOREIGN KEY (good) REFERENCES goods (id)"
-    shop.say("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
-    shop.say(f"CREATE TABLE sold (id INT PRIMARY KEY, good INT, {which})")
-    shop.say("INSERT INTO goods (id, name) VALUES (1, 'Käse'), (2, 'a\\'b'), (3, NULL)")
-    shop.say("INSERT INTO sold VALUES (7, 1), (8, 3)")
-    shop.say("UPDATE sold SET good = 2")
+    constraint = "CONSTRAINT which FOREIGN KEY (good) REFERENCES goods (id)"
+    shop.execute("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
+    shop.execute(f"CREATE TABLE sold (id INT PRIMARY KEY, good INT, {constraint})")
+    shop.execute("INSERT INTO goods (id, name) VALUES (1, 'Käse'), (2, 'a\\'b'), (3, NULL)")
+    shop.execute("INSERT INTO sold VALUES (7, 1), (8, 3)")
+    shop.execute("UPDATE sold SET good = 2")
     expected = {"goods": ((1, "Käse", 2), (2, "a'b", 4), (3, None, 6)), "sold": ((7, 1), (8, 3))}
     for name in expected:
-        words = ("restore", "main", "--table", f"shop.{name}", "--before-query", "update sold")
-        done = backups.verb(*words, "-o", "json").json
+        args = ("restore", "main", "--table", f"shop.{name}", "--before-query", "update sold")
+        result = backups.cli(*args, "-o", "json").json
         with closing(shop.connect()) as connection, connection.cursor() as cursor:
-            cursor.execute(f"SELECT * FROM {done['table']} ORDER BY id")
+            cursor.execute(f"SELECT * FROM {result['table']} ORDER BY id")
             assert cursor.fetchall() == expected[name]
             cursor.execute("SELECT * FROM sold ORDER BY id")
             assert cursor.fetchall() == ((7, 2), (8, 2))
 
 
 def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None:
-    """The undo brings the previous data back on every node, and starts a third history."""
-    done = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
-    print(f"taken back after {done['seconds']} s: {done['stages']}")
-    assert shop.everywhere("kept") == [{1}] * len(shop.nodes)
-    backups.verb("restore", "main", "--confirm", "--yes")
+    """The undo brings the previous data back on every node, and starts a third binlog history."""
+    result = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
+    print(f"taken back after {result['seconds']} s: {result['stages']}")
+    assert shop.ids_per_node("kept") == [{1}] * len(shop.nodes)
+    backups.cli("restore", "main", "--confirm", "--yes")
     assert backups.stack.on("db1", "ls -d /var/lib/mysql?* || true").strip() == ""
     backups.stack.settle()
 
@@ -287,51 +289,59 @@ def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None
 @only_in_drills
 def test_writes_continue_while_the_last_node_receives_the_restored_data(shop: Shop, backups: Backups) -> None:
     with shop.ledger("through") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-        position, there = shop.marker("through")
-        ledger.wait_for(ROWS, PATIENCE)
-        done = backups.verb("restore", "main", "--to", "cluster", "--at", position, "--yes", "-o", "json").json
-        ended = time.monotonic()
-        ledger.wait_for(ROWS, PATIENCE)
-    filled = ended - done["stages"]["fill"]
-    since = {each.number for each in ledger.records() if each.kind == OK and filled < each.moment}
-    meanwhile = {each.number for each in ledger.records() if each.kind == OK and filled < each.moment < ended}
-    print(f"{len(meanwhile)} rows while the last node copied; {done['stages']}")
-    assert meanwhile
-    found = shop.everywhere("through")
-    assert found == [found[0]] * len(shop.nodes)
-    assert there | since <= found[0]
-    backups.verb("restore", "main", "--confirm", "--yes")
+        ledger.wait_for(ROWS, TIMEOUT)
+        position, expected = shop.snapshot("through")
+        ledger.wait_for(ROWS, TIMEOUT)
+        result = backups.cli("restore", "main", "--to", "cluster", "--at", position, "--yes", "-o", "json").json
+        end_time = time.monotonic()
+        ledger.wait_for(ROWS, TIMEOUT)
+    fill_start = end_time - result["stages"]["fill"]
+    since_fill = {
+        record.number for record in ledger.records() if record.kind == OK and fill_start < record.timestamp
+    }
+    during_fill = {
+        record.number
+        for record in ledger.records()
+        if record.kind == OK and fill_start < record.timestamp < end_time
+    }
+    print(f"{len(during_fill)} rows while the last node copied; {result['stages']}")
+    assert during_fill
+    ids = shop.ids_per_node("through")
+    assert ids == [ids[0]] * len(shop.nodes)
+    assert expected | since_fill <= ids[0]
+    backups.cli("restore", "main", "--confirm", "--yes")
 
 
 @only_in_drills
 def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> None:
     """The restore is killed once during writes. The other nodes provide no copy, and no write is lost."""
-    words = ("restore", "main", "--node", "db3")
+    args = ("restore", "main", "--node", "db3")
     with shop.ledger("rotten") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-        assert "db1 takes writes" in backups.verb("restore", "main", "--node", "db1", "--yes", code=1).err
-        backups.rot("db3")
-        output = backups.verb(*words, "--dry-run").err
+        ledger.wait_for(ROWS, TIMEOUT)
+        assert "db1 accepts writes" in backups.cli("restore", "main", "--node", "db1", "--yes", code=1).err
+        backups.corrupt_data("db3")
+        output = backups.cli(*args, "--dry-run").err
         assert "no full copy is needed" in output, output
-        backups.killed("exchange", *words, "--yes", after=0.5)
-        problems = [each for each in backups.stack.status()["problems"] if "interrupted restore of db3" in each]
+        backups.run_and_kill("exchange", *args, "--yes", after=0.5)
+        problems = [entry for entry in backups.stack.status()["problems"] if "interrupted restore of db3" in entry]
         assert len(problems) == 1, problems
         before = ledger.acknowledged
-        done = backups.verb(*words, "--yes", "-o", "json").json
-        ledger.wait_for(ROWS, PATIENCE)
-        print(f"db3 after {done['seconds']} s: {done['stages']}; {ledger.acknowledged - before} rows meanwhile")
-    backups.stack.on("db3", OWN)
-    there = shop.everywhere("rotten")
-    assert there == [there[0]] * len(shop.nodes)
-    assert {each.number for each in ledger.records() if each.kind == OK} <= there[0]
+        result = backups.cli(*args, "--yes", "-o", "json").json
+        ledger.wait_for(ROWS, TIMEOUT)
+        print(
+            f"db3 after {result['seconds']} s: {result['stages']}; {ledger.acknowledged - before} rows meanwhile"
+        )
+    backups.stack.on("db3", CHECK_FROM_BACKUP)
+    ids = shop.ids_per_node("rotten")
+    assert ids == [ids[0]] * len(shop.nodes)
+    assert {entry.number for entry in ledger.records() if entry.kind == OK} <= ids[0]
     assert len({backups.stack.on(node, POSITION) for node in shop.nodes}) == 1, (
         "the nodes have different GTID positions"
     )
     backups.run()
-    backups.verb("backup", "verify", "main")
-    assert "db3 was restored separately" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
-    backups.verb(*words, "--confirm", "--yes")
+    backups.cli("backup", "verify", "main")
+    assert "db3 was restored separately" in backups.cli("restore", "main", "--undo", "--yes", code=2).err
+    backups.cli(*args, "--confirm", "--yes")
     assert backups.stack.on("db3", "ls -d /var/lib/mysql?* || true").strip() == ""
     backups.stack.settle()
 
@@ -339,17 +349,17 @@ def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> N
 @only_in_drills
 def test_a_node_with_a_lost_disk_is_restored(shop: Shop, backups: Backups) -> None:
     """The node has no data before the restore, so the undo empties it again."""
-    shop.say("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
-    shop.say("INSERT INTO kept_elsewhere VALUES (1)")
+    shop.execute("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
+    shop.execute("INSERT INTO kept_elsewhere VALUES (1)")
     backups.stack.on("db2", "systemctl kill -s KILL mariadb; systemctl stop mariadb; rm -r /var/lib/mysql")
-    words = ("restore", "main", "--node", "db2")
-    backups.verb(*words, "--yes")
-    backups.stack.on("db2", OWN)
-    assert shop.everywhere("kept_elsewhere") == [{1}] * len(shop.nodes)
-    backups.verb(*words, "--undo", "--yes")
-    assert shop.everywhere("kept_elsewhere") == [{1}] * len(shop.nodes)  # an empty node gets a copy
-    backups.verb(*words, "--confirm", "--yes")
-    backups.stack.settle(PATIENCE)
+    args = ("restore", "main", "--node", "db2")
+    backups.cli(*args, "--yes")
+    backups.stack.on("db2", CHECK_FROM_BACKUP)
+    assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)
+    backups.cli(*args, "--undo", "--yes")
+    assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)  # an empty node gets a copy
+    backups.cli(*args, "--confirm", "--yes")
+    backups.stack.settle(TIMEOUT)
 
 
 @only_in_drills
@@ -373,19 +383,19 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
 
 
 @only_in_drills
-def test_a_node_that_could_not_continue_is_not_restored(shop: Shop, backups: Backups) -> None:
+def test_a_node_that_could_not_catch_up_is_not_restored(shop: Shop, backups: Backups) -> None:
     """The other nodes no longer have the binary logs after the last backup. The error names alternatives."""
-    backups.fetched_beyond(time.time())
-    shop.say("CREATE TABLE forgotten (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1300))")
-    with backups.nothing_fetched(shop.nodes):
+    backups.wait_for_binlogs(time.time())
+    shop.execute("CREATE TABLE forgotten (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1300))")
+    with backups.sources_stopped(shop.nodes):
         for _ in range(GCACHE_MEGABYTES // 6 + 6):
-            shop.say("INSERT INTO forgotten (v) SELECT RPAD(MD5(seq), 1300, MD5(RAND())) FROM seq_1_to_5000")
-        done = backups.verb("restore", "main", "--node", "db3", "--yes", code=1)
-    assert "have only changes after" in done.err
-    assert "cluster up --only database" in done.err
+            shop.execute("INSERT INTO forgotten (v) SELECT RPAD(MD5(seq), 1300, MD5(RAND())) FROM seq_1_to_5000")
+        result = backups.cli("restore", "main", "--node", "db3", "--yes", code=1)
+    assert "have only changes after" in result.err
+    assert "cluster up --only database" in result.err
     assert backups.stack.status()["databases"]["main"]["restore"] is None
     assert backups.stack.on("db3", "ls -d /var/lib/mysql?* || true").strip() == ""
-    backups.verb("restore", "main", "--node", "db3", "--dry-run")  # it fetches the missing logs
+    backups.cli("restore", "main", "--node", "db3", "--dry-run")  # it fetches the missing logs
 
 
 @only_in_drills
@@ -419,28 +429,28 @@ def test_a_killed_restore_is_finished_or_undone(
 def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: str) -> None:
     """If the disk is full or unmounted, no partial backup is listed, errors are reported, and no logs are lost."""
     before = backups.ids()
-    shop.say(f"CREATE TABLE {trouble}_store (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")
+    shop.execute(f"CREATE TABLE {trouble}_store (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")
     with getattr(backups, trouble)():
         noise = "RPAD(SHA2(RAND(), 512), 1200, SHA2(RAND(), 512))"
-        shop.say(f"INSERT INTO {trouble}_store (v) SELECT {noise} FROM seq_1_to_9000")
-        done = backups.verb("backup", "run", "main", "--full", "-o", "json", code=1)
-        why = done.json["error"]["why"]
-        print(f"{trouble}: {why}")
-        assert re.search("no room left" if trouble == "small" else "is it mounted|unable to open", why), why
+        shop.execute(f"INSERT INTO {trouble}_store (v) SELECT {noise} FROM seq_1_to_9000")
+        result = backups.cli("backup", "run", "main", "--full", "-o", "json", code=1)
+        reason = result.json["error"]["why"]
+        print(f"{trouble}: {reason}")
+        assert re.search("no space left" if trouble == "small" else "is it mounted|unable to open", reason), reason
         wait_for(
             "the status to report a failed fetch of the binary logs",
             lambda: backups.state().get("binlogs", {}).get("bad"),
-            PATIENCE,
+            TIMEOUT,
             every=1,
         )
         assert not backups.stack.status()["healthy"]
-    found = backups.ids("full", "incremental")
-    assert [each for each in before if each in found] == found, "an incomplete backup is listed"
-    shop.say(f"INSERT INTO {trouble}_store (v) VALUES ('after')")
-    backups.fetched_beyond(time.time())
-    backups.verb("backup", "verify", "main")
+    listed = backups.ids("full", "incremental")
+    assert [backup_id for backup_id in before if backup_id in listed] == listed, "an incomplete backup is listed"
+    shop.execute(f"INSERT INTO {trouble}_store (v) VALUES ('after')")
+    backups.wait_for_binlogs(time.time())
+    backups.cli("backup", "verify", "main")
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
+    backups.cli("backup", "verify", "main")
 
 
 @only_in_drills
@@ -456,34 +466,34 @@ def test_a_killed_backup_source_is_reported(backups: Backups) -> None:
     wait_for(
         "the status to report the interrupted backup",
         lambda: backups.state()["copies"].get("bad"),
-        PATIENCE,
+        TIMEOUT,
         every=0.5,
     )
     assert "was interrupted" in backups.state()["copies"]["bad"]["why"]
     assert backups.ids("full", "incremental") == before
-    wait_for("a node to be able to provide a backup", lambda: fit(backups), PATIENCE, every=0.5)
+    wait_for("a node to be able to provide a backup", lambda: has_backup_source(backups), TIMEOUT, every=0.5)
     backups.run("--full")
 
 
-def fit(backups: Backups) -> bool:
+def has_backup_source(backups: Backups) -> bool:
     """Return whether a node reports that it can provide a copy."""
     output = json.loads(backups.stack.on("bak1", "python3 -B /usr/local/lib/cluster/backup look"))
     return any(state["fit"] for state in output["main"]["nodes"].values())
 
 
 DAMAGES: dict[str, tuple[Callable[[Backups], str], str]] = {
-    "a flipped bit": (Backups.bit_flip, "was changed or is damaged"),
-    "a file cut short": (Backups.truncation, "cut short|damaged"),
+    "a flipped bit": (Backups.bit_flip_command, "was changed or is damaged"),
+    "a file cut short": (Backups.truncate_command, "truncated|damaged"),
     "a missing increment": (
-        lambda backups: backups.without(backups.ids("incremental")[-2]),
+        lambda backups: backups.forget_command(backups.ids("incremental")[-2]),
         "not in the repository",
     ),
-    "missing binlogs": (lambda backups: backups.without(backups.ids("binlogs")[-2]), "binlogs are missing"),
+    "missing binlogs": (lambda backups: backups.forget_command(backups.ids("binlogs")[-2]), "binlogs are missing"),
     "another key": (lambda _: "echo wrong > /etc/cluster/backup.key", "the key does not open"),
 }
 
 
-ALWAYS = ("a flipped bit",)
+QUICK_DAMAGES = ("a flipped bit",)
 
 
 @pytest.fixture
@@ -492,7 +502,7 @@ def whole(shop: Shop, backups: Backups) -> None:
     if not DRILL:
         backups.run("--full")
         return
-    if [each["kind"] for each in backups.all() if each["kind"] != "binlogs"][-2:] != ["incremental"] * 2:
+    if [backup["kind"] for backup in backups.all() if backup["kind"] != "binlogs"][-2:] != ["incremental"] * 2:
         backups.run("--full")
         for _ in range(2):
             backups.run()
@@ -500,49 +510,49 @@ def whole(shop: Shop, backups: Backups) -> None:
         cursor.execute("CREATE TABLE IF NOT EXISTS ticks (id INT PRIMARY KEY AUTO_INCREMENT, v INT)")
         for number in range(3):
             cursor.execute("INSERT INTO ticks (v) VALUES (%s)", (number,))
-            backups.fetched_beyond(time.time())
+            backups.wait_for_binlogs(time.time())
 
 
 @pytest.mark.usefixtures("whole")
 @pytest.mark.parametrize(
     "what",
     [
-        *ALWAYS,
-        *(pytest.param(each, marks=only_in_drills) for each in DAMAGES if each not in ALWAYS),
+        *QUICK_DAMAGES,
+        *(pytest.param(each, marks=only_in_drills) for each in DAMAGES if each not in QUICK_DAMAGES),
     ],
 )
-def test_damage_is_found_and_named(backups: Backups, what: str) -> None:
+def test_damage_is_detected_and_reported(backups: Backups, what: str) -> None:
     damage, error = DAMAGES[what]
     with backups.damaged(damage(backups)):
-        done = backups.verb("backup", "verify", "main", "-o", "json", code=1)
-        why = done.json["error"]["why"]
-    assert re.search(error, why), why
-    print(f"{what}: {why}")
+        result = backups.cli("backup", "verify", "main", "-o", "json", code=1)
+        reason = result.json["error"]["why"]
+    assert re.search(error, reason), reason
+    print(f"{what}: {reason}")
     if DRILL:  # check the repaired repository before the next case
-        backups.verb("backup", "verify", "main")
+        backups.cli("backup", "verify", "main")
 
 
 @only_in_drills
-def test_a_lost_node_leaves_no_gap(shop: Shop, backups: Backups) -> None:
+def test_a_lost_node_leaves_no_gap_in_the_binary_logs(shop: Shop, backups: Backups) -> None:
     check_loss_of_the_source(shop, backups)
 
 
 def check_loss_of_the_source(shop: Shop, backups: Backups) -> None:
     """The node that provided the last binary logs fails and returns. Fetching continues from another node."""
     with shop.ledger("more") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-        backups.fetched_beyond(time.time())
+        ledger.wait_for(ROWS, TIMEOUT)
+        backups.wait_for_binlogs(time.time())
         source = str(backups.state()["binlogs"]["good"]["node"])
         assert source != shop.app_node
         backups.stack.lab.kill(source)
-        ledger.wait_for(ROWS, PATIENCE)
-        backups.fetched_beyond(time.time())
+        ledger.wait_for(ROWS, TIMEOUT)
+        backups.wait_for_binlogs(time.time())
         successor = str(backups.state()["binlogs"]["good"]["node"])
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
     assert successor != source
-    backups.verb("backup", "verify", "main")
+    backups.cli("backup", "verify", "main")
     backups.stack.lab.start(source)
-    backups.stack.settle(PATIENCE)
+    backups.stack.settle(TIMEOUT)
 
 
 @only_in_drills
@@ -556,27 +566,30 @@ def test_duration_and_size_of_backups(shop: Shop, backups: Backups) -> None:
                 f"FROM seq_{start}_to_{start + 4999}"
             )
     full = backups.run("--full")
-    by_hand = hand_seconds(backups, full["node"])
+    manual = manual_backup_seconds(backups, full["node"])
     with closing(shop.connect()) as connection, connection.cursor() as cursor:
         cursor.execute("UPDATE big SET v = REVERSE(v) WHERE id < %s", (MEGABYTES * 760 // 100,))
     increment = backups.run()
     assert increment["kind"] == "incremental"
-    base = next(each for each in backups.all() if each["id"] == full["id"])
-    bare = hand_seconds(backups, increment["node"], f"--incremental-lsn={base['to_lsn']}")
-    proof = backups.verb("backup", "verify", "main", "-o", "json").json["runs"][1]["result"]
+    base = next(backup for backup in backups.all() if backup["id"] == full["id"])
+    manual_increment = manual_backup_seconds(backups, increment["node"], f"--incremental-lsn={base['to_lsn']}")
+    proof = backups.cli("backup", "verify", "main", "-o", "json").json["runs"][1]["result"]
     with closing(shop.connect()) as connection, connection.cursor() as cursor:
         for start in range(0, MEGABYTES * 760, 5000):  # rewrite all rows, so that restic cannot deduplicate
-            anew = "UPDATE big SET v = RPAD(SHA2(v, 512), 1300, CONCAT(SHA2(v, 256), ' slate '))"
-            cursor.execute(f"{anew} WHERE id BETWEEN %s AND %s", (start, start + 4999))
+            rewrite = "UPDATE big SET v = RPAD(SHA2(v, 512), 1300, CONCAT(SHA2(v, 256), ' slate '))"
+            cursor.execute(f"{rewrite} WHERE id BETWEEN %s AND %s", (start, start + 4999))
     with backups.with_separate_cores():
-        apart = backups.run("--full")
-        apart_by_hand = hand_seconds(backups, apart["node"])
-    print(f"where nodes share no cores: {apart['seconds']:.1f} s, by hand {apart_by_hand:.1f} s")
-    print(f"full: {full['bytes'] / 1e6:.0f} MB in {full['seconds']:.1f} s, by hand {by_hand:.1f} s")
-    print(f"after 1 %: {increment['bytes'] / 1e6:.1f} MB in {increment['seconds']:.1f} s, by hand {bare:.1f} s")
+        isolated = backups.run("--full")
+        isolated_manual = manual_backup_seconds(backups, isolated["node"])
+    print(f"where nodes share no cores: {isolated['seconds']:.1f} s, by hand {isolated_manual:.1f} s")
+    print(f"full: {full['bytes'] / 1e6:.0f} MB in {full['seconds']:.1f} s, by hand {manual:.1f} s")
+    print(
+        f"after 1 %: {increment['bytes'] / 1e6:.1f} MB in {increment['seconds']:.1f} s, "
+        f"by hand {manual_increment:.1f} s"
+    )
     print(f"proof of {proof['bytes'] / 1e6:.0f} MB in {proof['seconds']:.1f} s: {proof['stages']}")
-    print(backups.compressions())
-    assert full["seconds"] < 3 * by_hand
+    print(backups.compression_report())
+    assert full["seconds"] < 3 * manual
     assert increment["bytes"] < full["bytes"] / 5
 
 
@@ -586,60 +599,75 @@ def test_effect_of_a_backup_on_applications(shop: Shop, backups: Backups) -> Non
     target = sysbench.Target(shop.stack, shop.app_node, shop.app_node, "main", shop.address, 3306, shop.password)
     sysbench.install(target)
     with backups.with_separate_cores():
-        alone, beside = foreground(target, backups)
-        with backups.bounded(GENTLE):
-            apart, gentle = foreground(target, backups)
-    print(f"sysbench, transactions a second: {alone:.0f} alone, {beside:.0f} beside a copy ({beside / alone:.2f})")
-    print(f"with backups limited to {GENTLE} MB/s: {apart:.0f}, {gentle:.0f} ({gentle / apart:.2f})")
-    assert min(beside / alone, gentle / apart) > 1 - MAY_LOSE
+        baseline, during = measure_throughput(target, backups)
+        with backups.rate_limited(RATE_LIMIT):
+            limited_baseline, limited = measure_throughput(target, backups)
+    print(
+        f"sysbench, transactions a second: {baseline:.0f} alone, "
+        f"{during:.0f} beside a copy ({during / baseline:.2f})"
+    )
+    print(
+        f"with backups limited to {RATE_LIMIT} MB/s: "
+        f"{limited_baseline:.0f}, {limited:.0f} ({limited / limited_baseline:.2f})"
+    )
+    assert min(during / baseline, limited / limited_baseline) > 1 - MAX_SLOWDOWN
 
 
 @only_in_drills
 def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
     """Compares the downtime of a restore with the time needed to copy the data files on the same disk."""
-    shop.say("CREATE TABLE IF NOT EXISTS big (id INT PRIMARY KEY, v VARCHAR(1300))")
-    rows = shop.everywhere("big")[0]
+    shop.execute("CREATE TABLE IF NOT EXISTS big (id INT PRIMARY KEY, v VARCHAR(1300))")
+    rows = shop.ids_per_node("big")[0]
     victim = min(rows)
-    shop.say(f"DELETE FROM big WHERE id = {victim}")
+    shop.execute(f"DELETE FROM big WHERE id = {victim}")
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.verb("restore", "main", "--confirm", "--yes")
+        backups.cli("restore", "main", "--confirm", "--yes")
     query = ("--before-query", f"delete from big where id = {victim}")
-    done = backups.verb("restore", "main", "--to", "cluster", *query, "--yes", "-o", "json").json
-    away = sum(done["stages"][each] for each in ("fence", "exchange", "start", "open"))
+    result = backups.cli("restore", "main", "--to", "cluster", *query, "--yes", "-o", "json").json
+    downtime = sum(result["stages"][stage] for stage in ("fence", "exchange", "start", "open"))
     copy = "cp -a /var/lib/mysql /var/tmp/by-hand; sync"
-    took = f"s=$(date +%s.%N); {copy}; echo $(date +%s.%N) $s; rm -r /var/tmp/by-hand"
-    end, start = map(float, backups.stack.on("db1", took, 600).split())
-    print(f"{done['bytes'] / 1e6:.0f} MB: whole {done['seconds']} s, away {away:.1f} s; cp {end - start:.1f} s")
-    print(f"stages: {done['stages']}; on the backup node: {done['restored']['stages']}")
-    assert shop.everywhere("big") == [rows] * len(shop.nodes)
+    timed_copy = f"s=$(date +%s.%N); {copy}; echo $(date +%s.%N) $s; rm -r /var/tmp/by-hand"
+    end, start = map(float, backups.stack.on("db1", timed_copy, 600).split())
+    print(
+        f"{result['bytes'] / 1e6:.0f} MB: whole {result['seconds']} s, away {downtime:.1f} s; "
+        f"cp {end - start:.1f} s"
+    )
+    print(f"stages: {result['stages']}; on the backup node: {result['restored']['stages']}")
+    assert shop.ids_per_node("big") == [rows] * len(shop.nodes)
 
 
-def hand_seconds(backups: Backups, node: str, more: str = "") -> float:
+def manual_backup_seconds(backups: Backups, node: str, options: str = "") -> float:
     """Return the seconds in which mariabackup writes its stream into a file on the same disk."""
-    began = time.monotonic()
+    start_time = time.monotonic()
     backups.stack.on(
         node,
         "mariabackup --backup --user=root --socket=/run/mysqld/mysqld.sock --stream=xbstream "
-        f"--target-dir=/var/tmp/hand {more} "
+        f"--target-dir=/var/tmp/hand {options} "
         "2>/dev/null > /var/tmp/hand.xbstream; rm /var/tmp/hand.xbstream",
         300,
     )
-    return time.monotonic() - began
+    return time.monotonic() - start_time
 
 
-def foreground(target: sysbench.Target, backups: Backups) -> tuple[float, float]:
+def measure_throughput(target: sysbench.Target, backups: Backups) -> tuple[float, float]:
     """Return sysbench's transactions per second without and during full backups, which alternate in one run."""
     spans: list[tuple[float, float]] = []
     with sysbench.running(target, BENCH_SECONDS) as bench:
-        time.sleep(ALONE_SECONDS)
+        time.sleep(BASELINE_SECONDS)
         for _ in range(COPIES):
-            began = time.time()
+            start_time = time.time()
             backups.run("--full")
-            spans.append((began, time.time()))
-            time.sleep(ALONE_SECONDS)
+            spans.append((start_time, time.time()))
+            time.sleep(BASELINE_SECONDS)
         bench.stop()
         bench.wait(60)
-    edges = [spans[0][0] - ALONE_SECONDS + SETTLING, *itertools.chain(*spans), spans[-1][1] + ALONE_SECONDS]
-    alone = [tps for begin, end in zip(edges[::2], edges[1::2], strict=True) for tps in bench.between(begin, end)]
-    beside = [tps for span in spans for tps in bench.between(*span)]
-    return statistics.mean(alone), statistics.mean(beside)
+    edges = [
+        spans[0][0] - BASELINE_SECONDS + WARM_UP_SECONDS,
+        *itertools.chain(*spans),
+        spans[-1][1] + BASELINE_SECONDS,
+    ]
+    baseline = [
+        tps for begin, end in zip(edges[::2], edges[1::2], strict=True) for tps in bench.between(begin, end)
+    ]
+    during = [tps for span in spans for tps in bench.between(*span)]
+    return statistics.mean(baseline), statistics.mean(during)

@@ -13,15 +13,15 @@ import pytest
 from cluster_node.drill.verdict import OK, UNKNOWN
 from cluster_node.mysql.gtid_sets import GtidSet
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import dumps
 from .support.backup_killed import check_killed_node_restore, check_killed_restore
-from .support.backup_lab import OWN, Backups
+from .support.backup_lab import CHECK_FROM_BACKUP, Backups
 from .support.backup_points import check_random_restores
 from .support.backup_shop import MysqlShop
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
-from .test_backup import KILL, PATIENCE, ROWS, check_loss_of_the_source, fit
+from .test_backup import KILL_BACKUP, ROWS, TIMEOUT, check_loss_of_the_source, has_backup_source
 
 NODES = ("db1", "db2", "db3")
 TOPOLOGY = """
@@ -46,22 +46,22 @@ backup:
   schedule: {binlogs: 10s, jitter: 0s}
 """
 MILLION = 1_000_000
-PLACE = "/var/lib/mysql-files"
-COPY = f"{PLACE}/cluster-backup"
+FILES_DIR = "/var/lib/mysql-files"
+COPY_DIR = f"{FILES_DIR}/cluster-backup"
 # Runs on the source node of a backup. It waits until the copy has begun, and then runs a command.
-WATCH = f"until [ -e {COPY}/ibdata1 ]; do sleep 0.01; done; {{0}}"
-FULL = "systemctl start --no-block cluster-backup@full:main"
-LEFT = "ls -d /var/lib/mysql?* /var/lib/mysql/.cluster-aside/* 2>/dev/null | grep -v mysql-files || true"
-HAS = "SELECT @@GLOBAL.gtid_executed"
+AFTER_COPY_STARTS = f"until [ -e {COPY_DIR}/ibdata1 ]; do sleep 0.01; done; {{0}}"
+START_FULL_BACKUP = "systemctl start --no-block cluster-backup@full:main"
+LIST_LEFTOVERS = "ls -d /var/lib/mysql?* /var/lib/mysql/.cluster-aside/* 2>/dev/null | grep -v mysql-files || true"
+GTID_QUERY = "SELECT @@GLOBAL.gtid_executed"
 # Deletes all data of a node. In a lab, the directory is a mount point.
-EMPTIED = "systemctl kill -s KILL mysql; systemctl stop mysql; find /var/lib/mysql -mindepth 1 -delete"
+WIPE_DATA = "systemctl kill -s KILL mysql; systemctl stop mysql; find /var/lib/mysql -mindepth 1 -delete"
 
 pytestmark = only_in_drills
 
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("backmy"), TOPOLOGY) as stack:
+    with running_lab(tmp_path_factory.mktemp("backmy"), TOPOLOGY) as stack:
         yield stack
 
 
@@ -77,35 +77,35 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
 
 
 def test_backups_start_automatically(backups: Backups) -> None:
-    wait_for("the first full backup", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("the first full backup", lambda: backups.ids("full"), TIMEOUT, every=1)
 
 
 def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: Backups) -> None:
-    """After backups during writes, rows are deleted. A restore to an earlier position is exact."""
+    """Backups are taken during writes, and then rows are deleted. The restore goes to an earlier position."""
     with shop.ledger("orders") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
         backups.run("--full")
-        ledger.wait_for(ROWS, PATIENCE)
-        made = backups.run()
-        ledger.wait_for(ROWS, PATIENCE)
-        before = {each.number for each in ledger.records() if each.kind == OK}
-        position, there = shop.marker("orders")
-        ledger.wait_for(ROWS, PATIENCE)
-    shop.say("DELETE FROM orders WHERE writer = 0")
-    done = backups.verb("restore", "main", "--to", "scratch", "--at", position, "-o", "json").json
-    assert done["copies"] == [made["id"]]
-    assert made["kind"] == "full", "the backup is not a full one, although MySQL has no incremental backups"
-    found = {int(line) for line in backups.restored("SELECT id FROM shop.orders").splitlines()}
-    executed = "".join(backups.restored("SELECT @@GLOBAL.gtid_executed").replace("\\n", "").split())
-    acknowledged = {each.number for each in ledger.records() if each.kind == OK}
-    unknown = {each.number for each in ledger.records() if each.kind == UNKNOWN}
-    assert found == there
+        ledger.wait_for(ROWS, TIMEOUT)
+        backup = backups.run()
+        ledger.wait_for(ROWS, TIMEOUT)
+        before = {record.number for record in ledger.records() if record.kind == OK}
+        position, expected = shop.snapshot("orders")
+        ledger.wait_for(ROWS, TIMEOUT)
+    shop.execute("DELETE FROM orders WHERE writer = 0")
+    done = backups.cli("restore", "main", "--to", "scratch", "--at", position, "-o", "json").json
+    assert done["copies"] == [backup["id"]]
+    assert backup["kind"] == "full", "the backup is not a full one, although MySQL has no incremental backups"
+    restored = {int(line) for line in backups.query_scratch("SELECT id FROM shop.orders").splitlines()}
+    executed = "".join(backups.query_scratch("SELECT @@GLOBAL.gtid_executed").replace("\\n", "").split())
+    acknowledged = {record.number for record in ledger.records() if record.kind == OK}
+    unknown = {record.number for record in ledger.records() if record.kind == UNKNOWN}
+    assert restored == expected
     assert executed == position
-    assert before <= found <= acknowledged | unknown
-    assert acknowledged - found, "no row was acknowledged after the restore position"
-    print(f"{len(found)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
-    backups.verb("restore", "main", "--to", "scratch", "--discard")
-    assert made["node"] != shop.app_node, "the backup was taken from the node that applications use"
+    assert before <= restored <= acknowledged | unknown
+    assert acknowledged - restored, "no row was acknowledged after the restore position"
+    print(f"{len(restored)} of {len(acknowledged)} rows at {position}, in {done['seconds']} s: {done['stages']}")
+    backups.cli("restore", "main", "--to", "scratch", "--discard")
+    assert backup["node"] != shop.app_node, "the backup was taken from the node that applications use"
 
 
 def test_random_points_in_time_are_restored(shop: MysqlShop, backups: Backups) -> None:
@@ -114,21 +114,21 @@ def test_random_points_in_time_are_restored(shop: MysqlShop, backups: Backups) -
 
 def test_a_restore_to_a_timestamp_is_exact(shop: MysqlShop, backups: Backups) -> None:
     """The row written before the timestamp is restored, and the row written after it is not."""
-    shop.say("CREATE TABLE seconds (id INT PRIMARY KEY)")
-    shop.say("INSERT INTO seconds VALUES (1)")
+    shop.execute("CREATE TABLE seconds (id INT PRIMARY KEY)")
+    shop.execute("INSERT INTO seconds VALUES (1)")
     clock = "date -u +%s"
-    began = int(backups.stack.on(shop.app_node, clock))
+    start = int(backups.stack.on(shop.app_node, clock))
     wait_for(
         "the node's clock to pass the restore timestamp",
-        lambda: int(backups.stack.on(shop.app_node, clock)) > began + 1,
+        lambda: int(backups.stack.on(shop.app_node, clock)) > start + 1,
         10,
         every=0.2,
     )
-    shop.say("INSERT INTO seconds VALUES (2)")
-    moment = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(began + 1))
-    backups.verb("restore", "main", "--to", "scratch", "--at", moment)
-    assert backups.restored("SELECT id FROM shop.seconds").split() == ["1"]
-    backups.verb("restore", "main", "--to", "scratch", "--discard")
+    shop.execute("INSERT INTO seconds VALUES (2)")
+    timestamp = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(start + 1))
+    backups.cli("restore", "main", "--to", "scratch", "--at", timestamp)
+    assert backups.query_scratch("SELECT id FROM shop.seconds").split() == ["1"]
+    backups.cli("restore", "main", "--to", "scratch", "--discard")
 
 
 def test_a_dump_during_writes_is_consistent(shop: MysqlShop, backups: Backups, tmp_path: Path) -> None:
@@ -144,19 +144,19 @@ def test_a_killed_dump_leaves_only_a_partial_file(shop: MysqlShop, backups: Back
 
 
 def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
-    rows = backups.verb("backup", "verify", "main", "-o", "json").json["runs"]
-    proof = next(each["result"] for each in rows if each["step"] == "prove")
+    rows = backups.cli("backup", "verify", "main", "-o", "json").json["runs"]
+    proof = next(item["result"] for item in rows if item["step"] == "prove")
     assert proof["rows"] > ROWS
-    assert [each["id"] for each in backups.all() if each["proven"]] == proof["chain"]
+    assert [item["id"] for item in backups.all() if item["proven"]] == proof["chain"]
     status = backups.stack.status()
     assert status["backups"]["main"]["bak1"]["proof"]["failed"] is None
-    assert not [each for each in status["problems"] if "bak1" in each], status["problems"]
+    assert not [item for item in status["problems"] if "bak1" in item], status["problems"]
     print(f"proof: {proof['rows']} rows, {proof['stages']}")
 
 
-def nothing_left(backups: Backups) -> bool:
+def has_no_copies(backups: Backups) -> bool:
     """Return whether no node has a copy on its disk."""
-    return not any(backups.stack.on(node, f"ls -d {COPY} 2>/dev/null || true").strip() for node in NODES)
+    return not any(backups.stack.on(node, f"ls -d {COPY_DIR} 2>/dev/null || true").strip() for node in NODES)
 
 
 @pytest.mark.parametrize(
@@ -165,57 +165,59 @@ def nothing_left(backups: Backups) -> bool:
     ids=["everything", "restic"],
 )
 def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
-    with backups.quiet():
+    with backups.timers_stopped():
         before = backups.ids("full")
-        assert backups.stack.on("bak1", KILL.format(kill), 120).strip() != "success"
+        assert backups.stack.on("bak1", KILL_BACKUP.format(kill), 120).strip() != "success"
         assert backups.ids("full") == before
-        made = backups.run("--full")
-        assert made["id"] in backups.ids("full")
+        backup = backups.run("--full")
+        assert backup["id"] in backups.ids("full")
     wait_for(
-        "the temporary copies to be removed from all nodes", lambda: nothing_left(backups), PATIENCE, every=0.5
+        "the temporary copies to be removed from all nodes", lambda: has_no_copies(backups), TIMEOUT, every=0.5
     )
-    backups.verb("backup", "verify", "main")
+    backups.cli("backup", "verify", "main")
 
 
 @pytest.mark.parametrize("what", ["cluster-backup-source", "mysql"])
 def test_a_killed_source_leaves_no_files(shop: MysqlShop, backups: Backups, what: str) -> None:
-    """The sender or the server is killed during a copy. The remains are removed, and the next copy succeeds."""
-    with backups.quiet():
+    """The sender or the server is killed during a copy. Its files are removed, and the next copy succeeds."""
+    with backups.timers_stopped():
         node = str(backups.run("--full")["node"])
         before = backups.ids("full")
-        backups.stack.on("bak1", FULL)
-        backups.stack.on(node, WATCH.format(f"systemctl kill -s KILL {what}"), 120)
+        backups.stack.on("bak1", START_FULL_BACKUP)
+        backups.stack.on(node, AFTER_COPY_STARTS.format(f"systemctl kill -s KILL {what}"), 120)
         wait_for(
             "the status to report the interrupted backup",
             lambda: backups.state()["copies"].get("bad"),
-            PATIENCE,
+            TIMEOUT,
             every=0.5,
         )
         print(backups.state()["copies"]["bad"]["why"])
         assert backups.ids("full") == before
-        wait_for("a node to be able to provide a backup", lambda: fit(backups), PATIENCE, every=0.5)
-        made = backups.run("--full")
-        assert made["id"] not in before
+        wait_for("a node to be able to provide a backup", lambda: has_backup_source(backups), TIMEOUT, every=0.5)
+        backup = backups.run("--full")
+        assert backup["id"] not in before
         wait_for(
-            "the temporary copies to be removed from all nodes", lambda: nothing_left(backups), PATIENCE, every=0.5
+            "the temporary copies to be removed from all nodes", lambda: has_no_copies(backups), TIMEOUT, every=0.5
         )
-    shop.say("CREATE TABLE IF NOT EXISTS after_kills (id INT PRIMARY KEY AUTO_INCREMENT)")
-    shop.say("INSERT INTO after_kills VALUES ()")
-    backups.verb("backup", "verify", "main")
+    shop.execute("CREATE TABLE IF NOT EXISTS after_kills (id INT PRIMARY KEY AUTO_INCREMENT)")
+    shop.execute("INSERT INTO after_kills VALUES ()")
+    backups.cli("backup", "verify", "main")
 
 
 def test_a_backup_is_refused_if_the_source_nodes_lack_disk_space(backups: Backups) -> None:
-    """The error comes before anything is written."""
-    small = f"mount -t tmpfs -o size=64m,mode=700,uid=$(id -u mysql),gid=$(id -g mysql) none {PLACE}"
-    again = "systemctl restart cluster-backup-source"
-    with backups.quiet():
+    """The backup fails before it writes anything."""
+    mount_small_disk = (
+        f"mount -t tmpfs -o size=64m,mode=700,uid=$(id -u mysql),gid=$(id -g mysql) none {FILES_DIR}"
+    )
+    restart = "systemctl restart cluster-backup-source"
+    with backups.timers_stopped():
         for node in NODES:
-            backups.stack.on(node, f"{small} && {again}")
+            backups.stack.on(node, f"{mount_small_disk} && {restart}")
         try:
-            done = backups.verb("backup", "run", "main", "--full", "-o", "json", code=1)
+            done = backups.cli("backup", "run", "main", "--full", "-o", "json", code=1)
         finally:
             for node in NODES:
-                backups.stack.on(node, f"systemctl stop cluster-backup-source; umount {PLACE}; {again}")
+                backups.stack.on(node, f"systemctl stop cluster-backup-source; umount {FILES_DIR}; {restart}")
         assert re.search(
             r"there is no room for a copy .* MB are needed, \d+ MB are free", done.json["error"]["why"]
         )
@@ -223,21 +225,21 @@ def test_a_backup_is_refused_if_the_source_nodes_lack_disk_space(backups: Backup
 
 
 def test_one_table_is_restored_beside_the_live_one(shop: MysqlShop, backups: Backups) -> None:
-    shop.say("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
-    shop.say("INSERT INTO goods (id, name) VALUES (1, 'Käse'), (2, 'a\\'b'), (3, NULL)")
-    position, there = shop.marker("goods")
-    shop.say("DELETE FROM goods WHERE id > 0")
-    done = backups.verb("restore", "main", "--table", "shop.goods", "--at", position, "-o", "json").json
-    assert there == {1, 2, 3}
-    found = backups.stack.on(
+    shop.execute("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
+    shop.execute("INSERT INTO goods (id, name) VALUES (1, 'Käse'), (2, 'a\\'b'), (3, NULL)")
+    position, ids = shop.snapshot("goods")
+    shop.execute("DELETE FROM goods WHERE id > 0")
+    done = backups.cli("restore", "main", "--table", "shop.goods", "--at", position, "-o", "json").json
+    assert ids == {1, 2, 3}
+    output = backups.stack.on(
         shop.app_node,
         f"{shop.client} --default-character-set=utf8mb4 -e 'SELECT * FROM {done['table']} ORDER BY id'",
     )
-    assert [line.split("\t") for line in found.splitlines()] == [["1", "Käse", "2"], ["2", "a'b", "4"],
+    assert [line.split("\t") for line in output.splitlines()] == [["1", "Käse", "2"], ["2", "a'b", "4"],
                                                                   ["3", "NULL", "6"]]  # fmt: skip
 
 
-def spare(backups: Backups) -> str:
+def pick_secondary(backups: Backups) -> str:
     """Return a node that does not accept writes."""
     primary = backups.stack.status()["databases"]["main"]["primary"]
     return [node for node in NODES if node != primary][-1]
@@ -245,70 +247,70 @@ def spare(backups: Backups) -> str:
 
 def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups) -> None:
     """The restore is killed once during writes. The other nodes provide no copy, and no write is lost."""
-    node = spare(backups)
-    words = ("restore", "main", "--node", node)
+    node = pick_secondary(backups)
+    args = ("restore", "main", "--node", node)
     with shop.ledger("rotten") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
         primary = str(backups.stack.status()["databases"]["main"]["primary"])
-        refused = backups.verb("restore", "main", "--node", primary, "--yes", code=1)
-        assert f"{primary} takes the writes" in refused.err
-        backups.rot(node)
-        output = backups.verb(*words, "--dry-run").err
+        refused = backups.cli("restore", "main", "--node", primary, "--yes", code=1)
+        assert f"{primary} accepts writes" in refused.err
+        backups.corrupt_data(node)
+        output = backups.cli(*args, "--dry-run").err
         assert "no full copy is needed" in output, output
-        backups.killed("exchange", *words, "--yes", after=0.5)
+        backups.run_and_kill("exchange", *args, "--yes", after=0.5)
         problems = [
-            each for each in backups.stack.status()["problems"] if f"interrupted restore of {node}" in each
+            item for item in backups.stack.status()["problems"] if f"interrupted restore of {node}" in item
         ]
         assert len(problems) == 1, problems
         before = ledger.acknowledged
-        done = backups.verb(*words, "--yes", "-o", "json").json
-        ledger.wait_for(ROWS, PATIENCE)
+        done = backups.cli(*args, "--yes", "-o", "json").json
+        ledger.wait_for(ROWS, TIMEOUT)
         print(f"{node} after {done['seconds']} s: {done['stages']}; {ledger.acknowledged - before} rows meanwhile")
     check_restored_member(shop, backups, node)
-    there = shop.everywhere("rotten")
-    assert there == [there[0]] * len(NODES)
-    assert {each.number for each in ledger.records() if each.kind == OK} <= there[0]
+    ids = shop.ids_per_node("rotten")
+    assert ids == [ids[0]] * len(NODES)
+    assert {item.number for item in ledger.records() if item.kind == OK} <= ids[0]
     backups.run()
-    backups.verb("backup", "verify", "main")
-    assert f"{node} was restored separately" in backups.verb("restore", "main", "--undo", "--yes", code=2).err
-    backups.verb(*words, "--confirm", "--yes")
-    assert "restore" not in backups.stack.on(node, LEFT)
-    backups.stack.settle(PATIENCE)
+    backups.cli("backup", "verify", "main")
+    assert f"{node} was restored separately" in backups.cli("restore", "main", "--undo", "--yes", code=2).err
+    backups.cli(*args, "--confirm", "--yes")
+    assert "restore" not in backups.stack.on(node, LIST_LEFTOVERS)
+    backups.stack.settle(TIMEOUT)
 
 
-def answers_of_all(backups: Backups, sql: str) -> set[str]:
-    """Return the answers of all nodes' servers."""
+def query_all_nodes(backups: Backups, sql: str) -> set[str]:
+    """Run a query on every node, and return the distinct results."""
     return {backups.stack.on(node, f'{backups.client} -BN -e "{sql}"') for node in NODES}
 
 
 def check_restored_member(shop: MysqlShop, backups: Backups, node: str) -> None:
-    """Check that a node got no copy, is a full member of the group, accepts no writes, and has its settings."""
-    backups.stack.on(node, OWN)
-    wait_for("all nodes to have the same GTID set", lambda: len(answers_of_all(backups, HAS)) == 1, 60)
+    """Check that a node was not cloned, is a full member of the group, is read-only, and has its settings."""
+    backups.stack.on(node, CHECK_FROM_BACKUP)
+    wait_for("all nodes to have the same GTID set", lambda: len(query_all_nodes(backups, GTID_QUERY)) == 1, 60)
     sql = "SELECT @@super_read_only, @@group_replication_clone_threshold, @@group_replication_bootstrap_group"
     assert backups.stack.on(node, f"{shop.client} -e '{sql}'").split() == ["1", "1000000", "0"]
-    assert len(answers_of_all(backups, "SELECT @@server_uuid")) == len(NODES)
-    rights = backups.stack.on(node, f"{shop.client} -e \"SHOW GRANTS FOR 'mysql'@'localhost'\"")
-    assert "INSERT" not in rights, "mysql@localhost still has the INSERT privilege that only the replay needs"
+    assert len(query_all_nodes(backups, "SELECT @@server_uuid")) == len(NODES)
+    grants = backups.stack.on(node, f"{shop.client} -e \"SHOW GRANTS FOR 'mysql'@'localhost'\"")
+    assert "INSERT" not in grants, "mysql@localhost still has the INSERT privilege that only the replay needs"
 
 
 def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) -> None:
     """The node has no data before the restore. The undo empties it again, so its server cannot start."""
-    node = spare(backups)
-    shop.say("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
-    shop.say("INSERT INTO kept_elsewhere VALUES (1)")
-    backups.stack.on(node, EMPTIED)
-    words = ("restore", "main", "--node", node)
-    backups.verb(*words, "--yes")
+    node = pick_secondary(backups)
+    shop.execute("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
+    shop.execute("INSERT INTO kept_elsewhere VALUES (1)")
+    backups.stack.on(node, WIPE_DATA)
+    args = ("restore", "main", "--node", node)
+    backups.cli(*args, "--yes")
     check_restored_member(shop, backups, node)
-    assert shop.everywhere("kept_elsewhere") == [{1}] * len(NODES)
-    undone = backups.verb(*words, "--undo", "--yes")
+    assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(NODES)
+    undone = backups.cli(*args, "--undo", "--yes")
     assert "cannot rejoin the database with it" in undone.err
     done = cluster("up", backups.stack.folder, "--only", "database", timeout=600)
     assert done.code == 0, done
-    assert shop.everywhere("kept_elsewhere") == [{1}] * len(NODES)  # an empty node gets a copy from another one
-    backups.verb(*words, "--confirm", "--yes")
-    backups.stack.settle(PATIENCE)
+    assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(NODES)  # an empty node gets a copy from another one
+    backups.cli(*args, "--confirm", "--yes")
+    backups.stack.settle(TIMEOUT)
 
 
 @pytest.mark.parametrize(
@@ -328,105 +330,107 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
     shop: MysqlShop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
     """The restore is repeated or undone. Writes continue, and every node has all rows."""
-    check_killed_node_restore(shop, backups, stage, after, way, spare(backups))
+    check_killed_node_restore(shop, backups, stage, after, way, pick_secondary(backups))
 
 
 def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Backups) -> None:
-    """The password was changed after the backup and the last fetched logs."""
-    node = spare(backups)
-    backups.fetched_beyond(time.time())
-    with backups.nothing_fetched(NODES):
-        backups.verb("secrets", "rotate", "database_main.cluster_replication")
-        shop.say("CREATE TABLE rotated (id INT PRIMARY KEY)")
-        shop.say("INSERT INTO rotated VALUES (1)")
-        backups.verb("restore", "main", "--node", node, "--yes")
+    """The password is changed after the backup was taken and the last binary logs were fetched."""
+    node = pick_secondary(backups)
+    backups.wait_for_binlogs(time.time())
+    with backups.sources_stopped(NODES):
+        backups.cli("secrets", "rotate", "database_main.cluster_replication")
+        shop.execute("CREATE TABLE rotated (id INT PRIMARY KEY)")
+        shop.execute("INSERT INTO rotated VALUES (1)")
+        backups.cli("restore", "main", "--node", node, "--yes")
     check_restored_member(shop, backups, node)
-    assert shop.everywhere("rotated") == [{1}] * len(NODES)
-    backups.verb("restore", "main", "--node", node, "--confirm", "--yes")
-    backups.stack.settle(PATIENCE)
+    assert shop.ids_per_node("rotated") == [{1}] * len(NODES)
+    backups.cli("restore", "main", "--node", node, "--confirm", "--yes")
+    backups.stack.settle(TIMEOUT)
 
 
-def test_a_node_that_could_not_continue_is_not_restored(shop: MysqlShop, backups: Backups) -> None:
+def test_a_node_is_not_restored_if_it_could_not_catch_up(shop: MysqlShop, backups: Backups) -> None:
     """The other nodes no longer have the binary logs after the last backup. Nothing is changed."""
-    node = spare(backups)
-    backups.fetched_beyond(time.time())
-    with backups.nothing_fetched(NODES):
-        shop.say("CREATE TABLE purged (id INT PRIMARY KEY)")
+    node = pick_secondary(backups)
+    backups.wait_for_binlogs(time.time())
+    with backups.sources_stopped(NODES):
+        shop.execute("CREATE TABLE purged (id INT PRIMARY KEY)")
         for other in NODES:
             if other != node:
-                backups.purge(other)
-        done = backups.verb("restore", "main", "--node", node, "--yes", code=1)
-    assert "in its binary logs; removed" in done.err
+                backups.purge_binlogs(other)
+        done = backups.cli("restore", "main", "--node", node, "--yes", code=1)
+    assert "in its binary logs; purged transactions" in done.err
     assert f"cluster rejoin {node} --clone" in done.err
     assert backups.stack.status()["databases"]["main"]["restore"] is None
-    backups.stack.settle(PATIENCE)
-    backups.fetched_beyond(time.time())  # fetches from `node`, which still has all logs
-    backups.verb("restore", "main", "--node", node, "--dry-run")
+    backups.stack.settle(TIMEOUT)
+    backups.wait_for_binlogs(time.time())  # fetches from `node`, which still has all logs
+    backups.cli("restore", "main", "--node", node, "--dry-run")
 
 
-def test_the_moment_before_a_statement_is_restored(shop: MysqlShop, backups: Backups) -> None:
+def test_the_state_before_a_statement_is_restored(shop: MysqlShop, backups: Backups) -> None:
     """`--before-query` works for a statement that changes rows, and for one that drops the table."""
-    shop.say("CREATE TABLE hasty (id INT PRIMARY KEY)")
-    shop.say("INSERT INTO hasty VALUES (1), (2), (3)")
-    shop.say("DELETE FROM hasty WHERE id > 1")
-    shop.say("DROP TABLE hasty")
-    for query, there in (("delete from hasty", {1, 2, 3}), ("drop table `?hasty", {1})):
-        backups.verb("restore", "main", "--to", "scratch", "--before-query", query)
-        assert set(map(int, backups.restored("SELECT id FROM shop.hasty").split())) == there
+    shop.execute("CREATE TABLE hasty (id INT PRIMARY KEY)")
+    shop.execute("INSERT INTO hasty VALUES (1), (2), (3)")
+    shop.execute("DELETE FROM hasty WHERE id > 1")
+    shop.execute("DROP TABLE hasty")
+    for query, expected in (("delete from hasty", {1, 2, 3}), ("drop table `?hasty", {1})):
+        backups.cli("restore", "main", "--to", "scratch", "--before-query", query)
+        assert set(map(int, backups.query_scratch("SELECT id FROM shop.hasty").split())) == expected
 
 
 def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """A wrong statement deletes rows. The restore is killed and repeated. No GTID is used twice."""
+    """A statement deletes rows by mistake. The restore is killed and repeated. No GTID is used twice."""
     with shop.ledger("kept") as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-        position, there = shop.marker("kept")
-        shop.say("DELETE FROM kept WHERE id % 2 = 0")
-        ledger.wait_for(ROWS, PATIENCE)
-        before, had = backups.ids("full"), executed(shop)
-        words = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
-        backups.killed("exchange", *words, after=2.0)
-        problems = [each for each in backups.stack.status()["problems"] if "interrupted restore" in each]
+        ledger.wait_for(ROWS, TIMEOUT)
+        position, expected = shop.snapshot("kept")
+        shop.execute("DELETE FROM kept WHERE id % 2 = 0")
+        ledger.wait_for(ROWS, TIMEOUT)
+        before, old_gtids = backups.ids("full"), executed_gtids(shop)
+        args = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
+        backups.run_and_kill("exchange", *args, after=2.0)
+        problems = [item for item in backups.stack.status()["problems"] if "interrupted restore" in item]
         assert len(problems) == 1, problems
-        assert "interrupted restore" in backups.verb("db", "unfence", "main", code=1).err
-        done = backups.verb(*words, "-o", "json").json
-        wrote = ledger.acknowledged
-        ledger.wait_for(ROWS, PATIENCE)
-    print(f"back in service after {done['seconds']} s: {done['stages']}; {ledger.acknowledged - wrote} rows since")
-    found = shop.everywhere("kept")
-    assert found == [found[0]] * len(NODES)
-    since = found[0] - there
-    assert there <= found[0]
-    assert since <= {each.number for each in ledger.records()}
-    assert had <= executed(shop), (
+        assert "interrupted restore" in backups.cli("db", "unfence", "main", code=1).err
+        done = backups.cli(*args, "-o", "json").json
+        count = ledger.acknowledged
+        ledger.wait_for(ROWS, TIMEOUT)
+    print(f"back in service after {done['seconds']} s: {done['stages']}; {ledger.acknowledged - count} rows since")
+    ids = shop.ids_per_node("kept")
+    assert ids == [ids[0]] * len(NODES)
+    new_ids = ids[0] - expected
+    assert expected <= ids[0]
+    assert new_ids <= {item.number for item in ledger.records()}
+    assert old_gtids <= executed_gtids(shop), (
         "GTIDs from before the restore are missing from gtid_executed and could be reused"
     )
-    assert top(executed(shop)) > top(had) + MILLION
+    assert highest_number(executed_gtids(shop)) > highest_number(old_gtids) + MILLION
     wait_for(
-        "a new full backup after the restore", lambda: set(backups.ids("full")) - set(before), PATIENCE, every=1
+        "a new full backup after the restore", lambda: set(backups.ids("full")) - set(before), TIMEOUT, every=1
     )
-    with backups.quiet():
+    with backups.timers_stopped():
         assert min(before) in backups.ids("full"), "the oldest full backup from before the restore was deleted"
-        backups.verb("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
+        backups.cli("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
-    backups.stack.settle(PATIENCE)
+    backups.cli("backup", "verify", "main")
+    backups.stack.settle(TIMEOUT)
 
 
 def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) -> None:
-    """The undo brings the previous data back on every node, and starts a third history."""
-    had = executed(shop)
-    done = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
+    """The undo brings the previous data back on every node, and starts a third range of GTIDs."""
+    old_gtids = executed_gtids(shop)
+    done = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {done['seconds']} s: {done['stages']}")
-    found = shop.everywhere("kept")
-    assert found == [found[0]] * len(NODES)
-    assert top(executed(shop)) > top(had), "the undo did not skip the GTIDs that were assigned since the restore"
-    backups.verb("restore", "main", "--confirm", "--yes")
+    ids = shop.ids_per_node("kept")
+    assert ids == [ids[0]] * len(NODES)
+    assert highest_number(executed_gtids(shop)) > highest_number(old_gtids), (
+        "the undo did not skip the GTIDs that were assigned since the restore"
+    )
+    backups.cli("restore", "main", "--confirm", "--yes")
     for node in NODES:
-        assert "restore" not in backups.stack.on(node, LEFT)
-    shop.say("CREATE TABLE after_undo (id INT PRIMARY KEY)")
+        assert "restore" not in backups.stack.on(node, LIST_LEFTOVERS)
+    shop.execute("CREATE TABLE after_undo (id INT PRIMARY KEY)")
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
-    backups.stack.settle(PATIENCE)
+    backups.cli("backup", "verify", "main")
+    backups.stack.settle(TIMEOUT)
 
 
 @pytest.mark.parametrize(
@@ -440,26 +444,26 @@ def test_a_killed_restore_is_finished_or_undone(
     check_killed_restore(shop, backups, stage, after, way)
 
 
-def executed(shop: MysqlShop) -> GtidSet:
+def executed_gtids(shop: MysqlShop) -> GtidSet:
     """Return the executed GTIDs of the node that accepts writes."""
     output = shop.stack.on(shop.app_node, f"{shop.client} -e 'SELECT @@GLOBAL.gtid_executed'")
     return GtidSet.parse(output.replace("\\n", "").replace("\n", ""))
 
 
-def top(numbers: GtidSet) -> int:
+def highest_number(gtids: GtidSet) -> int:
     """Return the highest transaction number of a GTID set."""
-    return max(rows[-1][1] for rows in numbers.parts.values())
+    return max(ranges[-1][1] for ranges in gtids.parts.values())
 
 
 def test_verify_reports_missing_binary_logs(shop: MysqlShop, backups: Backups) -> None:
     for _ in range(3):
-        shop.say("INSERT INTO after_kills VALUES ()")
-        backups.fetched_beyond(time.time())
-    with backups.damaged(backups.without(backups.ids("binlogs")[-2])):
-        done = backups.verb("backup", "verify", "main", "-o", "json", code=1)
+        shop.execute("INSERT INTO after_kills VALUES ()")
+        backups.wait_for_binlogs(time.time())
+    with backups.damaged(backups.forget_command(backups.ids("binlogs")[-2])):
+        done = backups.cli("backup", "verify", "main", "-o", "json", code=1)
     assert "binlogs are missing" in done.json["error"]["why"], done
-    backups.verb("backup", "verify", "main")
+    backups.cli("backup", "verify", "main")
 
 
-def test_a_lost_node_leaves_no_gap(shop: MysqlShop, backups: Backups) -> None:
+def test_losing_the_source_node_leaves_no_gap_in_the_backups(shop: MysqlShop, backups: Backups) -> None:
     check_loss_of_the_source(shop, backups)

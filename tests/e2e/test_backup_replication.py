@@ -1,6 +1,7 @@
-"""Restores of a MariaDB primary and its replica, with two stores. Some tests use a mounted data directory.
+"""Restores of a MariaDB primary and its replica, with two backup stores.
 
-At the end, the cluster is lost, and recovered from a copy of one store and the recovery sheet.
+In some tests, the data directory is a mount point. The last test destroys the cluster, and recovers it from a copy
+of one store and the recovery sheet.
 
 `make drill` runs this module.
 """
@@ -10,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Stack, running
-from .support.backup_lab import DIGESTS, SITE, Backups
+from .conftest import Stack, running_lab
+from .support.backup_lab import CREATE_SITE, DIGESTS, Backups
 from .support.backup_lost import check_rebuild
-from .support.backup_replica import WORDS, check_refusal_without_binlogs, check_replica_restore
+from .support.backup_replica import RESTORE_ARGS, check_refusal_without_binlogs, check_replica_restore
 from .support.backup_shop import Shop
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
@@ -41,14 +42,14 @@ backup:
   files:
     site: {nodes: [db1, db2], paths: [/srv/site]}
 """
-ROWS, PATIENCE = 200, 240
+ROWS, TIMEOUT = 200, 240
 
 pytestmark = only_in_drills
 
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("back"), TOPOLOGY) as stack:
+    with running_lab(tmp_path_factory.mktemp("back"), TOPOLOGY) as stack:
         yield stack
 
 
@@ -64,7 +65,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Shop:
 
 @pytest.mark.parametrize("kind", ["a folder", "a mount point"])
 def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backups, kind: str) -> None:
-    """A wrong statement deletes rows. The restore brings them back on both nodes, and the undo reverts that."""
+    """Rows are deleted by mistake. The restore brings them back on both nodes, and the undo removes them."""
     if kind == "a mount point":
         for node in reversed(shop.nodes):
             backups.stack.on(
@@ -74,55 +75,55 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backu
             )
         done = cluster("up", backups.stack.folder, "--only", "database", timeout=600)
         assert done.code == 0, done
-        backups.stack.settle(PATIENCE)
+        backups.stack.settle(TIMEOUT)
     table = kind.replace(" ", "_")
-    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: backups.ids("full"), TIMEOUT, every=1)
     with shop.ledger(table) as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-    there = shop.everywhere(table)[0]
-    shop.say(f"DELETE FROM {table} WHERE id > 0")
-    words = ("restore", "main", "--to", "cluster", "--before-query", f"delete from {table}", "--yes")
-    backups.killed("start", *words, after=3.0)
-    done = backups.verb("restore", "main", "--to", "cluster", "--yes", "-o", "json").json
+        ledger.wait_for(ROWS, TIMEOUT)
+    expected = shop.ids_per_node(table)[0]
+    shop.execute(f"DELETE FROM {table} WHERE id > 0")
+    args = ("restore", "main", "--to", "cluster", "--before-query", f"delete from {table}", "--yes")
+    backups.run_and_kill("start", *args, after=3.0)
+    done = backups.cli("restore", "main", "--to", "cluster", "--yes", "-o", "json").json
     print(f"{kind}: back in service after {done['seconds']} s: {done['stages']}, {done.get('aside')}")
-    assert shop.everywhere(table) == [there] * 2
-    shop.say(f"INSERT INTO {table} (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
+    assert shop.ids_per_node(table) == [expected] * 2
+    shop.execute(f"INSERT INTO {table} (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
-    undone = backups.verb("restore", "main", "--undo", "--yes", "-o", "json").json
+    backups.cli("backup", "verify", "main")
+    undone = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"{kind}: taken back after {undone['seconds']} s: {undone['stages']}")
-    assert shop.everywhere(table) == [set(), set()]
-    backups.verb("restore", "main", "--confirm", "--yes")
+    assert shop.ids_per_node(table) == [set(), set()]
+    backups.cli("restore", "main", "--confirm", "--yes")
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
-    marks = [len(Backups(backups.stack, node).ids("restored")) for node in ("bak1", "bak2")]
-    assert marks[0] == marks[1] >= 2
-    backups.stack.settle(PATIENCE)
+    backups.cli("backup", "verify", "main")
+    marker_counts = [len(Backups(backups.stack, node).ids("restored")) for node in ("bak1", "bak2")]
+    assert marker_counts[0] == marker_counts[1] >= 2
+    backups.stack.settle(TIMEOUT)
 
 
 def test_a_replica_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> None:
     """The data directory is a mount point. No write is lost. Restores of the primary are refused."""
-    wait_for("a full backup", lambda: backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: backups.ids("full"), TIMEOUT, every=1)
     check_replica_restore(shop, backups)
-    backups.verb(*WORDS, "--confirm", "--yes")
-    backups.stack.settle(PATIENCE)
+    backups.cli(*RESTORE_ARGS, "--confirm", "--yes")
+    backups.stack.settle(TIMEOUT)
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
+    backups.cli("backup", "verify", "main")
 
 
-def test_a_replica_that_could_not_follow_is_not_restored(shop: Shop, backups: Backups) -> None:
+def test_a_replica_is_not_restored_if_it_could_not_catch_up(shop: Shop, backups: Backups) -> None:
     check_refusal_without_binlogs(shop, backups)
 
 
 def test_a_lost_cluster_is_recovered(
     shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """All backed up rows and files return, with the same keys."""
-    site = {node: backups.stack.on(node, SITE).strip() for node in shop.nodes}
-    backups.verb("backup", "run", "site")
+    """All backed-up rows and files are restored, and the cluster has the same keys as before."""
+    digests = {node: backups.stack.on(node, CREATE_SITE).strip() for node in shop.nodes}
+    backups.cli("backup", "run", "site")
     check_rebuild(shop, backups, tmp_path, monkeypatch)
-    assert {node: backups.stack.on(node, DIGESTS).strip() for node in site} == site
-    waiting = "ls -A /var/lib/cluster-backup/waiting; stat -c %U /srv/cluster-backup/* | sort -u"
-    assert backups.stack.on("bak1", waiting).split() == ["mysql"], (
+    assert {node: backups.stack.on(node, DIGESTS).strip() for node in digests} == digests
+    command = "ls -A /var/lib/cluster-backup/waiting; stat -c %U /srv/cluster-backup/* | sort -u"
+    assert backups.stack.on("bak1", command).split() == ["mysql"], (
         "bak1 has files left in `waiting`, or backups that mysql does not own"
     )

@@ -1,6 +1,6 @@
 """Backups in an S3 store: restores, and how errors of the store are reported.
 
-At the end, the cluster is lost, and recovered from the bucket and the recovery sheet.
+The last test destroys the cluster, and recovers it from the bucket and the recovery sheet.
 
 `make drill` runs this module.
 """
@@ -19,15 +19,15 @@ import pytest
 
 from cluster_cli.security.secrets.store import Secrets
 
-from .conftest import Stack, place, running
-from .support.backup_lab import DIGESTS, SITE, Backups
+from .conftest import Stack, lab_folder, running_lab
+from .support.backup_lab import CREATE_SITE, DIGESTS, Backups
 from .support.backup_lost import check_rebuild
 from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
 from .support.command import CLUSTER, cluster, wait_for
 from .support.data_tier import only_in_drills
-from .support.drills import drill, meet_the_objectives
-from .support.object_store import BUCKET, ENDPOINT, ObjectStore, standing
+from .support.drills import assert_drills_passed, drill
+from .support.object_store import BUCKET, ENDPOINT, ObjectStore, running_store
 
 TOPOLOGY = f"""
 name: e2e-s3
@@ -58,15 +58,15 @@ backup:
     site: {{nodes: [db1, db2], paths: [/srv/site]}}
 """
 REPOSITORY = f"s3:{ENDPOINT}/{BUCKET}/e2e-s3/bak1"
-POINTS, PATIENCE, LONG = 3, 300, 1200
-# An editor that replaces or adds a line. The value comes from a file.
+RESTORE_POINTS, TIMEOUT, LONG_TIMEOUT = 3, 300, 1200
+# A program to use as $EDITOR. It sets one key of a YAML file to a value that it reads from another file.
 EDITOR = """import sys, yaml
 name, value, file = sys.argv[1:]
 known = yaml.safe_load(open(file))
 known[name] = open(value).read()
 yaml.safe_dump(known, open(file, "w"))
 """
-NOISE = "SELECT RPAD(SHA2(RAND(), 512), 1200, SHA2(RAND(), 512)) FROM seq_1_to_40000"
+RANDOM_ROWS = "SELECT RPAD(SHA2(RAND(), 512), 1200, SHA2(RAND(), 512)) FROM seq_1_to_40000"
 Fault = Callable[["Site"], AbstractContextManager[None]]
 
 pytestmark = only_in_drills
@@ -80,16 +80,16 @@ class Site:
 
     @contextmanager
     def wrong_key(self) -> Iterator[None]:
-        """Store a wrong secret key, which `up` must report, and restore the correct one at the end."""
+        """Store a wrong secret key, and check that `up` reports it. Restore the correct key after the block."""
         folder = self.backups.stack.folder
-        edited(folder, "s3_key", self.store.secret[::-1])
+        set_secret(folder, "s3_key", self.store.secret[::-1])
         done = cluster("up", folder, "--only", "backup", timeout=600)
         assert done.code == 1, done
         assert "the secret access key does not belong to the access key id" in done.err
         try:
             yield
         finally:
-            edited(folder, "s3_key", self.store.secret)
+            set_secret(folder, "s3_key", self.store.secret)
             done = cluster("up", folder, "--only", "backup", timeout=600)
         assert done.code == 0, done
 
@@ -98,9 +98,12 @@ FAULTS: dict[str, tuple[Fault, str]] = {
     "a wrong secret key": (Site.wrong_key, "the secret access key does not belong to the access key id"),
     "the store is stopped": (lambda site: site.store.stopped(), "it does not answer (Connection refused)"),
     "the store hangs": (lambda site: site.store.frozen(), "it does not answer within 20 s"),
-    "the bucket is gone": (lambda site: site.store.without("*"), f"there is no bucket {BUCKET}: create it first"),
+    "the bucket is gone": (
+        lambda site: site.store.data_hidden("*"),
+        f"there is no bucket {BUCKET}: create it first",
+    ),
     "the bucket is empty": (
-        lambda site: site.store.without("objects"),
+        lambda site: site.store.data_hidden("objects"),
         "there is no repository",
     ),
 }
@@ -108,16 +111,16 @@ FAULTS: dict[str, tuple[Fault, str]] = {
 
 @pytest.fixture(scope="module")
 def store(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ObjectStore]:
-    with standing(tmp_path_factory.mktemp("store")) as found:
-        yield found
+    with running_store(tmp_path_factory.mktemp("store")) as server:
+        yield server
 
 
 @pytest.fixture(scope="module")
 def lab(store: ObjectStore, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    folder = place(tmp_path_factory.mktemp("s3"))
+    folder = lab_folder(tmp_path_factory.mktemp("s3"))
     if not (folder / "secrets.yml").exists():
         add_access_key(folder, store)
-    with running(folder, TOPOLOGY) as stack:
+    with running_lab(folder, TOPOLOGY) as stack:
         yield stack
 
 
@@ -136,42 +139,45 @@ def add_access_key(folder: Path, store: ObjectStore) -> None:
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(TOPOLOGY)
     (folder / "store.pem").write_text(store.authority)
-    for verb, missing in (("up", "s3_key_id"), ("validate", "s3_key")):
-        done = cluster(verb, folder)
+    for command, missing in (("up", "s3_key_id"), ("validate", "s3_key")):
+        done = cluster(command, folder)
         assert done.code == 2, done
-        assert f"there is no secret {missing} (add it: {secrets_of(folder).edit}, a line" in done.err, done
-        edited(folder, missing, store.key_id if missing == "s3_key_id" else store.secret)
+        assert (
+            f"there is no secret {missing} (run `{open_secrets(folder).edit_command}`, and add the line"
+            in done.err
+        ), done
+        set_secret(folder, missing, store.key_id if missing == "s3_key_id" else store.secret)
     assert cluster("validate", folder).code == 0
 
 
-def secrets_of(folder: Path) -> Secrets:
+def open_secrets(folder: Path) -> Secrets:
     """Return the secrets of the cluster."""
     return Secrets.open(folder / "secrets.yml", "e2e-s3")
 
 
-def edited(folder: Path, name: str, value: str) -> None:
+def set_secret(folder: Path, name: str, value: str) -> None:
     """Set a secret with the edit command that the "there is no secret" error suggests."""
-    with TemporaryDirectory() as desk:
-        typed, editor = Path(desk, "typed"), Path(desk, "editor.py")
-        typed.write_text(value)
+    with TemporaryDirectory() as temp_dir:
+        value_file, editor = Path(temp_dir, "typed"), Path(temp_dir, "editor.py")
+        value_file.write_text(value)
         editor.write_text(EDITOR)
-        program, *words = shlex.split(secrets_of(folder).edit)
-        environment = {**os.environ, "EDITOR": shlex.join([sys.executable, str(editor), name, str(typed)])}
-        subprocess.run([CLUSTER.parent / program, *words], env=environment, check=True)
+        program, *args = shlex.split(open_secrets(folder).edit_command)
+        environment = {**os.environ, "EDITOR": shlex.join([sys.executable, str(editor), name, str(value_file)])}
+        subprocess.run([CLUSTER.parent / program, *args], env=environment, check=True)
 
 
 def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
-    """Moments between backups are restored exactly, and the node has no repository."""
+    """Points in time between backups are restored exactly, and the backup node has no local repository."""
     backups = site.backups
-    check_random_restores(shop, backups, POINTS)
-    backups.fetched_beyond(time.time())
-    kinds = [each["kind"] for each in backups.all()]
+    check_random_restores(shop, backups, RESTORE_POINTS)
+    backups.wait_for_binlogs(time.time())
+    kinds = [backup["kind"] for backup in backups.all()]
     assert {"full", "incremental", "binlogs"} <= set(kinds), kinds
     for name in ("main", "cluster"):
-        backups.verb("backup", "verify", name)
-    assert site.store.objects() > len(kinds)
+        backups.cli("backup", "verify", name)
+    assert site.store.count_objects() > len(kinds)
     assert backups.stack.on("bak1", "ls -A /srv") == ""
-    backups.stack.settle(PATIENCE)
+    backups.stack.settle(TIMEOUT)
 
 
 @pytest.mark.parametrize(
@@ -181,78 +187,78 @@ def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
         ("untrusted", "its certificate is not trusted"),
         ("unreachable", "it does not answer"),
         ("missing", "there is no bucket cluster-drill-missing"),
-        ("empty", "where there was one: was it removed?"),
+        ("empty", "but one existed: was it removed?"),
     ],
 )
-def test_the_drills_of_a_bucket_pass(lab: Stack, site: Site, fault: str, error: str) -> None:
+def test_the_bucket_drills_pass(lab: Stack, site: Site, fault: str, error: str) -> None:
     """Each drill takes about a minute."""
-    wait_for("a full backup", lambda: site.backups.ids("full"), PATIENCE, every=1)
+    wait_for("a full backup", lambda: site.backups.ids("full"), TIMEOUT, every=1)
     since = int(time.time())
-    meet_the_objectives(drill(lab, f"backup/main/bucket-{fault}"))
+    assert_drills_passed(drill(lab, f"backup/main/bucket-{fault}"))
     assert error in lab.on("bak1", f"journalctl -o cat --since @{since} -u cluster-backup@incremental:main")
 
 
 def test_a_drill_restores_deleted_rows_from_the_bucket(lab: Stack) -> None:
-    meet_the_objectives(drill(lab, "backup/main/rows-deleted", "--force"))
+    assert_drills_passed(drill(lab, "backup/main/rows-deleted", "--force"))
 
 
 @pytest.mark.parametrize("what", FAULTS)
 def test_errors_of_the_store_are_reported(shop: Shop, site: Site, what: str) -> None:
     """The run and `cluster status` report the error, no failed backup is listed, and the next run succeeds."""
-    fault, words = FAULTS[what]
+    fault, message = FAULTS[what]
     backups, before = site.backups, site.backups.ids("full", "incremental")
     with fault(site):
-        shop.say(f"CREATE TABLE {what.replace(' ', '_')} (id INT PRIMARY KEY)")
-        done = backups.verb("backup", "run", "main", "--full", "-o", "json", code=1)
+        shop.execute(f"CREATE TABLE {what.replace(' ', '_')} (id INT PRIMARY KEY)")
+        done = backups.cli("backup", "run", "main", "--full", "-o", "json", code=1)
         print(f"{what}, reported after {done.seconds:.0f} s: {done.json['error']['why']}")
-        assert words in done.json["error"]["why"], done
+        assert message in done.json["error"]["why"], done
         status = backups.stack.status()
-        assert any(words in each for each in status["problems"]), status["problems"]
-    goes_on(backups, before)
+        assert any(message in problem for problem in status["problems"]), status["problems"]
+    check_backups_resume(backups, before)
 
 
 def test_a_store_failure_during_a_backup_is_reported(shop: Shop, site: Site) -> None:
     """The store fails during a backup. restic retries for a while, and then the run fails."""
     backups, before = site.backups, site.backups.ids("full", "incremental")
-    shop.say("CREATE TABLE noise (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")
-    shop.say(f"INSERT INTO noise (v) {NOISE}")
-    with backups.quiet(), backups.bounded(4):
-        here = site.store.objects()
+    shop.execute("CREATE TABLE noise (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")
+    shop.execute(f"INSERT INTO noise (v) {RANDOM_ROWS}")
+    with backups.timers_stopped(), backups.rate_limited(4):
+        count = site.store.count_objects()
         backups.stack.on("bak1", "systemctl start --no-block cluster-backup@full:main")
         wait_for(
             "the backup to write a lock and a pack file to the S3 store",
-            lambda: site.store.objects() >= here + 2,
-            PATIENCE,
+            lambda: site.store.count_objects() >= count + 2,
+            TIMEOUT,
         )
         with site.store.stopped():
-            took = wait_for(
+            elapsed = wait_for(
                 "the backup to fail while the S3 store is stopped",
                 lambda: backups.state()["copies"].get("bad"),
-                LONG,
+                LONG_TIMEOUT,
             )
-            why = backups.state()["copies"]["bad"]["why"]
-            print(f"the store fails, reported after {took:.0f} s: {why}")
-            assert "the S3 store does not answer" in why, why
-    goes_on(backups, before)
-    backups.verb("backup", "verify", "main")
+            reason = backups.state()["copies"]["bad"]["why"]
+            print(f"the store fails, reported after {elapsed:.0f} s: {reason}")
+            assert "the S3 store does not answer" in reason, reason
+    check_backups_resume(backups, before)
+    backups.cli("backup", "verify", "main")
 
 
-def goes_on(backups: Backups, before: list[str]) -> None:
+def check_backups_resume(backups: Backups, before: list[str]) -> None:
     """Check that no failed backup is listed, the next run succeeds, and all later changes are fetched."""
-    here = backups.ids("full", "incremental")
-    assert set(here) <= set(before), "an incomplete backup is listed"
+    listed = backups.ids("full", "incremental")
+    assert set(listed) <= set(before), "an incomplete backup is listed"
     assert backups.run("--full")["id"] in backups.ids("full")
-    backups.fetched_beyond(time.time())
-    backups.stack.settle(PATIENCE)
+    backups.wait_for_binlogs(time.time())
+    backups.stack.settle(TIMEOUT)
 
 
-def test_the_access_key_is_in_no_log(site: Site) -> None:
+def test_the_access_key_is_never_logged(site: Site) -> None:
     journal = site.backups.stack.on("bak1", "journalctl --no-pager -o cat")
     assert "cluster-backup" in journal
     assert site.store.secret not in journal
-    files = [each for each in Path(os.environ["XDG_STATE_HOME"]).rglob("*") if each.is_file()]
+    files = [path for path in Path(os.environ["XDG_STATE_HOME"]).rglob("*") if path.is_file()]
     assert files
-    assert not [each for each in files if site.store.secret.encode() in each.read_bytes()]
+    assert not [path for path in files if site.store.secret.encode() in path.read_bytes()]
 
 
 @pytest.mark.parametrize("fault", [ObjectStore.stopped, ObjectStore.frozen])
@@ -260,7 +266,7 @@ def test_an_unreachable_bucket_is_reported_before_a_recovery(
     site: Site, tmp_path: Path, fault: Callable[[ObjectStore], AbstractContextManager[None]]
 ) -> None:
     sheet, folder = tmp_path / "sheet", tmp_path / "new"
-    site.backups.verb("backup", "keys", "--print", "--to", str(sheet))
+    site.backups.cli("backup", "keys", "--print", "--to", str(sheet))
     with fault(site.store):
         done = cluster("up", folder, "--restore-from", REPOSITORY, "--recovery-sheet", sheet)
     print(f"reported after {done.seconds:.0f} s: {done.err}")
@@ -272,10 +278,10 @@ def test_an_unreachable_bucket_is_reported_before_a_recovery(
 def test_a_lost_cluster_is_recovered(
     shop: Shop, site: Site, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """All backed up rows and files return from the bucket, with the same keys."""
+    """All backed-up rows and files are restored from the bucket, and the cluster has the same keys as before."""
     stack = site.backups.stack
-    files = {node: stack.on(node, SITE).strip() for node in shop.nodes}
-    site.backups.verb("backup", "run", "site")
+    digests = {node: stack.on(node, CREATE_SITE).strip() for node in shop.nodes}
+    site.backups.cli("backup", "run", "site")
     check_rebuild(shop, site.backups, tmp_path, monkeypatch)
-    assert {node: stack.on(node, DIGESTS).strip() for node in files} == files
+    assert {node: stack.on(node, DIGESTS).strip() for node in digests} == digests
     assert stack.on("bak1", "ls -A /var/lib/cluster-backup/waiting; ls -A /srv") == ""

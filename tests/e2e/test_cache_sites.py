@@ -1,4 +1,4 @@
-"""A cache at two sites: a failover stays within its site, and only a command moves the writes between sites.
+"""A cache at two sites: a failover stays within its site, and only a command moves the primary to the other.
 
 `make drill` runs this module.
 """
@@ -10,11 +10,11 @@ import pytest
 
 from cluster_node.redis.connection import AnswerError
 
-from .conftest import running
+from .conftest import running_lab
 from .support.cache_writers import Writers
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
-from .test_caches import PORT, Cache, login, up
+from .test_caches import PORT, Cache, application_login, up
 
 pytestmark = only_in_drills
 
@@ -45,32 +45,32 @@ PAUSE, GAP_SECONDS = 0.2, 5
 
 @pytest.fixture(scope="module")
 def cache(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cache]:
-    with running(tmp_path_factory.mktemp("cache-sites"), TOPOLOGY) as stack:
-        yield Cache(stack, login(stack), ADDRESSES["west"])
+    with running_lab(tmp_path_factory.mktemp("cache-sites"), TOPOLOGY) as stack:
+        yield Cache(stack, application_login(stack), ADDRESSES["west"])
 
 
-def run(cache, *words):
-    done = cluster(*words, "-C", cache.stack.folder, timeout=300)
+def run(cache, *args):
+    done = cluster(*args, "-C", cache.stack.folder, timeout=300)
     assert done.code == 0, done
     return done
 
 
 def settle(cache):
-    def complete():
-        return all(each["state"] in ("primary", "replica") for each in cache.state()["nodes"].values())
+    def is_complete():
+        return all(node["state"] in ("primary", "replica") for node in cache.state()["nodes"].values())
 
-    wait_for("every cache node to be a primary or a replica", complete, 120, every=1)
+    wait_for("every cache node to be a primary or a replica", is_complete, 120, every=1)
     cache.stack.settle(120)
 
 
-def test_a_switch_and_back_loses_nothing(cache):
+def test_switching_sites_and_back_loses_no_write(cache):
     gaps = []
-    for to in ("west", "east"):
+    for site in ("west", "east"):
         with Writers(ADDRESSES["east"], PORT, cache.login, 0, PAUSE) as writers:
-            run(cache, "site", "switch", to)
-            writers.go_on()
-        print(f"switch to {to}: {len(writers.acknowledged)} acknowledged, longest gap {writers.gap:.2f} s")
-        assert (cache.primary()[:4], writers.lost()) == (to, [])
+            run(cache, "site", "switch", site)
+            writers.wait_for_writes()
+        print(f"switch to {site}: {len(writers.acknowledged)} acknowledged, longest gap {writers.gap:.2f} s")
+        assert (cache.primary()[:4], writers.lost()) == (site, [])
         gaps.append(writers.gap)
         settle(cache)
         assert up(cache.stack).json["changed"] == 0
@@ -82,7 +82,7 @@ def test_a_failover_stays_within_its_site(cache):
     with Writers(ADDRESSES["west"], PORT, cache.login, 2, PAUSE) as writers:
         cache.stack.lab.kill(old)
         wait_for("another cache node to become the primary", lambda: cache.primary() != old, 60, every=1)
-        writers.go_on()
+        writers.wait_for_writes()
     assert cache.primary().startswith("east")
     cache.stack.lab.start(old)
     settle(cache)
@@ -100,10 +100,10 @@ def test_an_isolated_site_refuses_writes_and_saves_its_unreplicated_keys(cache):
     )
     with pytest.raises(AnswerError, match="NOREPLICAS"):
         east.call("SET", "too-late", "1")
-    began = time.monotonic()
+    start = time.monotonic()
     print(run(cache, "site", "promote", "west", "--yes").err)
     with Writers(ADDRESSES["west"], PORT, cache.login, 1, PAUSE) as writers:
-        print(f"promotion: first write after {writers.acknowledged[0][0] - began:.1f} s")
+        print(f"promotion: first write after {writers.acknowledged[0][0] - start:.1f} s")
         run(cache, "site", "reconnect")
         settle(cache)
     assert (cache.primary()[:4], writers.lost()) == ("west", [])
@@ -126,10 +126,10 @@ def test_a_lost_site_does_not_start_as_the_primary_while_it_is_cut_off(cache):
     run(cache, "site", "promote", "east", "--yes")
     for node in nodes:
         cache.stack.lab.start(node)
-    log = ["journalctl", "--boot", "--unit=cluster-cache"]
+    journal = ["journalctl", "--boot", "--unit=cluster-cache"]
     wait_for(
         "the old primary to log that the other site may have taken over",
-        lambda: "may have taken over" in cache.stack.peek.run(old, log).stdout,
+        lambda: "may have taken over" in cache.stack.peek.run(old, journal).stdout,
         120,
         every=1,
     )

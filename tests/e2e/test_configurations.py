@@ -1,4 +1,4 @@
-"""Configurations of public projects, applied in turn to the same nodes, with a client for each.
+"""Configurations from public projects are applied in turn to the same nodes, and a client checks each one.
 
 The topologies are in tests/configurations. tests/unit/services/load_balancer checks the rendered files.
 """
@@ -18,7 +18,7 @@ from cryptography.x509 import load_der_x509_certificate
 
 from cluster_cli.services.certificates.reading import describe
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import application, protocols
 from .support.command import CHECKOUT, cluster
 from .support.data_tier import only_in_drills
@@ -30,49 +30,49 @@ INSIDE, OUTSIDE = IPv4Network("10.89.80.0/24"), IPv4Network("10.89.81.0/24")
 HAPROXY, NGINX = str(OUTSIDE[11]), str(OUTSIDE[13])
 THIS_MACHINE = str(INSIDE[1])
 APPLICATIONS = {"first": "3000 3001 3002", "second": "3010 3011 3012"}  # ports for HTTP, TCP and HTTP/2
-PATIENCE = 30.0  # seconds until health checks have found all servers
-SILENCE = 35.0  # seconds; longer than the default client_timeout
+TIMEOUT = 30.0  # seconds until health checks have found all servers
+IDLE_SECONDS = 35.0  # seconds; longer than the default client_timeout
 PROXY_V2 = b"\r\n\r\n\0\r\nQUIT\n"  # start of a PROXY protocol v2 header
 
 
 @pytest.fixture(scope="module")
 def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    """Three load balancers, a node with two applications, and a server on this machine."""
+    """Run three load balancers, a node with two applications, and a server on this machine."""
     text = (CONFIGURATIONS / "canary/topology.yml").read_text()
-    with running(tmp_path_factory.mktemp("configurations"), text) as found:
+    with running_lab(tmp_path_factory.mktemp("configurations"), text) as lab:
         program = base64.b64encode(Path(application.__file__).read_bytes()).decode()
-        found.on("app1", f"echo {program} | base64 -d > /run/application.py")
+        lab.on("app1", f"echo {program} | base64 -d > /run/application.py")
         for name, ports in APPLICATIONS.items():
             run = f"systemd-run --collect --unit={name} python3 /run/application.py {name} {ports}"
-            found.on("app1", f"systemctl is-active --quiet {name} || {run}")
-        with ThreadingHTTPServer((THIS_MACHINE, 22623), application.Http) as server:
+            lab.on("app1", f"systemctl is-active --quiet {name} || {run}")
+        with ThreadingHTTPServer((THIS_MACHINE, 22623), application.HttpHandler) as server:
             Thread(target=server.serve_forever, daemon=True).start()
-            yield found
+            yield lab
             server.shutdown()
 
 
-def server(path: str = "/", host: str = "", port: int = 80) -> str:
+def served_by(path: str = "/", host: str = "", port: int = 80) -> str:
     """Return the name of the application that answers a request through haproxy, or the error page."""
     status, text = protocols.request((HAPROXY, port), path, host)
     return text.split()[0] if status == 200 else f"{status} {text.strip()}"
 
 
 def canary(_: Stack) -> object:
-    return Counter(server(port=8082) for _ in range(12))
+    return Counter(served_by(port=8082) for _ in range(12))
 
 
 def media(_: Stack) -> object:
-    return [server(), server("/v1/films"), server(host="tools.example.com"), server("/library/1")]
+    return [served_by(), served_by("/v1/films"), served_by(host="tools.example.com"), served_by("/library/1")]
 
 
 def several_sites(_: Stack) -> object:
-    shown = load_der_x509_certificate(protocols.certificate((HAPROXY, 443), "words.example.net"))
-    return "words.example.net" in describe(shown).names
+    certificate = load_der_x509_certificate(protocols.certificate((HAPROXY, 443), "words.example.net"))
+    return "words.example.net" in describe(certificate).names
 
 
 def limited_api(_: Stack) -> object:
-    found = [protocols.request((HAPROXY, 80), "/", "api.example.com")[0] for _ in range(21)]
-    return found[0], found[-1]
+    statuses = [protocols.request((HAPROXY, 80), "/", "api.example.com")[0] for _ in range(21)]
+    return statuses[0], statuses[-1]
 
 
 def mail_relay(_: Stack) -> object:
@@ -81,7 +81,7 @@ def mail_relay(_: Stack) -> object:
 
 
 def mail_server(_: Stack) -> object:
-    return protocols.tcp((HAPROXY, 993), SILENCE)[: len(PROXY_V2)]
+    return protocols.tcp((HAPROXY, 993), IDLE_SECONDS)[: len(PROXY_V2)]
 
 
 def kubernetes(_: Stack) -> object:
@@ -91,7 +91,7 @@ def kubernetes(_: Stack) -> object:
 def gateways(stack: Stack) -> object:
     addresses = OUTSIDE[100], OUTSIDE[101], INSIDE[100]
     notified = stack.on("lb1", "journalctl --boot --output=cat | grep -c '^INSTANCE gateway-vip. MASTER' || true")
-    return [protocols.request((str(each), 80))[0] for each in addresses], int(notified) >= len(addresses)
+    return [protocols.request((str(address), 80))[0] for address in addresses], int(notified) >= len(addresses)
 
 
 def social_network(_: Stack) -> object:
@@ -99,7 +99,7 @@ def social_network(_: Stack) -> object:
 
 
 def private_network(_: Stack) -> object:
-    return protocols.grpc((NGINX, 443), "/signalexchange.SignalExchange/Connect", SILENCE, secure=True)
+    return protocols.grpc((NGINX, 443), "/signalexchange.SignalExchange/Connect", IDLE_SECONDS, secure=True)
 
 
 CLIENTS: dict[str, tuple[Callable[[Stack], object], object]] = {  # name -> (client, expected result)
@@ -125,17 +125,17 @@ def test_each_configuration_gives_its_client_the_expected_result(stack: Stack, n
     shutil.copytree(CONFIGURATIONS / name, stack.folder, dirs_exist_ok=True)
     done = cluster("up", stack.folder, "--no-verify")
     assert done.code == 0, done
-    ask, wanted = CLIENTS[name]
-    assert answer(stack, ask, wanted) == wanted
+    client, expected = CLIENTS[name]
+    assert poll_client(stack, client, expected) == expected
 
 
-def answer(stack: Stack, ask: Callable[[Stack], object], wanted: object) -> object:
-    """Call `ask` until it returns `wanted` or the time is up. Return its last result."""
-    began, found = time.monotonic(), None
-    while found != wanted and time.monotonic() - began < PATIENCE:
+def poll_client(stack: Stack, client: Callable[[Stack], object], expected: object) -> object:
+    """Call `client` until it returns `expected` or the timeout expires. Return its last result."""
+    start, result = time.monotonic(), None
+    while result != expected and time.monotonic() - start < TIMEOUT:
         try:
-            found = ask(stack)
+            result = client(stack)
         except OSError as error:  # no server yet
-            found = error
-        time.sleep(0 if found == wanted else 1)
-    return found
+            result = error
+        time.sleep(0 if result == expected else 1)
+    return result

@@ -11,22 +11,22 @@ from pathlib import Path
 
 import pytest
 
-from cluster_node.drill.verdict import Verdict, table
+from cluster_node.drill.verdict import Verdict, format_table
 
 from .conftest import Stack
-from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
+from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
 from .support.command import Done, cluster, wait_for
-from .support.coordination import MAX_SECONDS, PAUSE, Service, under
+from .support.coordination import MAX_SECONDS, PAUSE, Service, write_during_fault
 from .support.data_tier import only_in_drills
 from .support.faults import frozen_on
 
-pytestmark = only_in_drills  # scenario `etcd` of molecule has a short test
+pytestmark = only_in_drills  # the molecule scenario `etcd` has a short test
 
 GAP_SECONDS = {"etcd": 3.0, "zookeeper": 6.0}
-SERVER = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
+UNITS = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
 SERVICES = ("locks", "flags")
 KILLS = 3
-SLOW = 0.5  # seconds between two writes of a writer, during changes that take minutes
+SLOW_PAUSE = 0.5  # seconds between two writes of a writer, during changes that take minutes
 TOPOLOGY = """\
 name: e2e-locks
 provider: podman
@@ -66,11 +66,11 @@ settings = read_json(SETTINGS)
 here = Client(settings, settings["node"])
 here.log_in()
 """
-FILL = """
+ETCD_FILL = """
 for number in range({megabytes}):
     here.call("kv/put", key=encoded("/full/%s" % number), value=encoded("x" * 1_000_000))
 """
-EMPTY = """
+ETCD_EMPTY = """
 done = here.call("kv/deleterange", key=encoded("/full/"), range_end=encoded(end_of("/full/")))
 here.call("kv/compaction", revision=done["header"]["revision"], physical=True)
 """
@@ -96,9 +96,9 @@ RESULTS: list[tuple[str, str, Verdict]] = []
 @pytest.fixture(scope="module")
 def lab(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run three members, and a client on a fourth node."""
-    with stand(receiver, tmp_path_factory.mktemp("locks"), TOPOLOGY) as stack:
+    with alerting_lab(receiver, tmp_path_factory.mktemp("locks"), TOPOLOGY) as stack:
         yield stack
-        print(table(RESULTS))
+        print(format_table(RESULTS))
 
 
 @pytest.fixture(params=SERVICES)
@@ -124,21 +124,23 @@ def both(etcd: Service, zookeeper: Service) -> list[Service]:
 @pytest.fixture
 def monitored(lab: Stack, receiver: Receiver) -> Stack:
     """Add monitoring, which the other tests do not need."""
-    place = lab.folder / "topology.yml"
-    if "monitoring:" not in place.read_text():
-        place.write_text(place.read_text() + MONITORING.replace("PORT", str(receiver.port)))
+    path = lab.folder / "topology.yml"
+    if "monitoring:" not in path.read_text():
+        path.write_text(path.read_text() + MONITORING.replace("PORT", str(receiver.port)))
         up(lab)
     return lab
 
 
-def judge(services: list[Service], name: str, fault: Callable[[], object], pause: float = SLOW) -> float:
+def check_fault(
+    services: list[Service], name: str, fault: Callable[[], object], pause: float = SLOW_PAUSE
+) -> float:
     """Cause a fault while clients write, and check that no acknowledged write is lost. Return the longest gap."""
-    verdicts = under(services, fault, pause)
-    rows = [(service.engine, name, found) for service, found in zip(services, verdicts, strict=True)]
+    verdicts = write_during_fault(services, fault, pause)
+    rows = [(service.engine, name, verdict) for service, verdict in zip(services, verdicts, strict=True)]
     RESULTS.extend(rows)
-    print(table(rows))
-    assert all(found.good for found in verdicts), [found.summary for found in verdicts]
-    return max(found.gap for found in verdicts)
+    print(format_table(rows))
+    assert all(verdict.good for verdict in verdicts), [verdict.summary for verdict in verdicts]
+    return max(verdict.gap for verdict in verdicts)
 
 
 def up(stack: Stack, *options: str) -> Done:
@@ -148,37 +150,37 @@ def up(stack: Stack, *options: str) -> Done:
     return done
 
 
-def apply(stack: Stack, members: str, clients: str) -> None:
-    """Change the nodes of the service, and apply that."""
-    place = stack.folder / "topology.yml"
-    text = place.read_text(encoding="utf-8")
+def change_nodes(stack: Stack, members: str, clients: str) -> None:
+    """Set the members and clients of both services in the topology, and run `cluster up`."""
+    path = stack.folder / "topology.yml"
+    text = path.read_text(encoding="utf-8")
     text = re.sub(r"\bnodes: \[n\d, n\d.*\]", f"nodes: [{members}]", text)
     text = re.sub(r"\bclients: \[.*\]", f"clients: [{clients}]", text)
-    place.write_text(text, encoding="utf-8")
+    path.write_text(text, encoding="utf-8")
     up(stack)
 
 
-def as_root(stack: Stack, node: str, program: str, login: str = ETCD_LOGIN) -> None:
-    """Run a program on a node, with a client that has all rights."""
+def run_as_root(stack: Stack, node: str, program: str, login: str = ETCD_LOGIN) -> None:
+    """Run a program on a node, with a client that has all privileges."""
     stack.on(node, f"python3 -IB -c {shlex.quote(login + program)}", 300)
 
 
-def is_retired(stack: Stack, node: str, engine: str) -> None:
-    """Check that a server has stopped for good, and that its data is kept."""
-    question = f"systemctl is-enabled {SERVER[engine]}; systemctl is-active {SERVER[engine]}; true"
+def check_retired(stack: Stack, node: str, engine: str) -> None:
+    """Check that a server is stopped and disabled, and that its data is kept."""
+    command = f"systemctl is-enabled {UNITS[engine]}; systemctl is-active {UNITS[engine]}; true"
     stopped = ["disabled", "inactive"]
-    wait_for(f"{engine} to stop", lambda: stack.on(node, question).split() == stopped, 30)
+    wait_for(f"{engine} to stop", lambda: stack.on(node, command).split() == stopped, 30)
     assert re.search(r"^data\.before-\S+$", stack.on(node, f"ls /var/lib/cluster-{engine}"), re.MULTILINE)
 
 
-def ok(*words: str, folder: Path) -> Done:
+def run_ok(*args: str, folder: Path) -> Done:
     """Run a command, which must succeed."""
-    done = cluster(*words, "-C", folder, "-o", "json")
+    done = cluster(*args, "-C", folder, "-o", "json")
     assert done.code == 0, done
     return done
 
 
-def nothing_changes(stack: Stack) -> None:
+def check_up_changes_nothing(stack: Stack) -> None:
     """Check that another run, which applies the roles again, changes nothing."""
     done = up(stack, "--full", "--only", "coordination", "--no-verify")
     assert done.json["changed"] == 0, done
@@ -194,21 +196,21 @@ def test_killing_the_leader_loses_nothing(service: Service) -> None:
             wait_for("a new leader to be elected", lambda: service.leader() not in ("", leader), 20)
             service.stack.lab.start(leader)
 
-        gaps.append(judge([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE))
+        gaps.append(check_fault([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE))
     assert sorted(gaps)[KILLS // 2] <= GAP_SECONDS[service.engine], gaps
-    nothing_changes(service.stack)
+    check_up_changes_nothing(service.stack)
 
 
 def test_a_node_without_its_data_joins_again(lab: Stack, both: list[Service]) -> None:
     def fault() -> None:
-        for engine, unit in SERVER.items():
+        for engine, unit in UNITS.items():
             data = f"/var/lib/cluster-{engine}/data"
             lab.on("n1", f"systemctl kill -s KILL {unit}; systemctl stop {unit}; rm -r {data}")
             lab.on("n1", f"systemctl start {unit}")  # must not start a cluster of its own
         up(lab)
 
-    judge(both, "data of a member lost", fault)
-    nothing_changes(lab)
+    check_fault(both, "data of a member lost", fault)
+    check_up_changes_nothing(lab)
 
 
 def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
@@ -219,29 +221,29 @@ def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
     service = etcd
     first, *_, last = service.nodes
     for _ in range(3):
-        as_root(service.stack, first, FILL.format(megabytes=25) + EMPTY)
+        run_as_root(service.stack, first, ETCD_FILL.format(megabytes=25) + ETCD_EMPTY)
     service.stack.on(service.leader(), "systemctl start cluster-etcd-defragment")
     service.stack.on(last, "systemctl stop etcd; rm -r /var/lib/cluster-etcd/data")
-    judge([service], "full of old writes", lambda: up(service.stack))
+    check_fault([service], "full of old writes", lambda: up(service.stack))
 
 
 def test_a_member_is_replaced_while_clients_write(lab: Stack, both: list[Service], zookeeper: Service) -> None:
     """The client becomes a member, and the ZooKeeper leader becomes a client."""
     leader = zookeeper.leader()
     others = [node for node in zookeeper.nodes if node != leader]
-    judge(both, "member replaced", lambda: apply(lab, f"{', '.join(others)}, n4", leader))
-    for engine in SERVER:
-        is_retired(lab, leader, engine)
-    nothing_changes(lab)
+    check_fault(both, "member replaced", lambda: change_nodes(lab, f"{', '.join(others)}, n4", leader))
+    for engine in UNITS:
+        check_retired(lab, leader, engine)
+    check_up_changes_nothing(lab)
 
 
 def test_members_are_added_and_removed_while_clients_write(lab: Stack, both: list[Service]) -> None:
-    judge(both, "from three to five members", lambda: apply(lab, "n1, n2, n3, n4, n5", ""))
-    nothing_changes(lab)
-    judge(both, "from five to three members", lambda: apply(lab, "n1, n2, n3", "n4"))
-    for node, engine in product(("n4", "n5"), SERVER):
-        is_retired(lab, node, engine)
-    nothing_changes(lab)
+    check_fault(both, "from three to five members", lambda: change_nodes(lab, "n1, n2, n3, n4, n5", ""))
+    check_up_changes_nothing(lab)
+    check_fault(both, "from five to three members", lambda: change_nodes(lab, "n1, n2, n3", "n4"))
+    for node, engine in product(("n4", "n5"), UNITS):
+        check_retired(lab, node, engine)
+    check_up_changes_nothing(lab)
 
 
 def test_killing_all_members_at_once_loses_nothing(lab: Stack, both: list[Service]) -> None:
@@ -251,62 +253,62 @@ def test_killing_all_members_at_once_loses_nothing(lab: Stack, both: list[Servic
         for action, node in product((lab.lab.kill, lab.lab.start), both[0].nodes):
             action(node)
 
-    judge(both, "all members killed", fault)
-    nothing_changes(lab)
+    check_fault(both, "all members killed", fault)
+    check_up_changes_nothing(lab)
 
 
 def test_a_backup_is_tested_and_restored(service: Service) -> None:
-    """All members return to the snapshot, and then to the data from before the restore."""
+    """The restore brings back the snapshot on all members, and the undo brings back the previous data."""
     folder = service.stack.folder
     service.run("write", service.nodes, "/shop/kept/", 1)
     before = service.run("read", service.nodes[:1], "/shop/kept/")
-    [made] = ok("backup", "run", service.name, folder=folder).json["runs"]
-    assert made["result"]["proof"]["compared"] >= len(before) > 0
+    [backup] = run_ok("backup", "run", service.name, folder=folder).json["runs"]
+    assert backup["result"]["proof"]["compared"] >= len(before) > 0
     service.run("write", service.nodes, "/shop/kept/", 4)  # the first keys again, and more
     after = service.run("read", service.nodes[:1], "/shop/kept/")
     assert len(after) > len(before)
-    for words, expected in ((("--to", "cluster"), before), (("--undo",), after)):
-        ok("restore", service.name, *words, "--yes", folder=folder)
+    for args, expected in ((("--to", "cluster"), before), (("--undo",), after)):
+        run_ok("restore", service.name, *args, "--yes", folder=folder)
         service.stack.settle()
         for node in service.nodes:
             assert service.run("read", [node], "/shop/kept/") == expected
-    ok("restore", service.name, "--delete-previous", "--yes", folder=folder)
-    nothing_changes(service.stack)
+    run_ok("restore", service.name, "--delete-previous", "--yes", folder=folder)
+    check_up_changes_nothing(service.stack)
 
 
 def test_a_lost_majority_fires_an_alert(monitored: Stack, service: Service, receiver: Receiver) -> None:
     first, *others = service.nodes
     leaderless = {("CoordinationNoLeader", first)}
     with frozen_on(monitored, f"coordination/{service.name}", others):
-        provoke(monitored, receiver, {}, leaderless)
-    over(receiver, leaderless)
+        trigger_alerts(monitored, receiver, {}, leaderless)
+    wait_until_resolved(receiver, leaderless)
     monitored.settle()
 
 
 def test_a_full_quota_fires_an_alert(monitored: Stack, etcd: Service, receiver: Receiver) -> None:
     """The alert is resolved after the keys are deleted and all members are defragmented."""
     filling = {("CoordinationFilling", node) for node in etcd.nodes}
-    as_root(monitored, "n1", FILL.format(megabytes=57))
-    provoke(monitored, receiver, {}, filling, 2 * PATIENCE)
-    as_root(monitored, "n1", EMPTY)
+    run_as_root(monitored, "n1", ETCD_FILL.format(megabytes=57))
+    trigger_alerts(monitored, receiver, {}, filling, 2 * ALERT_TIMEOUT)
+    run_as_root(monitored, "n1", ETCD_EMPTY)
     monitored.on(etcd.leader(), "systemctl start cluster-etcd-defragment")
-    over(receiver, filling)
+    wait_until_resolved(receiver, filling)
 
 
 def test_full_memory_fires_an_alert(monitored: Stack, zookeeper: Service, receiver: Receiver) -> None:
     filling = {("CoordinationFilling", node) for node in zookeeper.nodes}
-    as_root(monitored, "n1", ZOOKEEPER_FILL, ZOOKEEPER_LOGIN)
-    provoke(monitored, receiver, {}, filling, 2 * PATIENCE)
-    as_root(monitored, "n1", ZOOKEEPER_EMPTY, ZOOKEEPER_LOGIN)
-    over(receiver, filling)
+    run_as_root(monitored, "n1", ZOOKEEPER_FILL, ZOOKEEPER_LOGIN)
+    trigger_alerts(monitored, receiver, {}, filling, 2 * ALERT_TIMEOUT)
+    run_as_root(monitored, "n1", ZOOKEEPER_EMPTY, ZOOKEEPER_LOGIN)
+    wait_until_resolved(receiver, filling)
 
 
 def test_removed_services_stop_and_keep_their_data(lab: Stack) -> None:
     """This test must run last, because the lab has no service afterwards."""
-    place = lab.folder / "topology.yml"
-    text = re.sub(r"(?ms)^coordination:.*?^(?=\w)", "", place.read_text())
-    place.write_text(re.sub(r"(?m)^backup:.*\n", "", text))
+    path = lab.folder / "topology.yml"
+    text = re.sub(r"(?ms)^coordination:.*?^(?=\w)", "", path.read_text())
+    path.write_text(re.sub(r"(?m)^backup:.*\n", "", text))
     up(lab)
     for node in ("n1", "n2", "n3"):
-        for engine in SERVER:
-            is_retired(lab, node, engine)
+        for engine in UNITS:
+            check_retired(lab, node, engine)

@@ -1,4 +1,4 @@
-"""Nodes of a primary with replicas and of a MySQL group come and go while clients read and write.
+"""Nodes are added and removed while clients read and write, in the modes replication and group_replication.
 
 The database nodes also run Memcached. Galera is tested in test_release_upgrade.py.
 """
@@ -8,9 +8,9 @@ from dataclasses import replace
 
 import pytest
 
-from .conftest import running
+from .conftest import running_lab
 from .support.data_tier import GROUP_REPLICATION, REPLICATION, Database, only_in_drills
-from .support.observed import assert_converged, clients_of, with_current_nodes
+from .support.observed import assert_converged, running_clients, with_current_nodes
 from .support.removed import leaving_no_trace
 
 pytestmark = only_in_drills
@@ -55,12 +55,12 @@ def database(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFa
     engine, release = ENGINES[request.param]
     text = TOPOLOGY.format(engine=engine, release=release, mode=request.param.name)
     mode = replace(request.param, database="main", nodes=("db1", "db2", "db3"), port=3306)
-    with running(tmp_path_factory.mktemp("members"), text, "--no-verify") as stack:
+    with running_lab(tmp_path_factory.mktemp("members"), text, "--no-verify") as stack:
         yield Database(stack, ADDRESS, tmp_path_factory.mktemp("records"), mode)
 
 
 def test_nodes_are_added_drained_replaced_and_removed(database: Database) -> None:
-    with leaving_no_trace(database.stack), clients_of(database) as clients:
+    with leaving_no_trace(database.stack), running_clients(database) as clients:
         for change in ("add db4 db5 --like db3", "drain db5", "undrain db5", f"replace {database.writer()}"):
             assert clients.run("node", *change.split()) == 0
         assert clients.run("node", "remove", *database.others(database.writer())[:2]) == 0

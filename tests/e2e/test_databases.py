@@ -16,15 +16,15 @@ import pymysql
 import pytest
 import yaml
 
-from cluster_cli.services.database.status import FENCES
+from cluster_cli.services.database.status import FENCE_FILES
 from cluster_node.drill.database import connect as patient
-from cluster_node.drill.database import trusting
+from cluster_node.drill.database import tls_context
 from cluster_node.drill.ledger import Ledger
 from cluster_node.mariadb import gtid
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import sysbench
-from .support.command import act_in, cluster, wait_for
+from .support.command import call_at_stage, cluster, wait_for
 from .support.data_tier import (
     DRILL,
     GALERA,
@@ -33,37 +33,37 @@ from .support.data_tier import (
     REPLICATION,
     Database,
     only_in_drills,
-    print_table,
+    print_results,
 )
 from .support.database_faults import (
     AT_ONCE,
-    BACK_SECONDS,
     ORDERS,
-    WRITERS_TURN,
+    RESTART_SECONDS,
+    WRITER_ORDERS,
     Fault,
-    away,
-    comes_back,
-    cut_off,
     disk_full,
-    goes_on,
     node_killed,
     old_data,
-    powered_on,
+    power_on,
     server_killed,
     small_disk,
-    two_in_a_row,
+    two_writers_killed,
+    wait_for_recovery,
+    wait_for_writes,
+    writer_disconnected,
+    writer_fault,
 )
-from .support.interrupted import POINTS, WAYS, failover_killed, switchover_killed
-from .support.lean import lean, with_slow_vrrp
+from .support.interrupted import POINTS, REPAIRS, failover_killed, switchover_killed
+from .support.lean import with_slow_vrrp, without_hardening
 
 VIP = "10.89.75.100"
 KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of kills in each mode
 SWITCHOVER_SECONDS = 2.0
-BUSY = 1 if DRILL else 3  # factor for time limits, because `make test` runs other labs at the same time
+TIME_FACTOR = 1 if DRILL else 3  # factor for time limits, because `make test` runs other labs at the same time
 BENCH_SECONDS = 32
 COPY_RATIO = 3.0  # a new node may take this many times as long as a plain copy of its gigabyte
 ACCOUNTS = "accounts: {shop: {schemas: [shop], rights: owner}}"
-SMALL = 'settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}'
+SMALL_SETTINGS = 'settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}'
 TOPOLOGY = f"""
 name: e2e-data
 provider: podman
@@ -91,7 +91,7 @@ databases:
     through: edge
     schemas: [shop]
     {ACCOUNTS}
-    {SMALL}
+    {SMALL_SETTINGS}
   orders:
     mode: replication
     nodes: [rep1, rep2, rep3]
@@ -99,7 +99,7 @@ databases:
     ports: {{write: 3316, read: 3317}}
     schemas: [shop]
     {ACCOUNTS}
-    {SMALL}
+    {SMALL_SETTINGS}
   books:
     engine: mysql
     mode: group_replication
@@ -108,15 +108,15 @@ databases:
     ports: {{write: 3326, read: 3327}}
     schemas: [shop]
     {ACCOUNTS}
-    {SMALL}
+    {SMALL_SETTINGS}
 """
 FAULTS: dict[str, Callable[[Database], Fault]] = {
     "server killed -9": server_killed,
-    "server frozen for 20 s": lambda database: away(database, "process-frozen"),
-    "link cut for 20 s, and healed": cut_off,
-    "writer deaf to the others for 20 s": lambda database: away(database, "node-deaf"),
-    "writer unheard by the others for 20 s": lambda database: away(database, "node-mute"),
-    "two nodes killed, one after the other": two_in_a_row,
+    "server frozen for 20 s": lambda database: writer_fault(database, "process-frozen"),
+    "link cut for 20 s, and healed": writer_disconnected,
+    "writer deaf to the others for 20 s": lambda database: writer_fault(database, "node-deaf"),
+    "writer unheard by the others for 20 s": lambda database: writer_fault(database, "node-mute"),
+    "two nodes killed, one after the other": two_writers_killed,
     "a node returns with old data": old_data,
 }
 under_lag = pytest.mark.parametrize("lagging", [False, True], ids=["", "under lag"])
@@ -124,19 +124,21 @@ under_lag = pytest.mark.parametrize("lagging", [False, True], ids=["", "under la
 
 def topology() -> str:
     """Return the topology with the databases of the tested modes, and their nodes."""
-    found = yaml.safe_load(TOPOLOGY)
-    wanted = {"lb1", "lb2"} | {node for mode in MODES for node in mode.nodes}
-    found["databases"] = {mode.database: found["databases"][mode.database] for mode in MODES}
-    found["nodes"] = {name: node for name, node in found["nodes"].items() if name in wanted}
-    return str(yaml.safe_dump(found, sort_keys=False))
+    document = yaml.safe_load(TOPOLOGY)
+    names = {"lb1", "lb2"} | {node for mode in MODES for node in mode.nodes}
+    document["databases"] = {mode.database: document["databases"][mode.database] for mode in MODES}
+    document["nodes"] = {name: node for name, node in document["nodes"].items() if name in names}
+    return str(yaml.safe_dump(document, sort_keys=False))
 
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    options = () if DRILL else ("--no-verify",)  # the test of fences verifies the database and its load balancers
-    with running(tmp_path_factory.mktemp("data"), with_slow_vrrp(lean(topology())), *options) as stack:
+    options = () if DRILL else ("--no-verify",)  # the fence test verifies the database and its load balancers
+    with running_lab(
+        tmp_path_factory.mktemp("data"), with_slow_vrrp(without_hardening(topology())), *options
+    ) as stack:
         yield stack
-        print_table()
+        print_results()
 
 
 @pytest.fixture(scope="module", params=MODES, ids=lambda mode: mode.name)
@@ -147,7 +149,7 @@ def database(request: pytest.FixtureRequest, lab: Stack, tmp_path_factory: pytes
 def skip_other_modes_in_ci(database: Database) -> None:
     """Limit a slow test to one mode, except in drills, because CI has no time for more."""
     if database.mode is not GALERA and not DRILL:
-        pytest.skip("make drill runs it for the other modes")
+        pytest.skip("only make drill runs this test in modes other than Galera")
 
 
 @only_in_drills
@@ -159,135 +161,139 @@ def test_a_second_up_changes_nothing(lab: Stack) -> None:
 
 def test_killing_the_writers_node_loses_nothing(database: Database) -> None:
     gaps: list[float] = []
-    kills = KILLS if database.mode.elects else KILLS_WITH_MANUAL_FAILOVER
+    kills = KILLS if database.mode.auto_failover else KILLS_WITH_MANUAL_FAILOVER
     for number in range(kills):
-        back: list[float] = []
-        database.ready()
+        rejoin_times: list[float] = []
+        database.ensure_healthy()
         killed = database.writer()
-        found = database.under(f"writer's node killed, {number + 1} of {kills}", node_killed(database, back))
-        assert database.writer() != killed  # also after the load balancers have seen it return
-        print(f"the node was back {back[0]:.1f} s after it was powered on")
-        assert found.good, found.summary
-        assert not database.mode.elects or back[0] <= BACK_SECONDS * BUSY
-        gaps.append(found.gap)
+        verdict = database.write_during_fault(
+            f"writer's node killed, {number + 1} of {kills}", node_killed(database, rejoin_times)
+        )
+        assert database.writer() != killed  # even after the load balancers have seen the old writer return
+        print(f"the node was back {rejoin_times[0]:.1f} s after it was powered on")
+        assert verdict.good, verdict.summary
+        assert not database.mode.auto_failover or rejoin_times[0] <= RESTART_SECONDS * TIME_FACTOR
+        gaps.append(verdict.gap)
     print(f"write gap over {kills} kills, s: median {statistics.median(gaps):.2f} ({sorted(gaps)})")
-    assert statistics.median(gaps) <= database.mode.gap_seconds * BUSY
+    assert statistics.median(gaps) <= database.mode.gap_seconds * TIME_FACTOR
 
 
-def test_a_switchover_is_a_short_pause(database: Database) -> None:
+def test_a_switchover_pauses_writes_only_briefly(database: Database) -> None:
     def fault(ledger: Ledger) -> None:
         before = database.writer()
-        done = database.verb("switchover", "-o", "json")
+        done = database.cli("switchover", "-o", "json")
         ledger.wait_for(200, 60)
         assert database.writer() == done.json["node"] != before
 
-    found = database.under("switchover", fault)
-    assert found.good, found.summary
-    assert found.gap <= SWITCHOVER_SECONDS * BUSY
-    assert found.in_a_row == 1  # one retry is enough, because the load balancer delays new connections
+    verdict = database.write_during_fault("switchover", fault)
+    assert verdict.good, verdict.summary
+    assert verdict.gap <= SWITCHOVER_SECONDS * TIME_FACTOR
+    assert verdict.in_a_row == 1  # one retry is enough, because the load balancer delays new connections
 
 
 def test_a_fence_stops_writes_until_it_is_removed(database: Database) -> None:
     skip_other_modes_in_ci(database)
     database.settle()
-    database.verb("db", "fence", "--yes")
+    database.cli("db", "fence", "--yes")
     try:
         row = database.stack.status()["databases"][database.mode.database]
         assert (row["fenced"], row["writable"]) == (True, False)
-        verified_while_fenced(database)
+        check_verify_while_fenced(database)
         node = database.nodes[0]
         database.stack.on(node, f"systemctl restart {database.mode.unit}", 120)  # the fence remains
         wait_for(
             f"{node} to answer queries after its restart",
             lambda: database.asked(node, "SELECT 1"),
-            BACK_SECONDS,
+            RESTART_SECONDS,
             every=0.5,
         )
         assert database.asked(node, "SELECT @@read_only").strip() == "1"
     finally:
-        database.verb("db", "unfence")
+        database.cli("db", "unfence")
     database.settle()
 
 
-def verified_while_fenced(database: Database) -> None:
+def check_verify_while_fenced(database: Database) -> None:
     """Check that `cluster verify` passes and mentions the fence, but fails if a node accepts writes."""
-    role = database.mode.name.split()[0]  # both engines use one role
-    roles = [word for each in ("doorbell", "haproxy", role) for word in ("--role", each)]
-    done = cluster("verify", database.stack.folder, *roles)
+    role = database.mode.name.split()[0]  # both engines use the same role
+    options = [arg for name in ("doorbell", "haproxy", role) for arg in ("--role", name)]
+    done = cluster("verify", database.stack.folder, *options)
     assert done.code == 0, done
     assert f"database {database.mode.database} is fenced" in done.err
     node = database.nodes[-1]
-    mark = FENCES[database.mode.unit]  # units have the names of the engines
-    database.stack.on(node, f"mv {mark} {mark}.away")
+    marker = FENCE_FILES[database.mode.unit]  # each unit is named after its engine
+    database.stack.on(node, f"mv {marker} {marker}.away")
     try:
         assert cluster("verify", database.stack.folder, "--role", "doorbell").code == 5
     finally:
-        database.stack.on(node, f"mv {mark}.away {mark}")
+        database.stack.on(node, f"mv {marker}.away {marker}")
 
 
 @pytest.mark.parametrize("order", ORDERS)
 @pytest.mark.parametrize("missing", [False, True], ids=["", "one never returns"])
-def test_all_nodes_lost_at_once(database: Database, missing: bool, order: str) -> None:
+def test_losing_all_nodes_at_once_loses_no_write(database: Database, missing: bool, order: str) -> None:
     """The nodes recover automatically or by a command. With `missing`, the writer returns only afterwards."""
     if (missing or order != AT_ONCE) and not DRILL:
-        pytest.skip("make drill runs it")
+        pytest.skip("only make drill runs this case")
     skip_other_modes_in_ci(database)
-    if missing and order in WRITERS_TURN:
-        pytest.skip("it is the writer that never returns")
+    if missing and order in WRITER_ORDERS:
+        pytest.skip("this order starts the writer, but the writer is the missing node")
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
         lost = writer if missing else ""
         for node in database.nodes:
             database.stack.lab.kill(node)
-        powered_on(database, order, writer, lost)
-        recovered(database, lost)
+        power_on(database, order, writer, lost)
+        recover(database, lost)
         ledger.wait_for(200, 90)
         if lost:
             database.stack.lab.start(lost)
-            comes_back(database, lost)
+            wait_for_recovery(database, lost)
 
-    gone = ", the writer's gone" if missing else ""
-    assert database.under(f"all nodes killed{gone}, back {order}", fault).good
+    suffix = ", the writer's gone" if missing else ""
+    assert database.write_during_fault(f"all nodes killed{suffix}, back {order}", fault).good
     if database.mode == GALERA:
-        assert_same_numbering(database)
+        assert_same_last_gtid(database)
 
 
-def assert_same_numbering(galera: Database) -> None:
+def assert_same_last_gtid(galera: Database) -> None:
     """Fail unless all nodes gave the last write the same GTID, in the domain of the group."""
     last = {gtid.parse_one(galera.asked(node, "SELECT WSREP_LAST_SEEN_GTID()").strip()) for node in galera.nodes}
-    assert [each.domain for each in last] == [galera.live.host(galera.nodes[0]).vars["galera_domain_id"]], last
+    assert [position.domain for position in last] == [
+        galera.live.host(galera.nodes[0]).vars["galera_domain_id"]
+    ], last
 
 
-def recovered(database: Database, lost: str) -> None:
+def recover(database: Database, lost: str) -> None:
     """Recover the database as an operator does after all nodes were lost."""
     name, folder = database.mode.database, database.stack.folder
-    words: tuple[object, ...] = ()
-    if not database.mode.elects:
-        words = ("failover", name, "--yes", "-C", folder) if lost else ("up", folder, "--only", "database")
+    args: tuple[object, ...] = ()
+    if not database.mode.auto_failover:
+        args = ("failover", name, "--yes", "-C", folder) if lost else ("up", folder, "--only", "database")
     elif lost:
-        words = ("recover", name, "--without", lost, "--yes", "-C", folder)
-    elif not database.mode.begins:
-        words = ("recover", name, "-C", folder)
-    if words:
-        database.insist(*words)
+        args = ("recover", name, "--without", lost, "--yes", "-C", folder)
+    elif not database.mode.auto_recovery:
+        args = ("recover", name, "-C", folder)
+    if args:
+        database.retry_command(*args)
 
 
 @only_in_drills
 def test_galera_restarts_after_its_nodes_failed_one_after_another(galera: Database) -> None:
-    """The first node missed the last change of members, so Galera alone would wait for an operator."""
+    """The first node missed the last membership change, so Galera alone would wait for an operator."""
 
     def fault(ledger: Ledger) -> None:
         first = galera.writer()
         galera.stack.lab.kill(first)
-        goes_on(galera, ledger)
+        wait_for_writes(galera, ledger)
         for node in galera.nodes:
             if node != first:
                 galera.stack.lab.kill(node)
-        powered_on(galera, AT_ONCE, first, "")
+        power_on(galera, AT_ONCE, first, "")
         ledger.wait_for(200, 90)
 
-    assert galera.under("all nodes killed one after another, back at once", fault).good
+    assert galera.write_during_fault("all nodes killed one after another, back at once", fault).good
 
 
 def diverge(galera: Database, stop: str) -> str:
@@ -307,8 +313,8 @@ def diverge(galera: Database, stop: str) -> str:
 def test_a_crashed_galera_node_that_cannot_catch_up_gets_a_full_copy(galera: Database) -> None:
     """The extra row simulates a recovered position that is behind the node's data."""
     node, journal = diverge(galera, "kill --signal=KILL"), "journalctl -q -u cluster-galera-catch-up -t python3"
-    wait_for("the second start", lambda: "full copy" in galera.stack.on(node, journal), 120, every=1)
-    wait_for(f"{node} to serve reads again", lambda: galera.fit(node), 180, every=1)
+    wait_for("a restart for a full copy", lambda: "full copy" in galera.stack.on(node, journal), 120, every=1)
+    wait_for(f"{node} to serve reads again", lambda: galera.is_ready(node), 180, every=1)
     assert galera.stack.on(node, "mariadb -BNe 'SELECT * FROM twice.t; DROP SCHEMA twice'").split() == ["1"]
     galera.stack.on(node, "cd /var/lib/mysql/cluster-aside && ls before-*/twice/t.ibd && rm -r before-*")
 
@@ -324,13 +330,15 @@ def test_up_repairs_an_inconsistent_galera_node_and_keeps_its_data(galera: Datab
     stack.on(node, "ls /var/lib/mysql.before-*/twice/t.ibd && rm -r /var/lib/mysql.before-*")
 
 
-FORGET = "systemctl kill --signal=KILL mariadb; systemctl stop mariadb; rm -f /var/lib/mysql/gvwstate.dat"
+KILL_AND_DROP_VIEW = (
+    "systemctl kill --signal=KILL mariadb; systemctl stop mariadb; rm -f /var/lib/mysql/gvwstate.dat"
+)
 
 
-def end_all(database: Database) -> None:
+def kill_all_servers(database: Database) -> None:
     """Kill all Galera servers and delete their gvwstate.dat, so that the group cannot restart automatically."""
     for node in database.nodes:
-        database.stack.on(node, FORGET)
+        database.stack.on(node, KILL_AND_DROP_VIEW)
 
 
 @pytest.fixture(scope="module")
@@ -343,17 +351,17 @@ def test_up_restarts_a_group_whose_servers_all_stopped(galera: Database) -> None
     """Only a comparison of all positions shows which node has the latest data."""
 
     def fault(_: Ledger) -> None:
-        end_all(galera)
+        kill_all_servers(galera)
         done = cluster("up", galera.stack.folder, "-o", "json", timeout=600)
         assert done.code == 0, done
 
-    assert galera.under("all servers ended, brought back by up", fault).good
-    assert_same_numbering(galera)
+    assert galera.write_during_fault("all servers ended, brought back by up", fault).good
+    assert_same_last_gtid(galera)
 
 
 @only_in_drills
 def test_up_completes_an_interrupted_start_of_the_group(galera: Database) -> None:
-    """The last node starts the group, as if `up` had been killed just then. The test takes half a minute."""
+    """The last node bootstraps the group, as if `up` had been killed after that step. This takes half a minute."""
     galera.settle()
     stack, first = galera.stack, galera.nodes[-1]
     for node in galera.nodes:
@@ -372,32 +380,32 @@ def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> Non
         stack.on(node, "systemctl stop mariadb", 120)
     stack.on(lost, "mariadb -e 'CREATE SCHEMA only_here'")
     stack.lab.kill(lost)
-    recovered(galera, lost)
+    recover(galera, lost)
     stack.lab.start(lost)
     journal = "journalctl -q -u mariadb -n 50"
-    wait_for("the refusal", lambda: "would form a second group" in stack.on(lost, journal), 60, every=1)
-    assert not galera.fit(lost)
+    wait_for("the refusal to start", lambda: "would form a second group" in stack.on(lost, journal), 60, every=1)
+    assert not galera.is_ready(lost)
     stack.on(lost, "find /var/lib/mysql -mindepth 1 -delete")
     join_and_write(galera, lost)
 
 
 def join_and_write(galera: Database, node: str) -> None:
     """Start the stopped servers, and write on a node. Fail if it has the schema `only_here`, or GTIDs differ."""
-    galera.insist("up", galera.stack.folder, "--only", "database", "--no-verify", seconds=0)
+    galera.retry_command("up", galera.stack.folder, "--only", "database", "--no-verify", seconds=0)
     galera.stack.on(node, "mariadb -e 'CREATE SCHEMA only_here; DROP SCHEMA only_here'")
     galera.settle()
-    assert_same_numbering(galera)
+    assert_same_last_gtid(galera)
 
 
 @only_in_drills
 def test_no_group_starts_while_a_node_is_missing(galera: Database) -> None:
     galera.settle()
-    end_all(galera)
+    kill_all_servers(galera)
     galera.stack.on("db2", "systemctl stop ssh")  # the node runs, but is unreachable
     try:
         done = cluster("up", galera.stack.folder, "--only", "database", timeout=600)
         assert done.code != 0
-        assert not any(galera.fit(node) for node in ("db1", "db3"))
+        assert not any(galera.is_ready(node) for node in ("db1", "db3"))
         refused = cluster("recover", "main", "-C", galera.stack.folder, "--yes")
         assert refused.code != 0
         assert "db2" in refused.err
@@ -409,28 +417,28 @@ def test_no_group_starts_while_a_node_is_missing(galera: Database) -> None:
 
 
 @only_in_drills
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", REPAIRS)
 @pytest.mark.parametrize("point", range(POINTS))
 def test_a_switchover_killed_half_way_loses_nothing(database: Database, point: int, way: str) -> None:
-    what = f"switchover killed, moment {point + 1} of {POINTS}, then {way}"
-    assert database.under(what, switchover_killed(database, point, way)).good
+    label = f"switchover killed, moment {point + 1} of {POINTS}, then {way}"
+    assert database.write_during_fault(label, switchover_killed(database, point, way)).good
 
 
 @only_in_drills
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", REPAIRS)
 @pytest.mark.parametrize("point", range(POINTS))
 def test_a_failover_killed_half_way_loses_nothing(database: Database, point: int, way: str) -> None:
-    if database.mode.elects:
+    if database.mode.auto_failover:
         pytest.skip(f"mode {database.mode.name} has no failover")
-    what = f"failover killed, moment {point + 1} of {POINTS}, then {way}"
-    assert database.under(what, failover_killed(database, point, way)).good
+    label = f"failover killed, moment {point + 1} of {POINTS}, then {way}"
+    assert database.write_during_fault(label, failover_killed(database, point, way)).good
 
 
 @only_in_drills
 @under_lag
 @pytest.mark.parametrize("name", FAULTS)
 def test_a_fault_loses_nothing(database: Database, name: str, lagging: bool) -> None:
-    assert database.under(name, FAULTS[name](database), lagging=lagging).good
+    assert database.write_during_fault(name, FAULTS[name](database), lagging=lagging).good
 
 
 @only_in_drills
@@ -438,17 +446,19 @@ def test_a_fault_loses_nothing(database: Database, name: str, lagging: bool) -> 
 def test_killing_the_node_under_lag_loses_nothing(database: Database, lagging: bool) -> None:
     if not lagging:
         pytest.skip("the case without lag has its own test")
-    assert database.under("writer's node killed", node_killed(database, []), lagging=True).good
+    assert database.write_during_fault("writer's node killed", node_killed(database, []), lagging=True).good
 
 
 @only_in_drills
 @under_lag
 def test_a_full_disk_loses_nothing(database: Database, lagging: bool) -> None:
     with small_disk(database) as node:
-        assert database.under("writer's disk full for 20 s", disk_full(database, node), lagging=lagging).good
+        assert database.write_during_fault(
+            "writer's disk full for 20 s", disk_full(database, node), lagging=lagging
+        ).good
 
 
-ASIDE = {
+OLD_DATA_PATHS = {
     "replication": "/var/lib/mysql/cluster-aside/*",
     "replication (mysql)": "/var/lib/mysql.before-*",
     "group_replication": "/var/lib/mysql-aside/*",
@@ -459,23 +469,23 @@ ASIDE = {
 def test_a_node_whose_data_is_a_mount_point_gets_a_copy(database: Database) -> None:
     """The old data is copied, because a mount point cannot be renamed. In a lab, MySQL always has a volume."""
     if database.mode is GALERA:
-        pytest.skip("a Galera node fetches what it missed by itself")
+        pytest.skip("a Galera node fetches the missing data by itself")
     database.settle()
     other = database.others(database.writer())[0]
     with small_disk(database) if database.mode is REPLICATION else nullcontext(other) as node:
 
         def fault(ledger: Ledger) -> None:
             if database.writer() == node:
-                database.verb("switchover")
+                database.cli("switchover")
             done = cluster("rejoin", node, "--clone", "--yes", "-C", database.stack.folder, timeout=600)
             assert done.code == 0, done
             assert "old data" in done.err
             ledger.wait_for(200, 60)
 
-        assert database.under("a copy onto a mount point", fault).good
-        kept = ASIDE[database.mode.name]
-        assert database.stack.on(node, f"mountpoint -q /var/lib/mysql && ls -d {kept}").strip()
-        database.stack.on(node, f"rm -rf {kept}")
+        assert database.write_during_fault("a copy onto a mount point", fault).good
+        old_data_path = OLD_DATA_PATHS[database.mode.name]
+        assert database.stack.on(node, f"mountpoint -q /var/lib/mysql && ls -d {old_data_path}").strip()
+        database.stack.on(node, f"rm -rf {old_data_path}")
 
 
 @only_in_drills
@@ -484,27 +494,27 @@ def test_an_emptied_node_copies_a_gigabyte_in_time(database: Database) -> None:
     grow(database, 1024)
     database.settle()
     node, unit = database.others(database.writer())[0], database.mode.unit
-    donor = next(each for each in database.others(node) if each != database.writer())
-    copy, idle = copied_by_hand(database, donor, node), converged(database)
+    donor = next(peer for peer in database.others(node) if peer != database.writer())
+    copy_time, baseline = time_plain_copy(database, donor, node), time_up(database)
     database.stack.on(node, f"systemctl stop {unit}; find /var/lib/mysql -mindepth 1 -delete", 120)
-    took = converged(database, node)
-    ratio = (took - idle) / copy
+    elapsed = time_up(database, node)
+    ratio = (elapsed - baseline) / copy_time
     print(
-        f"{database.mode.name}: 1 GB joined in {took - idle:.1f} s ({took:.1f} s with the rest of `up`), copied "
-        f"by hand in {copy:.1f} s: {ratio:.1f} x"
+        f"{database.mode.name}: 1 GB joined in {elapsed - baseline:.1f} s "
+        f"({elapsed:.1f} s with the rest of `up`), copied by hand in {copy_time:.1f} s: {ratio:.1f} x"
     )
     database.settle()
     assert ratio < COPY_RATIO
 
 
-def converged(database: Database, joins: str = "") -> float:
-    """Run `up` for the databases, wait until the node `joins` accepts reads, and return the seconds taken."""
-    began = time.monotonic()
+def time_up(database: Database, new_node: str = "") -> float:
+    """Run `up` for the databases, wait until the node `new_node` serves reads, and return the seconds taken."""
+    start = time.monotonic()
     done = cluster("up", database.stack.folder, "--only", "database", "--no-verify", timeout=1200)
     assert done.code == 0, done
-    if joins:
-        wait_for(f"{joins} to serve reads", lambda: database.fit(joins), BACK_SECONDS, every=0.5)
-    return time.monotonic() - began
+    if new_node:
+        wait_for(f"{new_node} to serve reads", lambda: database.is_ready(new_node), RESTART_SECONDS, every=0.5)
+    return time.monotonic() - start
 
 
 def grow(database: Database, megabytes: int) -> None:
@@ -520,27 +530,27 @@ def grow(database: Database, megabytes: int) -> None:
 
 def connect(database: Database) -> pymysql.Connection:
     """Return a connection with a long timeout for large statements."""
-    trust = trusting(database.ca)
-    return patient(database.address, database.port, "shop", database.password, "shop", trust, 120)
+    tls = tls_context(database.ca)
+    return patient(database.address, database.port, "shop", database.password, "shop", tls, 120)
 
 
-def copied_by_hand(database: Database, donor: str, node: str) -> float:
-    """Return the seconds in which a plain pipe copies all files of a node to another one."""
+def time_plain_copy(database: Database, donor: str, node: str) -> float:
+    """Return how many seconds a plain pipe takes to copy all data files from `donor` to `node`."""
     lab = database.stack.lab
-    began = time.monotonic()
-    take = lab.engine.argv("exec", f"{lab.name}-{donor}", "tar", "-C", "/var/lib/mysql", "-cf", "-", ".")
-    give = lab.engine.argv(
+    start = time.monotonic()
+    send = lab.engine.argv("exec", f"{lab.name}-{donor}", "tar", "-C", "/var/lib/mysql", "-cf", "-", ".")
+    receive = lab.engine.argv(
         "exec", "-i", f"{lab.name}-{node}", "sh", "-c", "mkdir /root/copy; tar -C /root/copy -xf -"
     )
-    with subprocess.Popen(take, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as source:
-        subprocess.run(give, stdin=source.stdout, check=True)
-    took = time.monotonic() - began
+    with subprocess.Popen(send, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as source:
+        subprocess.run(receive, stdin=source.stdout, check=True)
+    elapsed = time.monotonic() - start
     database.stack.on(node, "rm -rf /root/copy")
-    return took
+    return elapsed
 
 
 @only_in_drills
-def test_sysbench_runs_before_during_and_after(database: Database) -> None:
+def test_sysbench_continues_after_the_writer_is_killed(database: Database) -> None:
     database.settle()
     target = sysbench.Target(
         database.stack, "lb2", database.nodes[0], database.mode.database,
@@ -552,62 +562,62 @@ def test_sysbench_runs_before_during_and_after(database: Database) -> None:
         writer = database.writer()
         database.stack.lab.kill(writer)
         try:
-            if not database.mode.elects:
-                database.verb("failover", "--yes")
+            if not database.mode.auto_failover:
+                database.cli("failover", "--yes")
             bench.wait(BENCH_SECONDS + 60)
         finally:
             database.stack.lab.start(writer)
-    comes_back(database, writer)
+    wait_for_recovery(database, writer)
     quarter = BENCH_SECONDS // 4
-    before = [tps for second, tps in bench.seconds.items() if second < quarter]
-    after = [tps for second, tps in bench.seconds.items() if second > 3 * quarter]
-    silent = sum(bench.seconds.get(second, 0) == 0 for second in range(max(bench.seconds)))
-    means = [statistics.mean(each) for each in (before, after)]
-    print(f"sysbench: {means[0]:.0f} tps before, {means[1]:.0f} after, {silent} s of none")
+    before = [tps for second, tps in bench.tps_by_second.items() if second < quarter]
+    after = [tps for second, tps in bench.tps_by_second.items() if second > 3 * quarter]
+    stalled = sum(bench.tps_by_second.get(second, 0) == 0 for second in range(max(bench.tps_by_second)))
+    means = [statistics.mean(rates) for rates in (before, after)]
+    print(f"sysbench: {means[0]:.0f} tps before, {means[1]:.0f} after, {stalled} s of none")
     assert min(before) > 0
     assert min(after) > 0
-    assert silent <= BENCH_SECONDS / 2
+    assert stalled <= BENCH_SECONDS / 2
     database.settle()
 
 
-def invocations(database: Database) -> dict[str, str]:
-    """Return the systemd invocation of each server, which changes with a restart."""
+def invocation_ids(database: Database) -> dict[str, str]:
+    """Return the systemd invocation ID of each server. The ID changes with every restart."""
     show = f"systemctl show --value -p InvocationID {database.mode.unit}"
     return {node: database.stack.on(node, show).strip() for node in database.nodes}
 
 
-def set_settings(stack: Stack, names: Iterable[str], **more: int | str) -> None:
-    """Change the settings of these databases in the topology."""
+def set_settings(stack: Stack, names: Iterable[str], **settings: int | str) -> None:
+    """Change the settings of the named databases in the topology."""
     path = stack.folder / "topology.yml"
-    found = yaml.safe_load(path.read_text())
+    document = yaml.safe_load(path.read_text())
     for name in names:
-        found["databases"][name]["settings"] = {
+        document["databases"][name]["settings"] = {
             "innodb_buffer_pool_size": "64M",
             "performance_schema": "OFF",
-            **more,
+            **settings,
         }
-    path.write_text(yaml.safe_dump(found, sort_keys=False))
+    path.write_text(yaml.safe_dump(document, sort_keys=False))
 
 
 def test_dynamic_settings_are_applied_without_a_restart(lab: Stack, tmp_path: Path) -> None:
     databases = [Database(lab, VIP, tmp_path, mode) for mode in MODES]
     for database in databases:
         database.settle()
-    before = [invocations(database) for database in databases]
+    before = [invocation_ids(database) for database in databases]
     set_settings(lab, [database.mode.database for database in databases], max_connections=77)
     done = cluster("up", lab.folder, "--only", "database", timeout=600)
     assert done.code == 0, done
     for database in databases:
-        answers = {database.asked(node, "SELECT @@max_connections").strip() for node in database.nodes}
-        assert answers == {"77"}, database.mode.name
-    assert [invocations(database) for database in databases] == before
+        values = {database.asked(node, "SELECT @@max_connections").strip() for node in database.nodes}
+        assert values == {"77"}, database.mode.name
+    assert [invocation_ids(database) for database in databases] == before
 
 
 @only_in_drills
 def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: Database) -> None:
     """The other servers keep running, `up` names the setting and the node, and the node is rolled back."""
     database.settle()
-    path, before = database.stack.folder / "topology.yml", invocations(database)
+    path, before = database.stack.folder / "topology.yml", invocation_ids(database)
     text = path.read_text()
     try:
         set_settings(
@@ -617,7 +627,7 @@ def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: 
     finally:
         path.write_text(text)
     assert done.code == 1, done
-    restarted = [name for name, number in invocations(database).items() if number != before[name]]
+    restarted = [name for name, run_id in invocation_ids(database).items() if run_id != before[name]]
     assert len(restarted) == 1, done
     assert re.search(
         rf"error: {restarted[0]}: .*\n.*\n.*does not work with the new innodb_page_size:", done.err
@@ -627,8 +637,8 @@ def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: 
 
 @only_in_drills
 def test_a_setting_that_needs_a_restart_loses_nothing(database: Database) -> None:
-    before = invocations(database)
-    started = f"systemctl show --value -p ActiveEnterTimestampMonotonic {database.mode.unit}"
+    before = invocation_ids(database)
+    show_start_time = f"systemctl show --value -p ActiveEnterTimestampMonotonic {database.mode.unit}"
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -642,54 +652,56 @@ def test_a_setting_that_needs_a_restart_loses_nothing(database: Database) -> Non
             done = cluster("up", database.stack.folder, "--only", "database", timeout=900)
         assert done.code == 0, done
         ledger.wait_for(200, 60)
-        starts = {node: int(database.stack.on(node, started)) for node in database.nodes}
-        assert max(starts, key=lambda node: starts[node]) == writer
+        start_times = {node: int(database.stack.on(node, show_start_time)) for node in database.nodes}
+        assert max(start_times, key=lambda node: start_times[node]) == writer
 
-    found = database.under("rolling restart for a setting", fault)
+    verdict = database.write_during_fault("rolling restart for a setting", fault)
     set_settings(database.stack, [database.mode.database], max_connections=77)
-    assert found.good, found.summary
-    assert not set(invocations(database).values()) & set(before.values())
+    assert verdict.good, verdict.summary
+    assert not set(invocation_ids(database).values()) & set(before.values())
 
 
 @only_in_drills
-def test_up_does_its_work_while_the_first_node_is_dead(database: Database) -> None:
+def test_up_updates_the_other_nodes_while_the_first_is_unreachable(database: Database) -> None:
     """The other nodes are updated, no server restarts, and the writer stays the same."""
-    database.ready()
+    database.ensure_healthy()
     first, *others = database.nodes
     if database.writer() == first:
-        database.verb("switchover")
+        database.cli("switchover")
     database.settle()
-    before = invocations(database)
+    before = invocation_ids(database)
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        words = ("up", database.stack.folder, "--only", "database", "-o", "json")
+        args = ("up", database.stack.folder, "--only", "database", "-o", "json")
         try:  # cut the link only in stage `database`, because the earlier stage `lab` would restore it
-            done = act_in("database", words, lambda: database.stack.lab.link(first, up=False), timeout=900)
+            done = call_at_stage(
+                "database", args, lambda: database.stack.lab.set_link(first, up=False), timeout=900
+            )
             assert done.code == 4, done
             assert done.json["unreachable"] == 1
             ledger.wait_for(200, 60)
             assert database.writer() == writer
         finally:
-            database.stack.lab.link(first, up=True)
-        comes_back(database, first)
+            database.stack.lab.set_link(first, up=True)
+        wait_for_recovery(database, first)
 
-    assert database.under("up while the first node is dead", fault).good
-    after = invocations(database)
+    assert database.write_during_fault("up while the first node is dead", fault).good
+    after = invocation_ids(database)
     assert [after[node] for node in others] == [before[node] for node in others]
 
 
 @only_in_drills
-def test_certificates_and_passwords_change_under_writers(database: Database) -> None:
+def test_certificates_and_passwords_change_while_clients_write(database: Database) -> None:
     def fault(ledger: Ledger) -> None:
         secret = f"database_{database.mode.database}.shop"
-        for words in (("certs", "renew", "--force"), ("secrets", "rotate", secret)):
-            done = cluster(*words, "-C", database.stack.folder, timeout=1200)
+        for args in (("certs", "renew", "--force"), ("secrets", "rotate", secret)):
+            done = cluster(*args, "-C", database.stack.folder, timeout=1200)
             assert done.code == 0, done
         ledger.run(1)
 
-    running_with = invocations(database)
-    found = database.under("certificates renewed, the password rotated", fault)
-    database.learn()
-    assert found.good, found.summary
-    assert invocations(database) == running_with
+    before = invocation_ids(database)
+    verdict = database.write_during_fault("certificates renewed, the password rotated", fault)
+    database.read_credentials()
+    assert verdict.good, verdict.summary
+    assert invocation_ids(database) == before

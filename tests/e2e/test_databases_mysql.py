@@ -1,4 +1,4 @@
-"""Runs tests of test_databases.py against a MySQL primary with replicas, in a separate lab.
+"""Run tests from test_databases.py against a MySQL primary with replicas, in a separate lab.
 
 The eleven nodes of the other modes leave no room for more nodes in their lab. `make drill` runs this module.
 """
@@ -7,11 +7,11 @@ from collections.abc import Iterator
 
 import pytest
 
-from .conftest import Stack, running
-from .support.data_tier import MYSQL_REPLICATION, Database, only_in_drills, print_table
-from .test_databases import (  # noqa: F401  they run here with the fixtures below
+from .conftest import Stack, running_lab
+from .support.data_tier import MYSQL_REPLICATION, Database, only_in_drills, print_results
+from .test_databases import (  # noqa: F401  these tests run here with the fixtures below
     ACCOUNTS,
-    SMALL,
+    SMALL_SETTINGS,
     test_a_failover_killed_half_way_loses_nothing,
     test_a_fault_loses_nothing,
     test_a_fence_stops_writes_until_it_is_removed,
@@ -19,15 +19,15 @@ from .test_databases import (  # noqa: F401  they run here with the fixtures bel
     test_a_node_whose_data_is_a_mount_point_gets_a_copy,
     test_a_second_up_changes_nothing,
     test_a_setting_that_needs_a_restart_loses_nothing,
-    test_a_switchover_is_a_short_pause,
     test_a_switchover_killed_half_way_loses_nothing,
-    test_all_nodes_lost_at_once,
+    test_a_switchover_pauses_writes_only_briefly,
     test_an_emptied_node_copies_a_gigabyte_in_time,
-    test_certificates_and_passwords_change_under_writers,
+    test_certificates_and_passwords_change_while_clients_write,
     test_killing_the_node_under_lag_loses_nothing,
     test_killing_the_writers_node_loses_nothing,
-    test_sysbench_runs_before_during_and_after,
-    test_up_does_its_work_while_the_first_node_is_dead,
+    test_losing_all_nodes_at_once_loses_no_write,
+    test_sysbench_continues_after_the_writer_is_killed,
+    test_up_updates_the_other_nodes_while_the_first_is_unreachable,
 )
 
 pytestmark = only_in_drills  # `make test` covers the role only with a molecule scenario
@@ -56,15 +56,15 @@ databases:
     through: edge
     schemas: [shop]
     {ACCOUNTS}
-    {SMALL}
+    {SMALL_SETTINGS}
 """
 
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("mysql"), TOPOLOGY) as stack:
+    with running_lab(tmp_path_factory.mktemp("mysql"), TOPOLOGY) as stack:
         yield stack
-        print_table()
+        print_results()
 
 
 @pytest.fixture(scope="module")

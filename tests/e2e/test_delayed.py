@@ -6,12 +6,12 @@ from dataclasses import dataclass
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 
 NODES = ("db1", "db2", "db3")
-LATE = "db3"
+DELAYED = "db3"
 TOPOLOGY = """
 name: e2e-late-{engine}
 provider: podman
@@ -44,40 +44,41 @@ class Shop:
         return self.stack.on(node, f'{self.engine} --no-defaults --loose-skip-ssl -BNe "{text}"').strip()
 
     def look(self, node: str) -> dict:  # type: ignore[type-arg]
-        found: dict = json.loads(self.stack.on(node, "python3 /usr/local/lib/cluster/replication look"))  # type: ignore[type-arg]
-        return found
+        output = self.stack.on(node, "python3 /usr/local/lib/cluster/replication look")
+        state: dict = json.loads(output)  # type: ignore[type-arg]
+        return state
 
-    def has(self, node: str, schema: str) -> bool:
+    def has_schema(self, node: str, schema: str) -> bool:
         return schema in self.sql(node, "SHOW SCHEMAS").split()
 
     def write(self, schema: str) -> None:
         """Create a schema. Wait until the normal replica has applied it and the delayed one has received it."""
         primary = self.stack.status()["databases"]["main"]["primary"]
         self.sql(primary, f"CREATE SCHEMA {schema}")
-        for node in set(NODES) - {primary, LATE}:
-            wait_for(f"the schema {schema} to reach {node}", lambda node=node: self.has(node, schema), 20)
-        if primary != LATE:
-            self.is_late(schema)
+        for node in set(NODES) - {primary, DELAYED}:
+            wait_for(f"the schema {schema} to reach {node}", lambda node=node: self.has_schema(node, schema), 20)
+        if primary != DELAYED:
+            self.check_delayed(schema)
 
-    def is_late(self, schema: str) -> None:
+    def check_delayed(self, schema: str) -> None:
         """Check that the delayed replica has received the schema, but has not applied it yet."""
         wait_for(
-            f"the schema {schema} to reach the delayed replica's relay log", lambda: self.received(schema), 30
+            f"the schema {schema} to reach the delayed replica's relay log", lambda: self.has_received(schema), 30
         )
-        assert not self.has(LATE, schema)
+        assert not self.has_schema(DELAYED, schema)
 
-    def received(self, schema: str) -> bool:
-        return bool(self.stack.on(LATE, f"grep -ls {schema} /var/lib/mysql/relay.0* || true"))
+    def has_received(self, schema: str) -> bool:
+        return bool(self.stack.on(DELAYED, f"grep -ls {schema} /var/lib/mysql/relay.0* || true"))
 
-    def runs_since(self, node: str) -> str:
+    def invocation_id(self, node: str) -> str:
         return self.stack.on(node, f"systemctl show -p InvocationID {self.engine}")
 
-    def well(self) -> None:
+    def check_healthy(self) -> None:
         self.stack.settle(120)
-        assert self.stack.status()["databases"]["main"]["replicas"][LATE]["delay_seconds"] in (3600, 7200)
+        assert self.stack.status()["databases"]["main"]["replicas"][DELAYED]["delay_seconds"] in (3600, 7200)
 
-    def run(self, *words: str) -> Done:
-        done = cluster(*words, "-C", self.stack.folder, timeout=600)
+    def run(self, *args: str) -> Done:
+        done = cluster(*args, "-C", self.stack.folder, timeout=600)
         assert done.code == 0, done
         return done
 
@@ -93,74 +94,74 @@ def shop(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
     engine = request.param
     release, subnet = ENGINES[engine]
     text = TOPOLOGY.format(engine=engine, release=release, subnet=subnet)
-    with running(tmp_path_factory.mktemp(f"late-{engine}"), text) as stack:
+    with running_lab(tmp_path_factory.mktemp(f"late-{engine}"), text) as stack:
         yield Shop(stack, engine)
 
 
 def test_a_delayed_replica_lags_and_is_healthy(shop: Shop) -> None:
     shop.write("first")
     assert shop.up() == 0
-    shop.well()
+    shop.check_healthy()
     assert "db3 replica (delayed by 1h)" in cluster("status", shop.stack.folder).out
-    assert shop.look(LATE)["acknowledges"]
+    assert shop.look(DELAYED)["acknowledges"]
 
 
 def test_the_delay_survives_a_restart(shop: Shop) -> None:
-    shop.stack.on(LATE, f"systemctl restart {shop.engine}", 120)
-    shop.is_late("first")
-    shop.well()
+    shop.stack.on(DELAYED, f"systemctl restart {shop.engine}", 120)
+    shop.check_delayed("first")
+    shop.check_healthy()
 
 
 def test_the_delay_survives_a_switchover(shop: Shop) -> None:
-    refused = cluster("switchover", "main", "--to", LATE, "-C", shop.stack.folder)
+    refused = cluster("switchover", "main", "--to", DELAYED, "-C", shop.stack.folder)
     assert refused.code == 1, refused
     assert "db3 is delayed" in refused.err
     shop.run("switchover", "main")
     assert shop.stack.status()["databases"]["main"]["primary"] == "db2"
-    assert shop.look(LATE)["follows"] == "db2"
-    shop.is_late("first")
+    assert shop.look(DELAYED)["follows"] == "db2"
+    shop.check_delayed("first")
     shop.write("second")
-    shop.well()
+    shop.check_healthy()
 
 
-def test_a_held_replica_waits_for_its_release(shop: Shop) -> None:
-    shop.run("db", "hold", LATE)
+def test_a_held_replica_applies_nothing_until_it_is_released(shop: Shop) -> None:
+    shop.run("db", "hold", DELAYED)
     assert cluster("status", shop.stack.folder).code == 1
     assert shop.up() == 0
-    shop.stack.on(LATE, f"systemctl restart {shop.engine}", 120)
-    assert shop.look(LATE)["sql"] == "No"
-    shop.run("db", "release", LATE)
-    shop.is_late("second")
-    shop.well()
+    shop.stack.on(DELAYED, f"systemctl restart {shop.engine}", 120)
+    assert shop.look(DELAYED)["sql"] == "No"
+    shop.run("db", "release", DELAYED)
+    shop.check_delayed("second")
+    shop.check_healthy()
 
 
 def test_changing_the_delay_restarts_no_server(shop: Shop) -> None:
-    since = {node: shop.runs_since(node) for node in NODES}
+    before = {node: shop.invocation_id(node) for node in NODES}
     path = shop.stack.folder / "topology.yml"
     text = path.read_text()
     path.write_text(text.replace("1h", "2h"))
     assert shop.up() > 0
     assert shop.up() == 0
-    assert shop.look(LATE)["delay"] == 7200
-    shop.is_late("first")
+    assert shop.look(DELAYED)["delay"] == 7200
+    shop.check_delayed("first")
     path.write_text(text.replace("    delayed: {db3: 1h}\n", ""))
     assert shop.up() > 0
-    wait_for("the replica to catch up after its delay was removed", lambda: shop.has(LATE, "second"), 30)
+    wait_for("the replica to catch up after its delay was removed", lambda: shop.has_schema(DELAYED, "second"), 30)
     path.write_text(text)
     assert shop.up() > 0
     assert shop.up() == 0
     shop.write("third")
-    shop.well()
-    assert since == {node: shop.runs_since(node) for node in NODES}
+    shop.check_healthy()
+    assert before == {node: shop.invocation_id(node) for node in NODES}
 
 
-def test_a_delayed_replica_is_promoted_last_with_all_it_received(shop: Shop) -> None:
+def test_a_delayed_replica_is_promoted_last_and_applies_all_received_changes(shop: Shop) -> None:
     shop.write("fourth")
     for node in ("db1", "db2"):
         shop.stack.lab.kill(node)
     shop.run("failover", "main", "--accept-loss", "--yes")
-    assert shop.has(LATE, "third")
-    assert shop.has(LATE, "fourth")
+    assert shop.has_schema(DELAYED, "third")
+    assert shop.has_schema(DELAYED, "fourth")
     for node in ("db1", "db2"):
         shop.stack.lab.start(node)
     for node in ("db2", "db1"):
@@ -168,4 +169,4 @@ def test_a_delayed_replica_is_promoted_last_with_all_it_received(shop: Shop) -> 
         shop.run("rejoin", node, "--yes")
     shop.run("switchover", "main", "--to", "db1")
     shop.write("fifth")
-    shop.well()
+    shop.check_healthy()

@@ -1,6 +1,6 @@
-"""`cluster drill` with full disks. A lab refuses these drills, so they run on machines with disks in memory.
+"""`cluster drill` with full disks. These drills are refused in a lab, so they run on machines with tmpfs disks.
 
-No other test gives them a verdict from clients. It takes about ten minutes, so only `make drill` runs it.
+No other test checks their effect on clients. The module takes about ten minutes, so only `make drill` runs it.
 """
 
 from collections.abc import Iterator
@@ -13,7 +13,7 @@ from .support import machines
 from .support.backup_lab import Backups
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
-from .support.drills import drill, meet_the_objectives
+from .support.drills import assert_drills_passed, drill
 
 pytestmark = only_in_drills
 
@@ -46,12 +46,12 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     folder = tmp_path_factory.mktemp("disks")
     with machines.running(
         "e2e-disks", "10.89.181.0/24", dict.fromkeys(DISKS, "bookworm"), folder / "key"
-    ) as found:
+    ) as hosts:
         for node, paths in DISKS.items():
             for path in paths:
-                mounted = found.run(node, MOUNT.format(path))
+                mounted = hosts.run(node, MOUNT.format(path))
                 assert mounted.returncode == 0, mounted
-        (folder / "topology.yml").write_text(yaml.safe_dump(found.topology(), sort_keys=False) + SERVICES)
+        (folder / "topology.yml").write_text(yaml.safe_dump(hosts.topology(), sort_keys=False) + SERVICES)
         done = cluster("up", folder, "--yes", "-o", "json", timeout=1200)
         assert done.code == 0, done
         stack = Stack(folder, done)
@@ -62,4 +62,4 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 @pytest.mark.parametrize("target", ["database/main", "backup/main", "logs/receivers", "logs/sender"])
 def test_a_full_disk_meets_the_objectives(shop: Stack, target: str) -> None:
     shop.settle()
-    meet_the_objectives(drill(shop, f"{target}/disk-full", "--force", "--yes"))
+    assert_drills_passed(drill(shop, f"{target}/disk-full", "--force", "--yes"))

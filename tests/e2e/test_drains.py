@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.client import Load
 from .support.command import cluster
 from .support.data_tier import only_in_drills
@@ -50,22 +50,22 @@ def slow_get(address: str, timeout: float) -> tuple[int, str]:
     try:
         connection.connect()
         threading.Event().wait(SLOW_SECONDS)
-        return ask(connection)
+        return send_request(connection)
     finally:
         connection.close()
 
 
-def ask(connection: http.client.HTTPConnection) -> tuple[int, str]:
+def send_request(connection: http.client.HTTPConnection) -> tuple[int, str]:
     """Send a request, and return its status and the node that answered."""
     connection.request("GET", "/")
-    answer = connection.getresponse()
-    answer.read()
-    return answer.status, answer.headers.get("X-Served-By", "")
+    response = connection.getresponse()
+    response.read()
+    return response.status, response.headers.get("X-Served-By", "")
 
 
 @dataclass
-class Persistent:
-    """A client that reuses its connection until the server says that it will close it. It retries no request."""
+class PersistentClient:
+    """A client that reuses its connection until the server announces the close. It never retries a request."""
 
     connection: http.client.HTTPConnection = field(default_factory=lambda: http.client.HTTPConnection(ADDRESS, 80))
 
@@ -73,7 +73,7 @@ class Persistent:
         """Send a request, like the function `get`."""
         self.connection.timeout = timeout
         try:
-            return ask(self.connection)
+            return send_request(self.connection)
         except (OSError, http.client.HTTPException):
             self.connection.close()
             raise
@@ -82,15 +82,15 @@ class Persistent:
 @pytest.fixture(params=CASES)
 def pair(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Return a lab with two load balancers."""
-    with running(tmp_path_factory.mktemp("drains"), TOPOLOGY.format(**CASES[request.param])) as stack:
+    with running_lab(tmp_path_factory.mktemp("drains"), TOPOLOGY.format(**CASES[request.param])) as stack:
         yield stack
 
 
-def move(stack: Stack) -> int:
+def drain_and_undrain(stack: Stack) -> int:
     """Drain and undrain the holder of the virtual IP. Return how often the address moved."""
     holders = [stack.holder(ADDRESS)]
-    for verb in ("drain", "undrain"):
-        done = cluster("node", verb, holders[0], "-C", stack.folder, "-o", "json")
+    for action in ("drain", "undrain"):
+        done = cluster("node", action, holders[0], "-C", stack.folder, "-o", "json")
         assert done.code == 0, done
         holders.append(stack.holder(ADDRESS))
     assert holders[1] != holders[0]
@@ -103,14 +103,14 @@ def test_no_request_fails_when_the_address_moves(pair: Stack) -> None:
     with (
         Load(ADDRESS, clients=4, pause=0.1) as short,
         Load(ADDRESS, clients=4, get=slow_get, pause=0.01) as slow,
-        Load(ADDRESS, clients=1, get=Persistent().get, pause=0.1) as persistent,
+        Load(ADDRESS, clients=1, get=PersistentClient().get, pause=0.1) as persistent,
     ):
-        moves = sum(move(pair) for _ in range(DRAINS[engine]))
+        moves = sum(drain_and_undrain(pair) for _ in range(DRAINS[engine]))
     for name, load in (("short", short), ("slow", slow), ("persistent", persistent)):
         print(f"{moves} moves, {name} connections: {sum(load.good.values())} pages, {len(load.bad)} failed")
     print(f"load average {os.getloadavg()[1]:.0f}")
     assert not short.bad + slow.bad
     if engine == "haproxy":  # nginx closes idle connections without notice
         assert not persistent.bad
-    again = cluster("up", pair.folder, "--no-verify", "-o", "json")
-    assert (again.code, again.json["changed"]) == (0, 0), again
+    rerun = cluster("up", pair.folder, "--no-verify", "-o", "json")
+    assert (rerun.code, rerun.json["changed"]) == (0, 0), rerun

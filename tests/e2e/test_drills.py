@@ -1,6 +1,6 @@
 """`cluster drill` and `cluster bench` with a database, a cache, logs and backups.
 
-It takes about 80 minutes, so only `make drill` runs it.
+The module takes about 80 minutes, so only `make drill` runs it.
 """
 
 from collections.abc import Iterator
@@ -8,24 +8,24 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.drills import (
-    FAULT,
-    ROWS,
+    CLIENT_LEFTOVERS,
+    FAULT_LEFTOVERS,
+    assert_drills_passed,
     drill,
-    end_and_lose_nothing,
     kill_drill,
-    meet_the_objectives,
-    remains,
+    leftovers,
+    run_forced_drill,
     targets,
 )
 from .support.status_page import Browser
 
 pytestmark = only_in_drills
 
-# No frontend has TLS: on two cores, its handshakes would starve the health checks of the cache.
+# No frontend has TLS, because on two cores the handshakes would starve the health checks of the cache.
 TOPOLOGY = """
 name: e2e-drills
 provider: podman
@@ -45,8 +45,8 @@ logs: {nodes: [bak1]}
 backup: {nodes: [bak1]}
 monitoring: {nodes: [lb2], interval: 5s}
 """
-# Web servers, the database and the cache share their nodes, so one of them is enough for faults of several nodes.
-FORCED = (
+# The web servers, the database and the cache share their nodes, so multi-node faults target only the database.
+OUTAGE_FAULTS = (
     "load-balancer/edge/port-blocked",
     "load-balancer/edge/servers-cut-off",
     "load-balancer/edge/two-nodes-killed",
@@ -58,14 +58,15 @@ FORCED = (
     "logs/receivers/certificate-expired",
     "logs/sender/certificate-expired",
 )
-# Why a forced drill may fail, besides the outage. The only monitoring node is one of the load balancers. A
-# cache keeps only its last snapshot if all its nodes fail.
+# Accepted reasons for a forced drill to fail, besides the outage. An alert can be missing, because the only
+# monitoring node is a load balancer. The cache can lose writes, because it keeps only its last snapshot if all its
+# nodes fail.
 OTHER_REASONS = {
-    "load-balancer/edge/two-nodes-killed": ["no alert noticed"],
-    "load-balancer/edge/all-nodes-killed": ["no alert noticed"],
+    "load-balancer/edge/two-nodes-killed": ["no alert detected"],
+    "load-balancer/edge/all-nodes-killed": ["no alert detected"],
     "database/main/all-nodes-killed": ["cache sessions: "],
 }
-SURVIVED = (  # with --force; `rows-deleted` also shows that backups still work after `all-nodes-killed`
+DATA_FAULTS = (  # These need --force. `rows-deleted` also shows that backups still work after `all-nodes-killed`.
     "database/main/data-lost",
     "database/main/data-corrupted",
     "backup/main/rows-deleted",
@@ -75,23 +76,23 @@ SURVIVED = (  # with --force; `rows-deleted` also shows that backups still work 
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("drills"), TOPOLOGY) as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("drills"), TOPOLOGY) as stack:
+        yield stack
 
 
 @pytest.mark.parametrize("target", targets(TOPOLOGY))
 def test_each_drill_meets_the_objectives(shop: Stack, target: str) -> None:
-    meet_the_objectives(drill(shop, target))
+    assert_drills_passed(drill(shop, target))
 
 
-@pytest.mark.parametrize("name", FORCED)
+@pytest.mark.parametrize("name", OUTAGE_FAULTS)
 def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
-    end_and_lose_nothing(shop, name, *OTHER_REASONS.get(name, ()))
+    run_forced_drill(shop, name, *OTHER_REASONS.get(name, ()))
 
 
-@pytest.mark.parametrize("name", SURVIVED)
+@pytest.mark.parametrize("name", DATA_FAULTS)
 def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) -> None:
-    meet_the_objectives(drill(shop, name, "--force"))
+    assert_drills_passed(drill(shop, name, "--force"))
 
 
 @pytest.mark.parametrize(
@@ -105,12 +106,12 @@ def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) ->
 )
 def test_a_sender_loses_only_the_documented_records(shop: Stack, fault: str, fewest: int, most: int) -> None:
     """The client writes 300 records during the fault."""
-    row = end_and_lose_nothing(shop, f"logs/sender/{fault}", "records of ")
-    [lost] = [each["lost"] for each in row["clients"] if each["name"].startswith("records of ")]
+    row = run_forced_drill(shop, f"logs/sender/{fault}", "records of ")
+    [lost] = [client["lost"] for client in row["clients"] if client["name"].startswith("records of ")]
     assert fewest <= lost <= most
 
 
-def test_a_drill_keeps_the_restored_copy_of_a_user(shop: Stack) -> None:
+def test_a_drill_keeps_a_copy_that_a_user_restored(shop: Stack) -> None:
     assert cluster("restore", "main", "--to", "scratch", "-C", shop.folder, timeout=600).code == 0
     [row] = drill(shop, "backup/main/rows-deleted", "--force").json["drills"]
     assert "cluster restore main --discard" in row["impossible"]
@@ -126,18 +127,18 @@ def test_the_backup_of_a_killed_drill_is_repeated(shop: Stack) -> None:
 
 def test_clients_can_run_on_a_node(shop: Stack) -> None:
     done = drill(shop, "load-balancer/edge/node-killed", "--clients-on", "db2")
-    meet_the_objectives(done)
-    assert [each["lost"] for each in done.json["drills"][0]["clients"]] == [None, 0, 0]
+    assert_drills_passed(done)
+    assert [client["lost"] for client in done.json["drills"][0]["clients"]] == [None, 0, 0]
 
 
 def test_status_and_its_page_show_the_last_drill(shop: Stack, tmp_path: Path) -> None:
     name = "web/shop/process-stopped"
-    meet_the_objectives(drill(shop, name))
+    assert_drills_passed(drill(shop, name))
     status = shop.status()
     assert (status["drills"][0]["drill"], status["drills"][0]["verdict"]) == (name, "passed")
     assert name in cluster("status", shop.folder).out
     browser, newest = Browser(shop, tmp_path), (status["runs"][0]["run"], "ok")
-    wait_for("the page to show the drill", lambda: browser.shown().runs[0] == newest, 30, every=1)
+    wait_for("the page to show the drill", lambda: browser.content().runs[0] == newest, 30, every=1)
     assert name in browser.get()
 
 
@@ -152,19 +153,19 @@ def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, tar
     """Requests follow the weights, and hardly any fails during a reload or while a server is drained."""
     done = cluster("bench", target, "-C", shop.folder, "-o", "json")
     assert done.code == 0, done
-    parts = {each["part"]: each for each in done.json["parts"]}
-    print(target, {name: (each["per_second"], each["latency"]["99"]) for name, each in parts.items()})
+    parts = {row["part"]: row for row in done.json["parts"]}
+    print(target, {name: (row["per_second"], row["latency"]["99"]) for name, row in parts.items()})
     assert "reload" in parts
-    assert max(each["failed_percent"] for each in parts.values()) < 1
-    assert all(abs(each["percent"] - (each["by_weight"] or each["percent"])) < 2 for each in done.json["servers"])
+    assert max(row["failed_percent"] for row in parts.values()) < 1
+    assert all(abs(row["percent"] - (row["by_weight"] or row["percent"])) < 2 for row in done.json["servers"])
     if target == "edge/shop":
-        assert "drain" in parts  # not for the database, where one server takes all writes
-        assert [each["by_weight"] for each in done.json["servers"]] == [50, 25, 25]
+        assert "drain" in parts  # not for the database, where one server gets all writes
+        assert [row["by_weight"] for row in done.json["servers"]] == [50, 25, 25]
         assert (done.json["sticky"]["by"], done.json["sticky"]["moved"]) == ("cookie", 0)
         assert done.json["sticky"]["requests"] > 100
 
 
 def test_drills_leave_nothing_behind(shop: Stack) -> None:
-    assert not any(remains(shop, node, FAULT) for node in shop.workspace.topology.nodes)
-    assert shop.on("db1", ROWS) == ""
+    assert not any(leftovers(shop, node, FAULT_LEFTOVERS) for node in shop.workspace.topology.nodes)
+    assert shop.on("db1", CLIENT_LEFTOVERS) == ""
     assert shop.on("bak1", "ls /var/lib/cluster-backup/scratch | grep look; true") == ""

@@ -1,16 +1,16 @@
 """`cluster drill` with MySQL's group replication, nginx as the load balancer, and two log receivers.
 
-No other test runs the command with these. It takes about 45 minutes, so only `make drill` runs it.
+No other test runs drills on these services. The module takes about 45 minutes, so only `make drill` runs it.
 """
 
 from collections.abc import Iterator
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import cluster
 from .support.data_tier import only_in_drills
-from .support.drills import drill, end_and_lose_nothing, meet_the_objectives
+from .support.drills import assert_drills_passed, drill, run_forced_drill
 
 pytestmark = only_in_drills
 
@@ -47,7 +47,7 @@ databases:
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 logs: {nodes: [log1, log2]}
 """
-FORCED = (
+OUTAGE_FAULTS = (
     "database/main/port-blocked",
     "database/main/commits-hang",
     "database/main/certificate-expired",
@@ -60,31 +60,31 @@ FORCED = (
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("drills-mysql"), TOPOLOGY) as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("drills-mysql"), TOPOLOGY) as stack:
+        yield stack
 
 
 @pytest.mark.parametrize("target", ["database/main", "load-balancer/edge"])
 def test_each_drill_meets_the_objectives(shop: Stack, target: str) -> None:
-    meet_the_objectives(drill(shop, target))
+    assert_drills_passed(drill(shop, target))
 
 
 def test_another_node_takes_over_from_one_with_corrupted_data(shop: Stack) -> None:
-    meet_the_objectives(drill(shop, "database/main/data-corrupted", "--force"))
+    assert_drills_passed(drill(shop, "database/main/data-corrupted", "--force"))
 
 
-def test_the_chosen_replica_gets_the_fault(shop: Stack) -> None:
+def test_the_fault_is_injected_on_the_chosen_replica(shop: Stack) -> None:
     replica = min(cluster("status", "-C", shop.folder, "-o", "json").json["databases"]["main"]["replicas"])
     done = drill(shop, "database/main/node-killed", "--node", replica)
-    meet_the_objectives(done)
+    assert_drills_passed(done)
     assert done.json["drills"][0]["nodes"] == [replica]
 
 
 @pytest.mark.parametrize("fault", ["node-killed", "process-killed", "process-frozen"])
 def test_both_receivers_get_all_records(shop: Stack, fault: str) -> None:
-    meet_the_objectives(drill(shop, f"logs/receivers/{fault}"))
+    assert_drills_passed(drill(shop, f"logs/receivers/{fault}"))
 
 
-@pytest.mark.parametrize("name", FORCED)
+@pytest.mark.parametrize("name", OUTAGE_FAULTS)
 def test_a_fault_that_interrupts_clients_ends_and_loses_no_write(shop: Stack, name: str) -> None:
-    end_and_lose_nothing(shop, name)
+    run_forced_drill(shop, name)

@@ -1,7 +1,7 @@
 """`cluster drill --force` with a primary and its replicas. No node takes over by itself, so writes pause.
 
 No other test runs the command in this mode, with a TCP frontend, or with an expired certificate of a frontend.
-It takes about twenty minutes, so only `make drill` runs it.
+The module takes about twenty minutes, so only `make drill` runs it.
 """
 
 import signal
@@ -10,20 +10,20 @@ from collections.abc import Iterator
 
 import pytest
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.shell import writer
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.shell import find_writer
 from cluster_cli.operations.drills.undo import SCHEMA, TIMER, remove_rows_later
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.data_tier import only_in_drills
 from .support.drills import (
     PRIMARY_LOST,
+    assert_drills_passed,
+    check_primary_replaced,
     drill,
-    end_and_lose_nothing,
     kill_drill,
-    meet_the_objectives,
-    replace_the_primary,
     replicas,
+    run_forced_drill,
 )
 
 pytestmark = only_in_drills
@@ -47,8 +47,8 @@ WRITABLE_FOR_A_MOMENT = 'mariadb -e "SET GLOBAL read_only = 0; DO SLEEP(3); SET 
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("drills-replication"), TOPOLOGY) as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("drills-replication"), TOPOLOGY) as stack:
+        yield stack
 
 
 @pytest.mark.parametrize(
@@ -56,19 +56,19 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     ["node-killed", "all-nodes-killed", "node-cut-off", "process-killed", "process-frozen", "data-corrupted"],
 )
 def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None:
-    end_and_lose_nothing(shop, f"database/main/{fault}")
+    run_forced_drill(shop, f"database/main/{fault}")
 
 
-def test_the_primary_returns_after_the_replicas_have_forgotten_their_connections(shop: Stack) -> None:
-    """The replicas forget them after 20 s. Without their resets, the primary would then hang for 15 minutes."""
-    row = end_and_lose_nothing(shop, "database/main/node-cut-off", options=("--seconds", "30"))
+def test_the_primary_returns_after_the_replicas_have_dropped_their_connections(shop: Stack) -> None:
+    """The replicas drop the connections after 20 s. Without TCP resets, the primary would hang for 15 minutes."""
+    row = run_forced_drill(shop, "database/main/node-cut-off", options=("--seconds", "30"))
     assert row["moments"]["healthy"] < 120
 
 
 def test_a_replica_replaces_a_lost_primary(shop: Stack) -> None:
-    replace_the_primary(shop)
+    check_primary_replaced(shop)
     [row] = drill(shop, PRIMARY_LOST, "--force", "--node", min(replicas(shop))).json["drills"]
-    assert "only the node that takes the writes" in row["impossible"]
+    assert "only the writable primary" in row["impossible"]
 
 
 @pytest.mark.parametrize(
@@ -82,21 +82,21 @@ def test_a_replica_replaces_a_lost_primary(shop: Stack) -> None:
 def test_writes_resume_after_a_killed_drill(shop: Stack, name: str, after: str, sent: int) -> None:
     shop.settle()
     before = replicas(shop)
-    kill_drill(shop, name, after, 0.5, "--force", sent=sent)
+    kill_drill(shop, name, after, 0.5, "--force", signum=sent)
     assert (replicas(shop) != before) == (name == PRIMARY_LOST)
 
 
 def test_only_a_primary_with_a_replica_runs_the_timer_that_removes_test_rows(shop: Stack) -> None:
-    live, schemas = Live("main", shop.workspace.topology.databases["main"], shop.workspace), "SHOW SCHEMAS"
-    primary, others = writer(live), replicas(shop)
-    live.ask(primary, f"CREATE SCHEMA {SCHEMA}")
+    live, query = LiveDatabase("main", shop.workspace.topology.databases["main"], shop.workspace), "SHOW SCHEMAS"
+    primary, others = find_writer(live), replicas(shop)
+    live.query(primary, f"CREATE SCHEMA {SCHEMA}")
     for statement, is_kept in (("STOP SLAVE IO_THREAD", True), ("START SLAVE IO_THREAD", False)):
         for node in others:
-            live.ask(node, statement)
+            live.query(node, statement)
         remove_rows_later(live)
         time.sleep(3)
         shop.on(primary, f"systemctl start --wait {TIMER}.service; systemctl stop {TIMER}.timer; true")
-        assert ([SCHEMA] in live.ask(primary, schemas)) == is_kept
+        assert ([SCHEMA] in live.query(primary, query)) == is_kept
     for node in others:
         shop.on(node, f"systemctl stop {TIMER}.timer")
 
@@ -104,8 +104,8 @@ def test_only_a_primary_with_a_replica_runs_the_timer_that_removes_test_rows(sho
 def test_a_tcp_client_is_served_while_a_load_balancer_is_stopped(shop: Stack) -> None:
     shop.settle()
     done = drill(shop, "load-balancer/edge/process-stopped")
-    meet_the_objectives(done)
-    [client] = [each for each in done.json["drills"][0]["clients"] if each["name"].startswith("edge/tcp ")]
+    assert_drills_passed(done)
+    [client] = [row for row in done.json["drills"][0]["clients"] if row["name"].startswith("edge/tcp ")]
     assert client["requests"] > 100
 
 

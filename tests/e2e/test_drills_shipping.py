@@ -1,6 +1,6 @@
 """`cluster drill` with the destinations of `logs.ship`, with backups of files, and with etcd.
 
-No other test runs these drills. It takes about nine minutes, so only `make drill` runs it.
+No other test runs these drills. The module takes about nine minutes, so only `make drill` runs it.
 """
 
 import base64
@@ -16,12 +16,12 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.security.secrets.store import Secrets
-from tests.log_endpoints import serving
+from tests.log_endpoints import create_server
 
-from .conftest import Stack, place, running
+from .conftest import Stack, lab_folder, running_lab
 from .support.command import cluster
 from .support.data_tier import only_in_drills
-from .support.drills import FAULT, drill, kill_drill, meet_the_objectives, remains
+from .support.drills import FAULT_LEFTOVERS, assert_drills_passed, drill, kill_drill, leftovers
 
 pytestmark = only_in_drills
 
@@ -47,7 +47,7 @@ LOGINS = {
     "elasticsearch": (19200, "Basic " + base64.b64encode(f"cluster:{SECRET}".encode()).decode()),
     "loki": (13100, f"Bearer {SECRET}"),
 }
-CERTIFICATE = (
+CREATE_CERTIFICATE = (
     "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=server "
     f"-addext subjectAltName=IP:{GATEWAY} -keyout server.key -out server.pem"
 )
@@ -56,38 +56,40 @@ CERTIFICATE = (
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Return the lab. Its destinations run on this machine, and store their records in the lab's directory."""
-    folder = place(tmp_path_factory.mktemp("drills-shipping"))
+    folder = lab_folder(tmp_path_factory.mktemp("drills-shipping"))
     folder.mkdir(parents=True, exist_ok=True)
-    subprocess.run(CERTIFICATE.split(), cwd=folder, capture_output=True, check=True)
+    subprocess.run(CREATE_CERTIFICATE.split(), cwd=folder, capture_output=True, check=True)
     for name in ("search", "loki"):
         Secrets.open(folder / "secrets.yml", "e2e-drills-shipping").ensure(name, lambda: SECRET)
-    with running(folder, TOPOLOGY, "--no-verify") as found, ExitStack() as servers:
+    with running_lab(folder, TOPOLOGY, "--no-verify") as stack, ExitStack() as servers:
         for kind, (port, login) in LOGINS.items():
             (header := folder / f"{kind}.login").write_text(login)
-            server = serving(kind, GATEWAY, port, folder, header, f"{folder}/server.pem", f"{folder}/server.key")
+            server = create_server(
+                kind, GATEWAY, port, folder, header, f"{folder}/server.pem", f"{folder}/server.key"
+            )
             threading.Thread(target=servers.enter_context(server).serve_forever, daemon=True).start()
             servers.callback(server.shutdown)
-        found.settle()
-        yield found
+        stack.settle()
+        yield stack
 
 
-def received(path: Path) -> list[int]:
-    """Return how many different records of each drill a destination has, in the order of the drills."""
+def count_records(path: Path) -> list[int]:
+    """Return how many distinct records a destination received from each drill, in the order of the drills."""
     messages = (json.loads(line)["message"] for line in path.read_text().splitlines())
-    found = [match.groups() for message in messages if (match := re.search(r"(drill-\w{8}) (\d+)$", message))]
-    assert len(found) == len(set(found))
-    return list(Counter(mark for mark, _ in found).values())
+    records = [match.groups() for message in messages if (match := re.search(r"(drill-\w{8}) (\d+)$", message))]
+    assert len(records) == len(set(records))
+    return list(Counter(drill_id for drill_id, _ in records).values())
 
 
-def test_the_destinations_really_have_the_records_that_the_drills_report(shop: Stack) -> None:
+def test_the_destinations_have_the_records_that_the_drills_report(shop: Stack) -> None:
     done = drill(shop, "logs/shipper", "logs/shipper/login-refused", "--force")
-    meet_the_objectives(done)
+    assert_drills_passed(done)
     rows = done.json["drills"]
     assert "logs/shipper/destinations-unreachable" in {row["drill"] for row in rows}
     for kind in LOGINS:
-        counts = received(shop.folder / f"{kind}.json")
+        counts = count_records(shop.folder / f"{kind}.json")
         print(kind, counts)
-        assert all(has >= row["clients"][0]["requests"] > 0 for has, row in zip(counts, rows, strict=True))
+        assert all(count >= row["clients"][0]["requests"] > 0 for count, row in zip(counts, rows, strict=True))
 
 
 def test_a_drill_fails_if_a_destination_accepts_any_login(shop: Stack) -> None:
@@ -98,7 +100,7 @@ def test_a_drill_fails_if_a_destination_accepts_any_login(shop: Stack) -> None:
 
 def test_a_missing_path_fails_one_backup(shop: Stack) -> None:
     done = drill(shop, "backup/site/path-missing", "--force")
-    meet_the_objectives(done)
+    assert_drills_passed(done)
     assert done.json["drills"][0]["alerts"] == ["FilesFailed"]
     journal = shop.on("b", "journalctl -o cat -u cluster-backup@files:site")
     assert journal.count("/cluster-drill-missing does not exist") >= 2, journal
@@ -107,7 +109,7 @@ def test_a_missing_path_fails_one_backup(shop: Stack) -> None:
 
 @pytest.mark.parametrize("fault", ["node-killed", "process-frozen"])
 def test_etcd_is_healthy_after_a_drill(shop: Stack, fault: str) -> None:
-    meet_the_objectives(drill(shop, f"coordination/locks/{fault}", "--node", "c"))
+    assert_drills_passed(drill(shop, f"coordination/locks/{fault}", "--node", "c"))
 
 
 @pytest.mark.parametrize("name", ["logs/shipper/login-refused", "backup/site/path-missing"])
@@ -116,6 +118,6 @@ def test_a_killed_drill_is_undone(shop: Stack, name: str) -> None:
 
 
 def test_the_drills_leave_nothing_behind(shop: Stack) -> None:
-    assert not any(remains(shop, node, FAULT) for node in "abc")
+    assert not any(leftovers(shop, node, FAULT_LEFTOVERS) for node in "abc")
     done = cluster("up", shop.folder, "-o", "json")
     assert (done.code, done.json["changed"]) == (0, 0), done

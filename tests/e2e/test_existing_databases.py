@@ -1,4 +1,4 @@
-"""Machines whose database server is already in use: all rows are kept.
+"""`up` keeps all rows on machines whose database server is already in use.
 
 `make test` runs one short test. `make drill` runs all other combinations.
 """
@@ -27,25 +27,25 @@ class Server:
 
     Attributes:
         name: The name of its systemd unit and of its client.
-        fill: SQL that creates the rows.
-        count: SQL that counts them.
+        fill_sql: SQL that creates the rows.
+        count: SQL that counts the rows.
         rows: The expected output of `count`.
         release: The Debian release for tests in which the server runs.
-        stopped: The release for tests in which the server is stopped. For MariaDB it differs from `release`,
-            so that the tests cover both releases.
+        stopped_release: The release for tests in which the server is stopped. For MariaDB it differs from
+            `release`, so that the tests cover both releases.
     """
 
     name: str
-    fill: str
+    fill_sql: str
     count: str
     rows: str
     release: str = "trixie"
-    stopped: str = "bookworm"
+    stopped_release: str = "bookworm"
 
 
 MARIADB = Server(
     "mariadb",
-    fill="""CREATE SCHEMA {0}; USE {0}; CREATE TABLE orders (id INT PRIMARY KEY, text TEXT);
+    fill_sql="""CREATE SCHEMA {0}; USE {0}; CREATE TABLE orders (id INT PRIMARY KEY, text TEXT);
     INSERT INTO orders SELECT seq, UUID() FROM seq_1_to_5000;
     CREATE TABLE visits (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO visits SELECT seq FROM seq_1_to_700;""",
     count="SELECT COUNT(*) FROM {0}.orders UNION ALL SELECT COUNT(*) FROM {0}.visits",
@@ -53,13 +53,13 @@ MARIADB = Server(
 )
 MYSQL = Server(
     "mysql",
-    fill="""CREATE SCHEMA {0}; USE {0}; CREATE TABLE orders (id INT PRIMARY KEY, text TEXT);
+    fill_sql="""CREATE SCHEMA {0}; USE {0}; CREATE TABLE orders (id INT PRIMARY KEY, text TEXT);
     SET cte_max_recursion_depth = 5000; INSERT INTO orders WITH RECURSIVE numbers (id) AS
     (SELECT 1 UNION ALL SELECT id + 1 FROM numbers WHERE id < 5000) SELECT id, UUID() FROM numbers;""",
     count="SELECT COUNT(*) FROM {0}.orders",
     rows="5000",
     release="sid",  # Debian has MySQL in no other release
-    stopped="sid",
+    stopped_release="sid",
 )
 MODES = {
     "galera": (MARIADB, ("db1", "db2", "db3")),
@@ -81,9 +81,9 @@ class Site:
         """Return the server of this mode."""
         return MODES[self.mode][0]
 
-    def write(self, nodes: tuple[str, ...], database: Mapping[str, Any], **sections: Any) -> None:
+    def write_topology(self, nodes: tuple[str, ...], database: Mapping[str, Any], **sections: Any) -> None:
         """Write the topology. `database` overrides settings of the database, and `sections` are added."""
-        known = {
+        defaults = {
             "mode": self.mode,
             "engine": self.server.name,
             "nodes": list(nodes),
@@ -94,18 +94,19 @@ class Site:
                 "performance_schema": "ON" if self.server is MYSQL else "OFF",
             },
         }
-        topology = self.machines.topology() | {"databases": {"main": known | database}} | sections
+        topology = self.machines.topology() | {"databases": {"main": defaults | database}} | sections
         (self.folder / "topology.yml").write_text(yaml.safe_dump(topology))
 
-    def use(self, schemas: Mapping[str, str], *, running: bool = True) -> None:
+    def install_servers(self, schemas: Mapping[str, str], *, running: bool = True) -> None:
         """Install a server with rows on some machines. `schemas` maps each machine to the name of its schema."""
         name, stop = self.server.name, "" if running else f"; systemctl stop {self.server.name}"
-        install = machines.install(f"--install-recommends {name}-server")
+        install = machines.install_command(f"--install-recommends {name}-server")
         with ThreadPoolExecutor() as pool:
-            fill = [
-                f'{install} && {name} -e "{self.server.fill.format(schema)}"{stop}' for schema in schemas.values()
+            commands = [
+                f'{install} && {name} -e "{self.server.fill_sql.format(schema)}"{stop}'
+                for schema in schemas.values()
             ]
-            list(pool.map(self.run, schemas, fill))
+            list(pool.map(self.run, schemas, commands))
 
     def run(self, node: str, command: str) -> str:
         """Run a shell command as root on a machine."""
@@ -118,16 +119,16 @@ class Site:
         command = f'{self.server.name} -BNe "{self.server.count.format(schema)}" | xargs'
         return {self.run(node, command) for node in self.machines.addresses}
 
-    def up(self, *words: str) -> Done:
+    def up(self, *args: str) -> Done:
         """Run `cluster up` for the database."""
-        return cluster("up", self.folder, *STAGES, "--no-verify", *words, timeout=1500)
+        return cluster("up", self.folder, *STAGES, "--no-verify", *args, timeout=1500)
 
     def converge(self) -> None:
         """Check that the first `up` succeeds, and that the second one changes nothing."""
         done = self.up()
         assert done.code == 0, done
-        again = self.up("-o", "json")
-        assert again.json["changed"] == 0, again
+        rerun = self.up("-o", "json")
+        assert rerun.json["changed"] == 0, rerun
 
 
 @pytest.fixture
@@ -136,38 +137,38 @@ def site(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Site]:
     parameters = request.node.callspec.params
     mode = parameters["mode"]
     server, nodes = MODES[mode]
-    release = server.release if parameters.get("running", True) else server.stopped
-    with machines.running("dbpast-existing", SUBNET, dict.fromkeys(nodes, release), tmp_path) as made:
-        found = Site(made, tmp_path, mode)
-        found.write(nodes, {})
-        yield found
+    release = server.release if parameters.get("running", True) else server.stopped_release
+    with machines.running("dbpast-existing", SUBNET, dict.fromkeys(nodes, release), tmp_path) as hosts:
+        new_site = Site(hosts, tmp_path, mode)
+        new_site.write_topology(nodes, {})
+        yield new_site
 
 
-def refuse_two(site: Site, one: str, other: str) -> None:
+def check_two_servers_refused(site: Site, first: str, second: str) -> None:
     """Install servers on two machines, and check that `up` fails before it changes them."""
-    site.use({one: "shop", other: "wiki"})
-    started = f"systemctl show -p ActiveEnterTimestamp {site.server.name}"
-    before = [site.run(node, started) for node in (one, other)]
+    site.install_servers({first: "shop", second: "wiki"})
+    show_start_time = f"systemctl show -p ActiveEnterTimestamp {site.server.name}"
+    before = [site.run(node, show_start_time) for node in (first, second)]
     refused = site.up()
     assert refused.code == REFUSED, refused
-    assert f"{one}: shop (" in refused.err, refused
-    assert f"{other}: wiki (" in refused.err, refused
-    assert [site.run(node, started) for node in (one, other)] == before
+    assert f"{first}: shop (" in refused.err, refused
+    assert f"{second}: wiki (" in refused.err, refused
+    assert [site.run(node, show_start_time) for node in (first, second)] == before
 
 
 @pytest.mark.parametrize("mode", ["replication"])
 def test_two_machines_in_use_are_refused(site: Site, mode: str) -> None:
-    """`make test` runs only this test of the file. It omits the recovery, which takes minutes."""
+    """`make test` runs only this test of the module. The test omits the recovery, which takes minutes."""
     del mode
-    refuse_two(site, "db2", "db1")
+    check_two_servers_refused(site, "db2", "db1")
 
 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["galera", "group_replication"])
 def test_a_database_is_created_once_only_one_machine_has_data(site: Site, mode: str) -> None:
-    """`up` succeeds after the steps in its error message, and the data that was moved aside is kept."""
+    """`up` succeeds after the user follows its error message. The data that was moved aside is kept."""
     del mode
-    refuse_two(site, "db2", "db3")
+    check_two_servers_refused(site, "db2", "db3")
     site.run("db3", f"systemctl stop {site.server.name} && mv /var/lib/mysql /var/lib/mysql.old")
     site.converge()
     assert site.rows("shop") == {site.server.rows}
@@ -180,7 +181,7 @@ def test_a_database_is_created_once_only_one_machine_has_data(site: Site, mode: 
 def test_existing_rows_reach_every_node(site: Site, mode: str, node: str, running: bool) -> None:  # noqa: FBT001
     """Whichever node has the rows, all nodes have them after the first `up`, as `plan` announced."""
     del mode
-    site.use({node: "shop"}, running=running)
+    site.install_servers({node: "shop"}, running=running)
     plan = cluster("plan", site.folder, *STAGES)
     assert plan.code == 3, plan
     assert f"starts with the data of {node}" in plan.out, plan
@@ -194,15 +195,15 @@ def test_existing_rows_reach_every_node(site: Site, mode: str, node: str, runnin
 def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) -> None:
     """A spare, a standby and a backup node need no running server, so `up` asks before it stops one."""
     del mode
-    site.use({"db3": "shop"})
-    two, arbiter = ("db1", "db2"), {"arbiter": "db3"}
-    parts: list[tuple[dict[str, Any], dict[str, Any]]] = [
+    site.install_servers({"db3": "shop"})
+    nodes, arbiter = ("db1", "db2"), {"arbiter": "db3"}
+    cases: list[tuple[dict[str, Any], dict[str, Any]]] = [
         ({"mode": "replication", "spares": ["db3"]}, {}),
         ({"mode": "replication", "standby": {"db3": "0s"}}, {}),
         (arbiter, {"backup": {"nodes": ["db3"]}}),
     ]
-    for database, sections in parts:
-        site.write(two, database, **sections)
+    for database, sections in cases:
+        site.write_topology(nodes, database, **sections)
         refused = site.up("--only", "backup", "--only", "standby")
         assert refused.code == REFUSED, refused
         assert "db3: shop (" in refused.err, refused
@@ -212,9 +213,9 @@ def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["replication"])
 def test_a_small_disk_is_refused_before_a_change(site: Site, mode: str) -> None:
-    """The error names the missing space. `up` succeeds after the disk has grown, even on a mount point."""
+    """The error reports the lack of space. `up` succeeds after the disk has grown, even on a mount point."""
     del mode
-    site.use({"db2": "shop"})
+    site.install_servers({"db2": "shop"})
     site.run("db1", "mkdir -p /var/lib/mysql && mount -t tmpfs -o size=200M tmpfs /var/lib/mysql")
     refused = site.up()
     assert refused.code == REFUSED, refused
@@ -226,10 +227,10 @@ def test_a_small_disk_is_refused_before_a_change(site: Site, mode: str) -> None:
 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["replication"])
-def test_a_replica_that_fails_ends_the_run_with_its_reason(site: Site, mode: str) -> None:
+def test_a_failed_replica_stops_the_run_and_the_reason_is_shown(site: Site, mode: str) -> None:
     """The existing server continues to run, and the next `up` succeeds."""
     del mode
-    site.use({"db2": "shop"})
+    site.install_servers({"db2": "shop"})
     address = site.machines.addresses["db1"]
     site.run("db1", f"systemd-run --unit=other python3 -m http.server 3306 --bind {address}")
     failed = site.up()
@@ -246,10 +247,10 @@ def test_a_replica_that_fails_ends_the_run_with_its_reason(site: Site, mode: str
 def test_data_of_another_database_is_kept_beside_the_new_one(site: Site, mode: str) -> None:
     """A node from another group gets a copy. The run and its report name the directory with the old data."""
     del mode
-    site.use({"db1": "shop"})
+    site.install_servers({"db1": "shop"})
     site.converge()
-    other = "s/^uuid:.*/uuid: 11111111-2222-3333-4444-555555555555/"
-    site.run("db3", f"systemctl stop mariadb && sed -i '{other}' /var/lib/mysql/grastate.dat")
+    change_uuid = "s/^uuid:.*/uuid: 11111111-2222-3333-4444-555555555555/"
+    site.run("db3", f"systemctl stop mariadb && sed -i '{change_uuid}' /var/lib/mysql/grastate.dat")
     done = site.up()
     assert done.code == 0, done
     assert "rm -r /var/lib/mysql.before-" in done.err, done

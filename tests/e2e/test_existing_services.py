@@ -10,7 +10,7 @@ import yaml
 from .support import machines, snapshot
 from .support.command import cluster
 from .support.lean import DRILL
-from .support.machines import Machines, install
+from .support.machines import Machines, install_command
 
 SUBNET = "10.89.158.0/24"
 TOPOLOGY = """
@@ -34,13 +34,13 @@ frontend old
   http-request return status 200 content-type text/plain string "old haproxy"
 """
 SITE = "server { listen 80; location / { return 200 'old site'; } }\n"
-BY_HAND = {
+MANUAL_SETUP = {
     # nginx uses the port of the cluster's haproxy, and haproxy has a configuration that the cluster replaces
-    "edge": f"{install('haproxy nginx-light curl')} && rm /etc/nginx/sites-enabled/default"
+    "edge": f"{install_command('haproxy nginx-light curl')} && rm /etc/nginx/sites-enabled/default"
     f" && cat > /etc/haproxy/haproxy.cfg <<'END'\n{HAPROXY}END\n"
     f"cat > /etc/nginx/conf.d/old.conf <<'END'\n{SITE}END\n"
     "systemctl restart haproxy nginx",
-    "app": f"{install('nginx-light curl')} && rm /etc/nginx/sites-enabled/default"
+    "app": f"{install_command('nginx-light curl')} && rm /etc/nginx/sites-enabled/default"
     f" && cat > /etc/nginx/conf.d/old.conf <<'END'\n{SITE}END\n"
     "systemctl restart nginx && systemctl disable -q nginx",
 }
@@ -50,16 +50,16 @@ BY_HAND = {
 def used(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machines]:
     """Return machines with manually configured services. Only drills build a second image for Debian 12."""
     releases = {"edge": "bookworm" if DRILL else "trixie", "app": "trixie"}
-    with machines.running("services-e2e", SUBNET, releases, tmp_path_factory.mktemp("key")) as found:
-        for name, command in BY_HAND.items():
-            done = found.run(name, command)
+    with machines.running("services-e2e", SUBNET, releases, tmp_path_factory.mktemp("key")) as hosts:
+        for name, command in MANUAL_SETUP.items():
+            done = hosts.run(name, command)
             assert done.returncode == 0, done
-        yield found
+        yield hosts
 
 
-def serves(found: Machines, machine: str, port: int) -> str:
+def fetch_page(hosts: Machines, machine: str, port: int) -> str:
     """Return the page that a machine serves on a port."""
-    return str(found.run(machine, f"curl -s --max-time 5 localhost:{port}").stdout)
+    return str(hosts.run(machine, f"curl -s --max-time 5 localhost:{port}").stdout)
 
 
 def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path: Path) -> None:
@@ -71,29 +71,29 @@ def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path:
     assert refused.code == 6, refused
     for text in (
         "/etc/haproxy/haproxy.cfg (port 8080)",
-        "nginx is stopped",
+        "nginx will be stopped",
         "/etc/nginx/conf.d/old.conf (port 80)",
     ):
         assert text in json.loads(refused.out)["error"]["why"]
-    assert serves(used, "edge", 80) == "old site"
+    assert fetch_page(used, "edge", 80) == "old site"
 
     accepted = cluster("up", tmp_path, "--replace-services")
     assert accepted.code == 0, accepted
-    assert "old" not in serves(used, "edge", 80)
-    again = cluster("up", tmp_path, "--only", "load_balancer", "--no-verify")
-    assert again.code == 0, again
+    assert "old" not in fetch_page(used, "edge", 80)
+    rerun = cluster("up", tmp_path, "--only", "load_balancer", "--no-verify")
+    assert rerun.code == 0, rerun
 
     down = cluster("down", tmp_path, "--yes")
     assert down.code == 0, down
-    assert (serves(used, "edge", 8080), serves(used, "edge", 80)) == ("old haproxy", "old site")
-    assert serves(used, "app", 80) == "old site"
-    for name, known in before.items():
-        now = snapshot.take(used.engine, f"{used.name}-{name}")
-        unexplained = [line for line in snapshot.differences(known, now) if not listed(line, down.out)]
+    assert (fetch_page(used, "edge", 8080), fetch_page(used, "edge", 80)) == ("old haproxy", "old site")
+    assert fetch_page(used, "app", 80) == "old site"
+    for name, old in before.items():
+        new = snapshot.take(used.engine, f"{used.name}-{name}")
+        unexplained = [line for line in snapshot.differences(old, new) if not is_listed(line, down.out)]
         assert not unexplained, "\n".join([name, *unexplained, down.out])
 
 
-def listed(line: str, output: str) -> bool:
+def is_listed(line: str, output: str) -> bool:
     """Return whether the output of `down` names the account or file in `line`, or a parent of the file."""
     kind, _, name = line[2:].partition(":")[0].partition(" ")
     if kind in ("account", "group"):

@@ -11,25 +11,25 @@ from .support.client import get
 from .support.command import cluster, wait_for
 from .support.data_tier import DRILL, only_in_drills
 from .support.drills import drill
-from .support.faults import injected, kill_holder, kill_server, reload, silence
+from .support.faults import injected_fault, kill_holder, kill_server, measure_outage, reload
 
 VIP = "10.89.60.100"
 KILLS = 10 if DRILL else 1
 FAILOVER_SECONDS = 1.0
 
 
-def test_virtual_ip_survives_the_death_of_its_holder(stack: Stack) -> None:
+def test_the_virtual_ip_fails_over_when_its_holder_is_killed(stack: Stack) -> None:
     gaps = [kill_holder(stack, VIP) for _ in range(KILLS)]
-    shown = ", ".join(f"{gap * 1000:.0f}" for gap in gaps)
-    print(f"VIP outage over {KILLS} kills, ms: median {statistics.median(gaps) * 1000:.0f} ({shown})")
+    gaps_text = ", ".join(f"{gap * 1000:.0f}" for gap in gaps)
+    print(f"VIP outage over {KILLS} kills, ms: median {statistics.median(gaps) * 1000:.0f} ({gaps_text})")
     assert statistics.median(gaps) < FAILOVER_SECONDS
 
 
 def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     stack.settle()
-    stopped = injected(stack, "load-balancer/edge/process-stopped", stack.holder(VIP))
+    stopped = injected_fault(stack, "load-balancer/edge/process-stopped", stack.holder(VIP))
     with ExitStack() as faults:
-        gap = silence(VIP, lambda: faults.enter_context(stopped))
+        gap = measure_outage(VIP, lambda: faults.enter_context(stopped))
     print(f"haproxy stopped: silent for {gap * 1000:.0f} ms")
     assert gap < FAILOVER_SECONDS
 
@@ -38,33 +38,33 @@ def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     ("fault", "reason"),
     [
         ("process-frozen", "hangs"),
-        ("node-deaf", "reaches no"),
-        pytest.param("packets-lost", "loses", marks=only_in_drills),
+        ("node-deaf", "cannot reach any"),
+        pytest.param("packets-lost", "is losing packets", marks=only_in_drills),
     ],
 )
 def test_the_virtual_ip_leaves_a_node_that_cannot_serve(stack: Stack, fault: str, reason: str) -> None:
     """Each case takes five seconds. No other test runs cluster-vip-watch.service with a real fault."""
     stack.settle()
     journal = f"journalctl -q -u cluster-vip-watch --since @{int(time.time())}"
-    with injected(stack, f"load-balancer/edge/{fault}", "lb1"):
+    with injected_fault(stack, f"load-balancer/edge/{fault}", "lb1"):
         wait_for("lb1 to give the address up", lambda: VIP not in stack.on("lb1", "ip address"), 10, every=0.2)
         assert reason in stack.on("lb1", journal)
         wait_for("lb2 to hold the address", lambda: VIP in stack.on("lb2", "ip address"), 10, every=0.2)
     wait_for("the address to return", lambda: VIP in stack.on("lb1", "ip address"), 60, every=0.2)
 
 
-def test_split_brain_is_seen_and_heals(stack: Stack) -> None:
+def test_split_brain_is_reported_and_ends_with_the_fault(stack: Stack) -> None:
     stack.settle()
-    with injected(stack, "virtual-ips/edge/split-brain", "lb1"):
-        wait_for("both nodes to hold the address", lambda: len(holders(stack)) == 2, 15, every=0.3)
+    with injected_fault(stack, "virtual-ips/edge/split-brain", "lb1"):
+        wait_for("both nodes to hold the address", lambda: len(vip_holders(stack)) == 2, 15, every=0.3)
         status = cluster("status", stack.folder, "-o", "json")
         assert status.code == 1
         assert any("split brain" in problem for problem in status.json["problems"])
-    wait_for("one holder", lambda: len(holders(stack)) == 1, 15, every=0.3)
+    wait_for("only one node to hold the address", lambda: len(vip_holders(stack)) == 1, 15, every=0.3)
     assert get(VIP)[0] == 200
 
 
-def holders(stack: Stack) -> list[str]:
+def vip_holders(stack: Stack) -> list[str]:
     """Return the nodes that hold the address."""
     return list(stack.status()["virtual_ips"][VIP]["holders"])
 

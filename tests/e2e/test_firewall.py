@@ -15,24 +15,26 @@ import pytest
 from .conftest import Stack
 from .support.command import CHECKOUT, Done, cluster, wait_for
 from .support.data_tier import DRILL, only_in_drills
-from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared, open_ports
+from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared_ports, open_ports
 from .support.small_lab import ADDRESSES, NETWORK, VIP
 
 NODES = {name: Scanner(IPv4Address(address), name) for name, address in ADDRESSES.items()}
-STRANGER = Scanner(IPv4Address("10.89.65.200"))
-ROLLBACK = 5
-SHOW = "nft -s -t list table inet cluster"
+OUTSIDER = Scanner(IPv4Address("10.89.65.200"))
+ROLLBACK_SECONDS = 5
+LIST_RULES = "nft -s -t list table inet cluster"
 
 
 @pytest.fixture(autouse=True)
 def expect_unchanged_firewall(lab: Stack) -> Iterator[None]:
     """Check after each test that the firewall has its rules and no unit has failed."""
-    was = {node: table(lab, node) for node in NODES}
+    before = {node: active_rules(lab, node) for node in NODES}
     yield
-    assert {node: table(lab, node) for node in NODES} == was
-    left = "cat /run/cluster/firewall/armed 2>/dev/null; systemctl --failed --no-legend | grep cluster-firewall"
+    assert {node: active_rules(lab, node) for node in NODES} == before
+    show_leftovers = (
+        "cat /run/cluster/firewall/armed 2>/dev/null; systemctl --failed --no-legend | grep cluster-firewall"
+    )
     for node in NODES:
-        assert lab.on(node, f"{left} || true") == ""
+        assert lab.on(node, f"{show_leftovers} || true") == ""
 
 
 def apply_firewall(lab: Stack, *options: str) -> Done:
@@ -42,12 +44,12 @@ def apply_firewall(lab: Stack, *options: str) -> Done:
     return done
 
 
-def table(lab: Stack, node: str) -> str:
+def active_rules(lab: Stack, node: str) -> str:
     """Return the active rules."""
-    return re.sub(r"\{ ([0-9./-]+) \}", r"\1", lab.on(node, f"{SHOW} || true"))  # nft may omit the braces
+    return re.sub(r"\{ ([0-9./-]+) \}", r"\1", lab.on(node, f"{LIST_RULES} || true"))  # nft may omit the braces
 
 
-def holders(lab: Stack) -> list[str]:
+def vip_holders(lab: Stack) -> list[str]:
     """Return the nodes that hold the virtual IP. The query bypasses SSH and the firewall."""
     return [node for node in ("lb1", "lb2") if f"{VIP}/" in lab.on(node, "ip -4 -o address show")]
 
@@ -56,25 +58,25 @@ def holders(lab: Stack) -> list[str]:
 
 
 @pytest.mark.parametrize(("source", "target"), [("web1", "lb1"), ("lb2", "web1")])
-def test_a_scan_from_a_node_finds_what_is_declared_for_it(lab: Stack, source: str, target: str) -> None:
+def test_a_scan_from_a_node_finds_exactly_the_declared_ports(lab: Stack, source: str, target: str) -> None:
     scanner, address = NODES[source], ADDRESSES[target]
     for protocol, ports in (("tcp", EVERY_TCP_PORT), ("udp", SOME_UDP_PORTS)):
-        wanted = declared(lab.workspace.topology, scanner, target, address, protocol)
+        expected = declared_ports(lab.workspace.topology, scanner, target, address, protocol)
         found = open_ports(lab, scanner, address, protocol, ports)
-        found |= open_ports(lab, scanner, address, protocol, tuple(wanted - found))  # retry slow ports
-        assert found == wanted, f"the open {protocol} ports from {source} to {target} differ from the topology"
+        found |= open_ports(lab, scanner, address, protocol, tuple(expected - found))  # retry slow ports
+        assert found == expected, f"the open {protocol} ports from {source} to {target} differ from the topology"
 
 
-def test_only_frontends_are_open_to_strangers(lab: Stack) -> None:
+def test_only_frontends_are_open_to_outsiders(lab: Stack) -> None:
     low_ports = range(1, 10000)  # they include all ports that the topology uses
-    assert open_ports(lab, STRANGER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT if DRILL else low_ports) == set()
-    assert open_ports(lab, STRANGER, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
-    assert open_ports(lab, STRANGER, VIP, "tcp", low_ports) == {80, 8081}
-    assert open_ports(lab, STRANGER, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
+    assert open_ports(lab, OUTSIDER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT if DRILL else low_ports) == set()
+    assert open_ports(lab, OUTSIDER, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
+    assert open_ports(lab, OUTSIDER, VIP, "tcp", low_ports) == {80, 8081}
+    assert open_ports(lab, OUTSIDER, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
 
 
 def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
-    """The verification, which compares open ports with the topology, finds an extra and a missing port."""
+    """`cluster verify` compares the open ports with the topology, and finds an extra and a missing port."""
     serve = "python3 -m http.server --bind 127.0.0.1 --directory /mnt"
     lab.on("web1", f"systemd-run --quiet --unit=intruder {serve} 4444")
     lab.on("web1", "sed -i 's/listen 80;/listen 4445;/' /etc/nginx/nginx.conf && systemctl reload nginx")
@@ -94,20 +96,20 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
 def test_dropped_packets_are_counted(lab: Stack) -> None:
     count = "nft list counter inet cluster dropped | sed -n 's/.*packets \\([0-9]*\\).*/\\1/p'"
     before = int(lab.on("web1", count))
-    open_ports(lab, STRANGER, ADDRESSES["web1"], "tcp", (23, 3306))
+    open_ports(lab, OUTSIDER, ADDRESSES["web1"], "tcp", (23, 3306))
     assert int(lab.on("web1", count)) >= before + 2
 
 
-def test_ssh_from_one_source_has_a_limit(lab: Stack) -> None:
+def test_ssh_is_rate_limited_per_source(lab: Stack) -> None:
     """A client that opens 70 connections in quick succession is throttled. Other clients can still connect."""
-    knock = "import socket\nfor _ in range(70): socket.create_connection(('10.89.65.13', 22), 0.2).close()"
-    assert lab.lab.exec("lb2", ["python3", "-c", knock]).returncode != 0
+    program = "import socket\nfor _ in range(70): socket.create_connection(('10.89.65.13', 22), 0.2).close()"
+    assert lab.lab.exec("lb2", ["python3", "-c", program]).returncode != 0
     assert "packets 0 " not in lab.on("web1", "nft list counter inet cluster too_often")
     assert cluster("exec", "-C", lab.folder, "-n", "web1", "true").code == 0
     lab.on("web1", "nft flush set inet cluster callers")
 
 
-# Cold starts, without the state of connection tracking
+# Cold starts, with an empty connection tracking table
 
 
 def cold_start(lab: Stack) -> None:
@@ -120,7 +122,7 @@ def cold_start(lab: Stack) -> None:
 
 def test_vrrp_works_after_a_cold_start(lab: Stack) -> None:
     cold_start(lab)
-    wait_for("lb1 alone to hold the virtual IP", lambda: holders(lab) == ["lb1"], 30)
+    wait_for("lb1 alone to hold the virtual IP", lambda: vip_holders(lab) == ["lb1"], 30)
     lab.settle()
     assert "packets 0 " not in lab.on("lb2", "nft list counter inet cluster vrrp")
 
@@ -135,7 +137,7 @@ def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
         cold_start(lab)
         wait_for(
             "both lb1 and lb2 to hold the virtual IP while VRRP is blocked",
-            lambda: holders(lab) == ["lb1", "lb2"],
+            lambda: vip_holders(lab) == ["lb1", "lb2"],
             60,
         )
     except AssertionError:
@@ -145,14 +147,14 @@ def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
         raise
     finally:
         apply_firewall(lab)
-    wait_for("lb1 alone to hold the virtual IP again", lambda: holders(lab) == ["lb1"], 30)
+    wait_for("lb1 alone to hold the virtual IP again", lambda: vip_holders(lab) == ["lb1"], 30)
     lab.settle()
 
 
 # Rules of other programs
 
 
-def test_changes_by_hand_are_found_and_undone(lab: Stack) -> None:
+def test_manual_changes_are_detected_and_undone(lab: Stack) -> None:
     lab.on("lb1", "nft flush ruleset")
     lab.on("lb2", "nft insert rule inet cluster input tcp dport 4444 accept")
     lab.on("web1", "systemctl stop cluster-firewall")
@@ -164,30 +166,30 @@ def test_changes_by_hand_are_found_and_undone(lab: Stack) -> None:
 
 
 def test_the_firewall_starts_before_the_network(lab: Stack) -> None:
-    was = table(lab, "web1")
+    before = active_rules(lab, "web1")
     lab.lab.kill("web1")
     lab.lab.start("web1")
-    assert table(lab, "web1") == was
+    assert active_rules(lab, "web1") == before
     order = lab.on("web1", "systemctl show -p Before,WantedBy cluster-firewall")
     assert "network-pre.target" in order
     assert "sysinit.target" in order
-    stamps = "systemctl show -P ActiveEnterTimestampMonotonic {}"
-    loaded, ssh = (int(lab.on("web1", stamps.format(unit))) for unit in ("cluster-firewall", "ssh"))
+    start_time = "systemctl show -P ActiveEnterTimestampMonotonic {}"
+    loaded, ssh = (int(lab.on("web1", start_time.format(unit))) for unit in ("cluster-firewall", "ssh"))
     assert 0 < loaded < ssh
 
 
 def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> None:
     """After Debian's nftables unit has flushed all rules, the cluster's rules are loaded again."""
-    was = table(lab, "web1")
+    before = active_rules(lab, "web1")
     chain = "chain in { type filter hook input priority 10; tcp dport 4444 drop; }"
     text = f"flush ruleset\\ntable inet own {{\\n{chain}\\n}}\\n"
     lab.on("web1", f"cp -p /etc/nftables.conf /etc/nftables.kept && printf '{text}' > /etc/nftables.conf")
     try:
-        for verb in ("start", "reload", "restart"):
-            lab.on("web1", f"systemctl {verb} nftables")
+        for action in ("start", "reload", "restart"):
+            lab.on("web1", f"systemctl {action} nftables")
             wait_for(
-                f"the cluster's firewall table to be intact after `systemctl {verb} nftables`",
-                lambda: table(lab, "web1") == was,
+                f"the cluster's firewall table to be intact after `systemctl {action} nftables`",
+                lambda: active_rules(lab, "web1") == before,
                 10,
             )
             assert "4444" in lab.on("web1", "nft list table inet own")
@@ -201,15 +203,15 @@ def test_the_firewall_and_other_tables_do_not_disturb_each_other(lab: Stack) -> 
         lab.on("web1", "systemctl disable nftables 2>/dev/null; systemctl stop nftables")
         wait_for(
             "the cluster's firewall table to be intact after `systemctl stop nftables`",
-            lambda: table(lab, "web1") == was,
+            lambda: active_rules(lab, "web1") == before,
             10,
         )
 
 
 # Protection against a lockout
 
-HEAD = "table inet cluster\ndelete table inet cluster\n"
-SHUT = HEAD + (
+RESET_TABLE = "table inet cluster\ndelete table inet cluster\n"
+LOCKOUT_RULES = RESET_TABLE + (
     "table inet cluster {\n chain input {\n  type filter hook input priority filter; policy drop;\n"
     '  iifname "lo" accept\n  ct state established,related accept\n }\n}\n'
 )
@@ -217,9 +219,13 @@ SHUT = HEAD + (
 
 @pytest.fixture
 def lockout_command(lab: Stack, tmp_path: Path) -> list[str]:
-    """Return an ansible-playbook command that blocks SSH, although it tells the module that SSH is allowed."""
-    claim = {"name": "ssh", "who": "SSH", "protocol": "tcp", "port": 22, "addresses": [], "limited": False}
-    args = {"content": SHUT, "rollback": ROLLBACK, "rules": [{**claim, "sources": ["0.0.0.0/0"]}]}
+    """Return an ansible-playbook command whose rules block SSH, but tell the module that SSH is allowed."""
+    ssh_rule = {"name": "ssh", "who": "SSH", "protocol": "tcp", "port": 22, "addresses": [], "limited": False}
+    args = {
+        "content": LOCKOUT_RULES,
+        "rollback": ROLLBACK_SECONDS,
+        "rules": [{**ssh_rule, "sources": ["0.0.0.0/0"]}],
+    }
     tasks = [{"cluster.core.firewall": args}]
     play = tmp_path / "play.yml"
     play.write_text(json.dumps([{"hosts": "lb1, lb2", "gather_facts": False, "become": True, "tasks": tasks}]))
@@ -231,10 +237,10 @@ def lockout_command(lab: Stack, tmp_path: Path) -> list[str]:
     ]
 
 
-def ansible(words: list[str]) -> "subprocess.Popen[str]":
+def start_ansible(args: list[str]) -> "subprocess.Popen[str]":
     """Start ansible-playbook in the checkout."""
     return subprocess.Popen(
-        words,
+        args,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
@@ -245,27 +251,29 @@ def ansible(words: list[str]) -> "subprocess.Popen[str]":
 
 
 def test_rules_that_block_ssh_are_rolled_back(lab: Stack, lockout_command: list[str]) -> None:
-    was = {node: table(lab, node) for node in ("lb1", "lb2")}
-    running = ansible(lockout_command)
-    output, _ = running.communicate(timeout=120)
-    assert running.returncode != 0, output
-    words = " ".join(output.split())
-    assert "the new rules blocked this control machine (from 10.89.65.1 to 10.89.65.1" in words, output
-    assert f"restored the previous state after {ROLLBACK} s" in words, output
-    assert "was not changed on this node, because the change failed on lb" in words, output
-    assert {node: table(lab, node) for node in was} == was
+    before = {node: active_rules(lab, node) for node in ("lb1", "lb2")}
+    process = start_ansible(lockout_command)
+    output, _ = process.communicate(timeout=120)
+    assert process.returncode != 0, output
+    text = " ".join(output.split())
+    assert "the new rules blocked this control machine (from 10.89.65.1 to 10.89.65.1" in text, output
+    assert f"restored the previous state after {ROLLBACK_SECONDS} s" in text, output
+    assert "was not changed on this node, because the change failed on lb" in text, output
+    assert {node: active_rules(lab, node) for node in before} == before
 
 
 @only_in_drills
 def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, lockout_command: list[str]) -> None:
-    was = table(lab, "lb1")
-    running = ansible([*lockout_command, "--limit", "lb1"])
-    wait_for("lb1 to load the new firewall rules", lambda: table(lab, "lb1") != was, 60, every=0.02)
-    os.killpg(running.pid, signal.SIGKILL)
-    running.communicate()
+    before = active_rules(lab, "lb1")
+    process = start_ansible([*lockout_command, "--limit", "lb1"])
+    wait_for("lb1 to load the new firewall rules", lambda: active_rules(lab, "lb1") != before, 60, every=0.02)
+    os.killpg(process.pid, signal.SIGKILL)
+    process.communicate()
     lab.on("lb1", "systemctl daemon-reload")  # as a package upgrade might do in between
-    back = wait_for("lb1 to restore the old firewall rules", lambda: table(lab, "lb1") == was, ROLLBACK + 10)
-    print(f"the old rules were back {back:.1f} s after the control machine was killed")
+    elapsed = wait_for(
+        "lb1 to restore the old firewall rules", lambda: active_rules(lab, "lb1") == before, ROLLBACK_SECONDS + 10
+    )
+    print(f"the old rules were back {elapsed:.1f} s after the control machine was killed")
     assert apply_firewall(lab).json["changed"] == 0
 
 
@@ -275,21 +283,25 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
 
     The timer is set to fire long after the next run has changed the firewall.
     """
-    good = table(lab, "web1")
+    original = active_rules(lab, "web1")
     folder = "/run/cluster/firewall"
     lab.on("web1", "nft insert rule inet cluster input tcp dport 4444 accept")
     apply_firewall(lab)  # this leaves the rollback script on the node, as a killed run does
     lab.on(
         "web1",
-        f"{{ echo '{HEAD}'; {SHOW}; }} > {folder}/before.nft; echo -n abandoned > {folder}/armed; "
+        f"{{ echo '{RESET_TABLE}'; {LIST_RULES}; }} > {folder}/before.nft; echo -n abandoned > {folder}/armed; "
         f"systemd-run --quiet --collect --unit=cluster-firewall-way-back-abandoned --on-active=60 "
         f"--timer-property=AccuracySec=100ms sh {folder}/go-back abandoned; "
         "nft insert rule inet cluster input tcp dport 4444 accept",
     )
     assert apply_firewall(lab).json["changed"] == 1
-    gone = "systemctl list-units --all --no-legend 'cluster-firewall-way-back*'"
-    wait_for("the firewall's rollback timer to be removed", lambda: lab.on("web1", gone) == "", ROLLBACK + 10)
-    assert table(lab, "web1") == good
+    list_timers = "systemctl list-units --all --no-legend 'cluster-firewall-way-back*'"
+    wait_for(
+        "the firewall's rollback timer to be removed",
+        lambda: lab.on("web1", list_timers) == "",
+        ROLLBACK_SECONDS + 10,
+    )
+    assert active_rules(lab, "web1") == original
 
 
 def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_path: Path) -> None:
@@ -300,23 +312,23 @@ def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_
         f"name: e2e-firewall-outside\nnetwork: {{subnet: {NETWORK}.0/24}}\n"
         f"ssh: {{user: admin, key: {key}}}\nfirewall: {{operators: [192.0.2.0/28]}}\nnodes:\n{nodes}"
     )
-    was = {node: table(lab, node) for node in NODES}
+    before = {node: active_rules(lab, node) for node in NODES}
     done = cluster("up", tmp_path, "--only", "firewall")
     assert done.code == 1, done
     assert "it would block this control machine, which connects from 10.89.65.1 to port 22" in done.err
     assert "add to the topology: firewall: {operators: [10.89.65.1/32]}" in done.err
-    assert {node: table(lab, node) for node in NODES} == was
+    assert {node: active_rules(lab, node) for node in NODES} == before
 
 
 def test_a_disabled_firewall_is_removed(lab: Stack) -> None:
     path = lab.folder / "topology.yml"
-    good, web1 = path.read_text(), ("--node", "web1")
-    path.write_text(good.replace("firewall:\n", "firewall:\n  enabled: false\n"))
+    original, only_web1 = path.read_text(), ("--node", "web1")
+    path.write_text(original.replace("firewall:\n", "firewall:\n  enabled: false\n"))
     try:
-        apply_firewall(lab, *web1)
-        assert table(lab, "web1") == ""
+        apply_firewall(lab, *only_web1)
+        assert active_rules(lab, "web1") == ""
         assert "not-found" in lab.on("web1", "systemctl show -P LoadState cluster-firewall")
-        assert apply_firewall(lab, *web1).json["changed"] == 0
+        assert apply_firewall(lab, *only_web1).json["changed"] == 0
     finally:
-        path.write_text(good)
-    assert apply_firewall(lab, *web1).json["changed"] == 1
+        path.write_text(original)
+    assert apply_firewall(lab, *only_web1).json["changed"] == 1

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Stack, make_room, remove
+from .conftest import Stack, remove_earlier_labs, remove_lab
 from .support.client import Load
 from .support.command import CHECKOUT, CLUSTER, Done, cluster
 from .support.data_tier import only_in_drills
@@ -51,12 +51,12 @@ MARK = "written-by-the-first-release"
 
 @pytest.fixture(scope="module")
 def first_release(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Return the command `cluster` of the first release."""
+    """Return the path of the first release's `cluster` command."""
     folder = tmp_path_factory.mktemp("first-release")
-    files = subprocess.run(["git", "-C", CHECKOUT, "archive", RELEASE], capture_output=True, check=False)
-    if files.returncode:
+    archive = subprocess.run(["git", "-C", CHECKOUT, "archive", RELEASE], capture_output=True, check=False)
+    if archive.returncode:
         pytest.skip(f"this checkout lacks the commit {RELEASE}")
-    subprocess.run(["tar", "-x", "-C", folder], input=files.stdout, check=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
     subprocess.run([folder / "scripts/setup"], check=True)
     return folder / ".venv/bin/cluster"
 
@@ -64,7 +64,7 @@ def first_release(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture(params=["galera", "replication"])
 def old(request: pytest.FixtureRequest, first_release: Path, tmp_path: Path) -> Iterator[Stack]:
     """Return a lab of the first release, with rows, a log record and backups."""
-    make_room()
+    remove_earlier_labs()
     (tmp_path / "topology.yml").write_text(TOPOLOGY.replace("MODE", request.param))
     try:
         stack = Stack(tmp_path, run(tmp_path, "up --no-verify", first_release))
@@ -72,7 +72,7 @@ def old(request: pytest.FixtureRequest, first_release: Path, tmp_path: Path) -> 
         run(tmp_path, "backup run", first_release)
         yield stack
     finally:
-        remove(tmp_path)
+        remove_lab(tmp_path)
 
 
 def run(folder: Path, command: str, program: Path = CLUSTER) -> Done:
@@ -82,28 +82,30 @@ def run(folder: Path, command: str, program: Path = CLUSTER) -> Done:
     return done
 
 
-def total(stack: Stack, node: str, options: str = "") -> int:
-    """Return the sum of all rows on a node."""
+def sum_of_ids(stack: Stack, node: str, options: str = "") -> int:
+    """Return the sum of the IDs in the test table on a node."""
     return int(stack.on(node, f"{CLIENT} {options} -e 'SELECT SUM(id) FROM shop.orders'"))
 
 
-def test_everything_that_was_stored_still_opens(old: Stack, first_release: Path, tmp_path: Path) -> None:
-    folder, stored = old.folder, ("secrets show database_main.shop", "certs authority")
-    before = [run(folder, command, first_release).out for command in stored]
-    machines = {node: old.on(node, "cat /etc/machine-id") for node in old.workspace.topology.nodes}
+def test_everything_that_the_first_release_stored_is_still_readable(
+    old: Stack, first_release: Path, tmp_path: Path
+) -> None:
+    folder, commands = old.folder, ("secrets show database_main.shop", "certs authority")
+    before = [run(folder, command, first_release).out for command in commands]
+    machine_ids = {node: old.on(node, "cat /etc/machine-id") for node in old.workspace.topology.nodes}
     for command in ("validate", "history --verify --nodes", "report", "backups"):
         run(folder, command)
     assert cluster("plan", folder, timeout=600).code == 3  # changes are pending
     with Load(ADDRESS, pause=0.2) as load:
         upgraded = run(folder, "up")
     print(f"up took {upgraded.seconds:.0f} s: {sum(load.good.values())} pages, {len(load.bad)} failed")
-    assert {node: old.on(node, "cat /etc/machine-id") for node in machines} == machines
-    assert [run(folder, command).out for command in stored] == before
-    assert [total(old, node) for node in ("db1", "db2", "db3")] == [500500] * 3
+    assert {node: old.on(node, "cat /etc/machine-id") for node in machine_ids} == machine_ids
+    assert [run(folder, command).out for command in commands] == before
+    assert [sum_of_ids(old, node) for node in ("db1", "db2", "db3")] == [500500] * 3
     assert run(folder, "up -o json").json["changed"] == 0
     assert MARK in run(folder, "logs --since -1h").out
     restored = run(folder, "restore main --to scratch -o json").json
-    assert total(old, "ops1", f"--socket={restored['socket']}") == 500500
+    assert sum_of_ids(old, "ops1", f"--socket={restored['socket']}") == 500500
     run(folder, "restore main --discard")
     run(folder, f"restore notes --into {tmp_path / 'notes'}")
     assert list((tmp_path / "notes").rglob("passwd"))

@@ -1,4 +1,4 @@
-"""A `cluster drill` that is killed leaves no fault and no rows behind. `make drill` runs it."""
+"""A `cluster drill` that is killed leaves no fault and no rows behind. `make drill` runs this module."""
 
 import random
 from collections.abc import Iterator
@@ -7,7 +7,7 @@ import pytest
 
 from cluster_cli.operations.drills import catalogue
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import wait_for
 from .support.data_tier import SEED, only_in_drills
 from .support.drills import kill_drill, lose_control_machine
@@ -16,9 +16,9 @@ pytestmark = only_in_drills
 
 KILLS = 20
 ADDRESS = "10.89.201.100"
-# The latest moment of a kill, in seconds after the start of a drill or after it has announced its fault. On a busy
+# The longest delay before a kill, in seconds after a drill starts or after it announces its fault. On a busy
 # machine, a kill that is timed from the start would rarely happen during the fault.
-LATEST = {"start": 4, "fault": 19}
+MAX_KILL_DELAY = {"start": 4, "fault": 19}
 TOPOLOGY = """
 name: e2e-killed
 provider: podman
@@ -38,17 +38,17 @@ databases:
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("killed"), TOPOLOGY, "--no-verify") as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("killed"), TOPOLOGY, "--no-verify") as stack:
+        yield stack
 
 
 @pytest.mark.parametrize("number", range(KILLS))
-def test_a_killed_drill_leaves_nothing(shop: Stack, number: int) -> None:
-    """The seed chooses the drill and the moment."""
-    chance = random.Random(f"{SEED} {number}")
-    [since] = chance.choices(list(LATEST), list(LATEST.values()))
-    chosen = catalogue.drawn(catalogue.drills(shop.workspace.topology), KILLS, SEED)[number]
-    kill_drill(shop, chosen.name, since, chance.uniform(0, LATEST[since]))
+def test_a_killed_drill_leaves_nothing_behind(shop: Stack, number: int) -> None:
+    """The seed chooses the drill and the time of the kill."""
+    rng = random.Random(f"{SEED} {number}")
+    [event] = rng.choices(list(MAX_KILL_DELAY), list(MAX_KILL_DELAY.values()))
+    chosen = catalogue.random_drills(catalogue.list_drills(shop.workspace.topology), KILLS, SEED)[number]
+    kill_drill(shop, chosen.name, event, rng.uniform(0, MAX_KILL_DELAY[event]))
 
 
 @pytest.mark.parametrize("fault", ["node-cut-off", "node-frozen", "configuration-broken", "network-slow"])

@@ -1,4 +1,4 @@
-"""Log collection: every line reaches every receiver, also after failures of receivers, senders and disks."""
+"""Log collection: every line reaches every receiver, even after failures of receivers, senders and disks."""
 
 import json
 import random
@@ -12,11 +12,11 @@ import pytest
 from .conftest import Stack
 from .support.command import cluster, start, wait_for
 from .support.data_tier import DRILL, SEED, only_in_drills
-from .support.faults import injected
+from .support.faults import injected_fault
 
-AWAY = 60 if DRILL else 20  # seconds for which a receiver is stopped
+DOWNTIME = 60 if DRILL else 20  # seconds for which a receiver is stopped
 LINES_PER_SECOND = 200 if DRILL else 50
-ARRIVE = 90  # time limit in seconds for all lines to arrive
+ARRIVAL_TIMEOUT = 90  # time limit in seconds for all lines to arrive
 # Logs numbered lines. Arguments: MARK COUNT RATE. It runs as a unit, so that the lines carry a service name.
 # The lines have different lengths, so that a partly overwritten line is visible.
 STREAM = """
@@ -29,37 +29,39 @@ for number in range(1, many + 1):
 """
 
 
-def stream(lab: Stack, mark: str, many: int, rate: float = LINES_PER_SECOND) -> None:
-    """Start a unit on web1 that logs `many` numbered lines, `rate` per second."""
-    words = f"systemd-run --quiet --collect --unit numbers python3 -c '{STREAM}' {mark} {many} {rate}"
-    lab.on("web1", words)
+def start_logging(lab: Stack, marker: str, total: int, rate: float = LINES_PER_SECOND) -> None:
+    """Start a unit on web1 that logs `total` numbered lines, `rate` per second."""
+    command = f"systemd-run --quiet --collect --unit numbers python3 -c '{STREAM}' {marker} {total} {rate}"
+    lab.on("web1", command)
 
 
-def streaming(lab: Stack) -> bool:
+def is_logging(lab: Stack) -> bool:
     return lab.on("web1", "systemctl is-active numbers || true").strip() in ("active", "activating")
 
 
-def kept(lab: Stack, receiver: str, mark: str) -> set[int]:
+def stored_lines(lab: Stack, receiver: str, marker: str) -> set[int]:
     """Return the numbers of the lines on a receiver."""
     text = lab.on(
-        receiver, f"cat /var/log/cluster/logs/web1/numbers.log* 2>/dev/null | grep -o '{mark} [0-9]*' || true"
+        receiver, f"cat /var/log/cluster/logs/web1/numbers.log* 2>/dev/null | grep -o '{marker} [0-9]*' || true"
     )
     return {int(line.split()[1]) for line in text.splitlines()}
 
 
-def all_arrive(lab: Stack, receiver: str, mark: str, many: int, but: int = 0) -> set[int]:
-    """Wait until a receiver has all lines except at most `but`, and return the numbers of the missing ones."""
-    wanted = set(range(1, many + 1))
+def wait_for_lines(lab: Stack, receiver: str, marker: str, total: int, max_lost: int = 0) -> set[int]:
+    """Wait until a receiver has all but at most `max_lost` lines, and return the numbers of the missing ones."""
+    expected = set(range(1, total + 1))
 
     def missing() -> set[int]:
-        return wanted - kept(lab, receiver, mark)
+        return expected - stored_lines(lab, receiver, marker)
 
-    began = time.monotonic()
+    start_time = time.monotonic()
     while lost := missing():
-        some = sorted(lost)[:5]
-        if len(lost) <= but and time.monotonic() - began > ARRIVE / 3:
+        examples = sorted(lost)[:5]
+        if len(lost) <= max_lost and time.monotonic() - start_time > ARRIVAL_TIMEOUT / 3:
             break
-        assert time.monotonic() - began < ARRIVE, f"{receiver} lacks {len(lost)} of {many} lines, such as {some}"
+        assert time.monotonic() - start_time < ARRIVAL_TIMEOUT, (
+            f"{receiver} lacks {len(lost)} of {total} lines, such as {examples}"
+        )
         time.sleep(1)
     return lost
 
@@ -69,59 +71,65 @@ def kill_sender(lab: Stack) -> None:
 
 
 def kill(lab: Stack, service: str, node: str, seconds: float = 0.0) -> None:
-    """Kill a sender or a receiver. systemd restarts it; if it has not after `seconds`, the test does."""
-    with injected(lab, f"logs/{service}/process-killed", node):
+    """Kill a sender or a receiver. If systemd has not restarted it after `seconds`, the test restarts it."""
+    with injected_fault(lab, f"logs/{service}/process-killed", node):
         time.sleep(seconds)
 
 
 def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
     """The sender is killed. Then one receiver is stopped for a while, and the other one is killed."""
-    mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * (AWAY + 20)
-    stream(lab, mark, many)
-    wait_for("the first log lines to reach lb1", lambda: kept(lab, "lb1", mark), 20)
+    marker, total = f"mark{time.time_ns()}", LINES_PER_SECOND * (DOWNTIME + 20)
+    start_logging(lab, marker, total)
+    wait_for("the first log lines to reach lb1", lambda: stored_lines(lab, "lb1", marker), 20)
     kill_sender(lab)
-    before = max(kept(lab, "lb1", mark))
+    before = max(stored_lines(lab, "lb1", marker))
     wait_for(
         "log lines from the restarted sender",
-        lambda: max(kept(lab, "lb1", mark)) > before + LINES_PER_SECOND,
+        lambda: max(stored_lines(lab, "lb1", marker)) > before + LINES_PER_SECOND,
         30,
         every=0.5,
     )
 
-    def the_other_one_gives_them() -> bool:
+    def lb2_serves_the_lines() -> bool:
         done = cluster("logs", "-C", lab.folder, "-s", "numbers", "-o", "json", "--since", "-1min")
         assert "# lb1 is not available" in done.err, done
-        return mark in done.out and "# lb2 is not available" not in done.err
+        return marker in done.out and "# lb2 is not available" not in done.err
 
-    with injected(lab, "logs/receivers/process-stopped", "lb1"):
-        stopped = time.monotonic()
+    with injected_fault(lab, "logs/receivers/process-stopped", "lb1"):
+        stopped_at = time.monotonic()
         lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")  # only the child of the unit's program
         wait_for(
             "`cluster logs` to get the lines from lb2 while lb1's receiver is stopped",
-            the_other_one_gives_them,
+            lb2_serves_the_lines,
             15,
             every=0.5,
         )
         wait_for(
-            "the end of the receiver's downtime", lambda: time.monotonic() - stopped > AWAY, AWAY + 5, every=0.5
+            "the end of the receiver's downtime",
+            lambda: time.monotonic() - stopped_at > DOWNTIME,
+            DOWNTIME + 5,
+            every=0.5,
         )
-        assert max(kept(lab, "lb1", mark)) < many, "the receiver missed no lines while it was stopped"
-    wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
+        assert max(stored_lines(lab, "lb1", marker)) < total, "the receiver missed no lines while it was stopped"
+    wait_for("web1 to finish logging its lines", lambda: not is_logging(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
-        all_arrive(lab, receiver, mark, many)
-    all_queues_are_connected(lab, mark)
+        wait_for_lines(lab, receiver, marker, total)
+    wait_for_all_queues(lab, marker)
 
 
-def all_queues_are_connected(lab: Stack, mark: str) -> None:
-    """Send a line through each queue. An idle queue notices a lost connection only then, and retries later."""
+def wait_for_all_queues(lab: Stack, marker: str) -> None:
+    """Send a line through each queue, and wait until both receivers have all these lines.
+
+    An idle queue notices a lost connection only when it sends a line, and it retries later.
+    """
     nodes = lab.workspace.topology.nodes
     for node in nodes:
-        lab.on(node, f"logger -p daemon.info {mark}-queue; logger -p authpriv.info {mark}-queue")
-    count = f"grep -rl {mark}-queue /var/log/cluster | wc -l"
+        lab.on(node, f"logger -p daemon.info {marker}-queue; logger -p authpriv.info {marker}-queue")
+    count_files = f"grep -rl {marker}-queue /var/log/cluster | wc -l"
     wait_for(
         "a line from each queue on both receivers",
-        lambda: all(int(lab.on(receiver, count)) >= 2 * len(nodes) for receiver in ("lb1", "lb2")),
-        ARRIVE,
+        lambda: all(int(lab.on(receiver, count_files)) >= 2 * len(nodes) for receiver in ("lb1", "lb2")),
+        ARRIVAL_TIMEOUT,
         every=0.5,
     )
 
@@ -131,55 +139,55 @@ KILLS = 24
 
 def kill_repeatedly(lab: Stack, service: str, node: str) -> None:
     """Kill a sender or a receiver KILLS times, at varying intervals."""
-    chance = random.Random(SEED)
+    rng = random.Random(SEED)
     for _ in range(KILLS):
-        kill(lab, service, node, chance.uniform(2, 3))
+        kill(lab, service, node, rng.uniform(2, 3))
 
 
 @only_in_drills
 @pytest.mark.parametrize(
     ("service", "node", "a_kill"),
-    # A killed receiver gets the lines in transit again, except in rare cases (1 of 14,000 in 24 kills).
+    # The lines in transit are resent to a killed receiver, except in rare cases (1 of 14,000 in 24 kills).
     [("sender", "web1", 0), ("receivers", "lb2", 1)],
 )
 def test_repeated_kills_lose_at_most_the_lines_in_transit(
     lab: Stack, service: str, node: str, a_kill: int
 ) -> None:
     """A sender or a receiver is killed repeatedly. `a_kill` is the number of lines that each kill may lose."""
-    mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
-    stream(lab, mark, many)
+    marker, total = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
+    start_logging(lab, marker, total)
     kill_repeatedly(lab, service, node)
-    wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
+    wait_for("web1 to finish logging its lines", lambda: not is_logging(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
-        lost = all_arrive(lab, receiver, mark, many, but=a_kill * KILLS if receiver == node else 0)
-        print(f"{KILLS} kills on {node}: {receiver} lacks {len(lost)} of {many} lines")
+        lost = wait_for_lines(lab, receiver, marker, total, max_lost=a_kill * KILLS if receiver == node else 0)
+        print(f"{KILLS} kills on {node}: {receiver} lacks {len(lost)} of {total} lines")
 
 
 @only_in_drills
 def test_repeated_kills_of_a_sender_lose_no_line_while_a_receiver_restarts(lab: Stack) -> None:
     """Queued lines survive a kill, and so do lines that were sent but not yet acknowledged."""
-    mark, many = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
-    stream(lab, mark, many)
+    marker, total = f"mark{time.time_ns()}", LINES_PER_SECOND * 3 * KILLS
+    start_logging(lab, marker, total)
     with ThreadPoolExecutor(1) as pool:
         kills = pool.submit(kill_repeatedly, lab, "sender", "web1")
         while not kills.done():
-            with injected(lab, "logs/receivers/process-stopped", "lb1"):
+            with injected_fault(lab, "logs/receivers/process-stopped", "lb1"):
                 time.sleep(4)
             time.sleep(3)
         kills.result()
-    wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
+    wait_for("web1 to finish logging its lines", lambda: not is_logging(lab), 60, every=0.5)
     for receiver in ("lb1", "lb2"):
-        all_arrive(lab, receiver, mark, many)
+        wait_for_lines(lab, receiver, marker, total)
 
 
 @only_in_drills
 def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
     """The small disk of a receiver is filled. The other receiver, which also has the audit trail, continues."""
-    mark, many = f"mark{time.time_ns()}", 3000
+    marker, total = f"mark{time.time_ns()}", 3000
     lab.on("lb2", "systemctl stop cluster-log-receiver")
     lab.on("lb2", "mount -t tmpfs -o size=32m none /var/log/cluster && systemctl start cluster-log-receiver")
     try:
-        with injected(lab, "logs/receivers/disk-full", "lb2"):
+        with injected_fault(lab, "logs/receivers/disk-full", "lb2"):
             problem = "lb2: cluster-log-receiver is full"
             wait_for(
                 "the status to report that lb2's log receiver is full",
@@ -187,10 +195,10 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
                 20,
                 every=0.5,
             )
-            stream(lab, mark, many, 1000)
-            all_arrive(lab, "lb1", mark, many)
-            assert not kept(lab, "lb2", mark)
-        all_arrive(lab, "lb2", mark, many)
+            start_logging(lab, marker, total, 1000)
+            wait_for_lines(lab, "lb1", marker, total)
+            assert not stored_lines(lab, "lb2", marker)
+        wait_for_lines(lab, "lb2", marker, total)
     finally:
         lab.on(
             "lb2",
@@ -202,24 +210,24 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
 @only_in_drills
 def test_a_full_disk_of_a_sender_loses_nothing(lab: Stack) -> None:
     """The sender's queues get a small disk, which is full while a service logs."""
-    mark, many, queues = f"mark{time.time_ns()}", 2000, "/var/lib/private/cluster-log-sender"
+    marker, total, queues = f"mark{time.time_ns()}", 2000, "/var/lib/private/cluster-log-sender"
     mount = (
         f"cp -a {queues} /run/queues && mount -t tmpfs -o size=32m none {queues} && cp -a /run/queues/. {queues}"
     )
     lab.on("web1", f"systemctl stop cluster-log-sender; {mount}; systemctl start cluster-log-sender")
     try:
-        stream(lab, mark, many)
-        wait_for("the first log lines to reach lb1", lambda: kept(lab, "lb1", mark), 20)
-        with injected(lab, "logs/sender/disk-full", "web1"):
+        start_logging(lab, marker, total)
+        wait_for("the first log lines to reach lb1", lambda: stored_lines(lab, "lb1", marker), 20)
+        with injected_fault(lab, "logs/sender/disk-full", "web1"):
             journal = "journalctl -q -n 20 -u cluster-log-sender"
             wait_for("the sender to wait for space", lambda: "is full" in lab.on("web1", journal), 30, every=0.5)
-            wait_for("web1 to finish logging its lines", lambda: not streaming(lab), 60, every=0.5)
-            assert len(kept(lab, "lb1", mark)) < many
+            wait_for("web1 to finish logging its lines", lambda: not is_logging(lab), 60, every=0.5)
+            assert len(stored_lines(lab, "lb1", marker)) < total
         for receiver in ("lb1", "lb2"):
-            all_arrive(lab, receiver, mark, many)
-        this_start = "_SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID cluster-log-sender)"
+            wait_for_lines(lab, receiver, marker, total)
+        this_invocation = "_SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID cluster-log-sender)"
         assert not re.search(
-            "qDeqDisk|disk queue .action|action queue", lab.on("web1", f"journalctl -q {this_start}")
+            "qDeqDisk|disk queue .action|action queue", lab.on("web1", f"journalctl -q {this_invocation}")
         )
     finally:
         unmount = f"umount {queues}; rm -r /run/queues"
@@ -228,81 +236,83 @@ def test_a_full_disk_of_a_sender_loses_nothing(lab: Stack) -> None:
 
 
 def test_logs_are_merged_and_filtered(lab: Stack) -> None:
-    mark = f"mark{time.time_ns()}"
+    marker = f"mark{time.time_ns()}"
     for node in ("web1", "lb1", "lb2"):
-        lab.on(node, f"logger -p daemon.warning -t shop '{mark} of {node}'")
-    lab.on("web1", f"logger -p authpriv.notice -t sshd '{mark} secret'")
+        lab.on(node, f"logger -p daemon.warning -t shop '{marker} of {node}'")
+    lab.on("web1", f"logger -p authpriv.notice -t sshd '{marker} secret'")
 
-    def shown(*words: str) -> list[dict[str, str]]:
-        done = cluster("logs", "-C", lab.folder, "-o", "json", *words)
+    def read_logs(*args: str) -> list[dict[str, str]]:
+        done = cluster("logs", "-C", lab.folder, "-o", "json", *args)
         assert done.code == 0, done
-        return [row for line in done.out.splitlines() if mark in (row := json.loads(line))["message"]]
+        return [row for line in done.out.splitlines() if marker in (row := json.loads(line))["message"]]
 
-    wait_for("`cluster logs` to show all four lines", lambda: len(shown()) == 4, 20, every=0.5)
-    rows = shown("--since", "-5min", "--until", "now")
+    wait_for("`cluster logs` to show all four lines", lambda: len(read_logs()) == 4, 20, every=0.5)
+    rows = read_logs("--since", "-5min", "--until", "now")
     assert [row["node"] for row in rows] == ["web1", "lb1", "lb2", "web1"]
     assert [row["at"] for row in rows] == sorted(row["at"] for row in rows)
     assert (rows[0]["severity"], rows[0]["speaker"], rows[0]["uid"]) == ("warning", "shop", "0")
-    assert [row["message"] for row in shown("--security")] == [f"{mark} secret"]
-    assert [row["node"] for row in shown("-n", "lb1")] == ["lb1"]
-    assert shown("-s", "no-such-unit") == []
+    assert [row["message"] for row in read_logs("--security")] == [f"{marker} secret"]
+    assert [row["node"] for row in read_logs("-n", "lb1")] == ["lb1"]
+    assert read_logs("-s", "no-such-unit") == []
     refused = cluster("logs", "-C", lab.folder, "--since", "soon")
     assert refused.code == 2, refused
     assert "is not a time" in refused.err
 
 
 def test_rotated_files_are_shown_too(lab: Stack) -> None:
-    mark = f"mark{time.time_ns()}"
-    asked = ("logs", "-C", lab.folder, "-n", "web1", "-s", "other")
-    lab.on("web1", f"logger -t shop '{mark} before'")
+    marker = f"mark{time.time_ns()}"
+    args = ("logs", "-C", lab.folder, "-n", "web1", "-s", "other")
+    lab.on("web1", f"logger -t shop '{marker} before'")
     wait_for(
         "the line that was logged before the rotation",
-        lambda: f"{mark} before" in cluster(*asked).out,
+        lambda: f"{marker} before" in cluster(*args).out,
         20,
         every=0.5,
     )
     lab.on("lb1", "logrotate --force --state /run/rotated /etc/logrotate.d/cluster-logs")
-    lab.on("web1", f"logger -t shop '{mark} after'")
+    lab.on("web1", f"logger -t shop '{marker} after'")
     wait_for(
         "the line that was logged after the rotation",
-        lambda: f"{mark} after" in cluster(*asked).out,
+        lambda: f"{marker} after" in cluster(*args).out,
         20,
         every=0.5,
     )
-    assert f"{mark} before" in cluster(*asked).out
-    files = lab.on("lb1", f"grep -l {mark} /var/log/cluster/logs/web1/*").split()
+    assert f"{marker} before" in cluster(*args).out
+    files = lab.on("lb1", f"grep -l {marker} /var/log/cluster/logs/web1/*").split()
     assert len(files) == 2, files
 
 
-def test_requests_are_in_the_collected_log_of_the_web_server(lab: Stack) -> None:
+def test_the_request_log_of_the_web_server_is_collected(lab: Stack) -> None:
     """The log file of nginx is collected, and a killed sender does not send all of it again."""
-    mark, many, again = f"mark{time.time_ns()}", 50, 20
-    get = (
+    marker, total, max_duplicates = f"mark{time.time_ns()}", 50, 20
+    program = (
         "import urllib.request as r\nfor n in range({}, {}):\n"
-        f"  try: r.urlopen('http://127.0.0.1/{mark}/' + str(n) + '/')\n  except OSError: pass"
+        f"  try: r.urlopen('http://127.0.0.1/{marker}/' + str(n) + '/')\n  except OSError: pass"
     )
 
-    def came() -> list[str]:
+    def logged() -> list[str]:
         return re.findall(
-            rf"{mark}/(\d+)/ HTTP/1.1\" \d", lab.on("lb1", "cat /var/log/cluster/logs/web1/nginx.log")
+            rf"{marker}/(\d+)/ HTTP/1.1\" \d", lab.on("lb1", "cat /var/log/cluster/logs/web1/nginx.log")
         )
 
-    lab.on("web1", f'python3 -c "{get.format(0, many)}"')
-    wait_for("all requests to appear in the nginx log on lb1", lambda: len(came()) >= many, 20, every=0.5)
+    lab.on("web1", f'python3 -c "{program.format(0, total)}"')
+    wait_for("all requests to appear in the nginx log on lb1", lambda: len(logged()) >= total, 20, every=0.5)
     kill_sender(lab)
-    lab.on("web1", f'python3 -c "{get.format(many, many + 1)}"')
-    wait_for("the request that was made after the sender was killed", lambda: str(many) in came(), 30, every=0.5)
-    assert set(came()) == set(map(str, range(many + 1)))
-    assert len(came()) <= many + 1 + again, came()
-    assert mark in cluster("logs", "-C", lab.folder, "-s", "nginx", "-n", "web1").out
+    lab.on("web1", f'python3 -c "{program.format(total, total + 1)}"')
+    wait_for(
+        "the request that was made after the sender was killed", lambda: str(total) in logged(), 30, every=0.5
+    )
+    assert set(logged()) == set(map(str, range(total + 1)))
+    assert len(logged()) <= total + 1 + max_duplicates, logged()
+    assert marker in cluster("logs", "-C", lab.folder, "-s", "nginx", "-n", "web1").out
 
 
 def test_new_lines_are_followed(lab: Stack) -> None:
     early, late = (f"mark{time.time_ns()}-{when}" for when in ("early", "late"))
     lab.on("web1", f"logger -t shop {early}")
     process = start("logs", "-C", lab.folder, "-f", "-n", "web1", "-s", "other")
-    end = threading.Timer(60, process.terminate)
-    end.start()
+    timer = threading.Timer(60, process.terminate)
+    timer.start()
     try:
         assert process.stdout
         assert any(early in line for line in process.stdout), (
@@ -313,19 +323,19 @@ def test_new_lines_are_followed(lab: Stack) -> None:
             "`logs -f` did not show the line that was logged after it started"
         )
     finally:
-        end.cancel()
+        timer.cancel()
         process.terminate()
         process.wait(10)
 
 
 @only_in_drills
 def test_a_renewed_certificate_is_used(lab: Stack) -> None:
-    ask = f"import ssl; print(ssl.get_server_certificate(('{lab.workspace.host('lb1').address}', 2514)))"
-    before = lab.on("web1", f'python3 -c "{ask}"')
+    program = f"import ssl; print(ssl.get_server_certificate(('{lab.workspace.host('lb1').address}', 2514)))"
+    before = lab.on("web1", f'python3 -c "{program}"')
     done = cluster("certs", "renew", "-C", lab.folder, "--force")
     assert done.code == 0, done
-    assert lab.on("web1", f'python3 -c "{ask}"') != before
-    mark = f"mark{time.time_ns()}"
-    stream(lab, mark, 10)
+    assert lab.on("web1", f'python3 -c "{program}"') != before
+    marker = f"mark{time.time_ns()}"
+    start_logging(lab, marker, 10)
     for receiver in ("lb1", "lb2"):
-        all_arrive(lab, receiver, mark, 10)
+        wait_for_lines(lab, receiver, marker, 10)

@@ -1,4 +1,4 @@
-"""`cluster drill` with the faults that a container cannot have, in a virtual machine. `make drill` runs it.
+"""`cluster drill` in a virtual machine, with faults that containers cannot have. `make drill` runs this module.
 
 The cluster has one node, so these tests only show that each fault begins and ends. They cannot show a takeover.
 """
@@ -12,12 +12,12 @@ from typing import Any
 
 import pytest
 
-from tests.audit.image import image
-from tests.audit.machine import MANAGEMENT, Machine, booted
+from tests.audit.image import ensure_image
+from tests.audit.machine import MANAGEMENT, Machine, booted_machine
 
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
-from .support.drills import FAULT
+from .support.drills import FAULT_LEFTOVERS
 
 pytestmark = only_in_drills
 
@@ -32,7 +32,7 @@ PACKAGES = (
     "unattended-upgrades",
 )
 # `cluster up` refuses services that are in use, and needs the timers that the image has masked.
-FINISH = "systemctl disable chrony nginx auditd\nsystemctl unmask apt-daily.timer apt-daily-upgrade.timer\n"
+IMAGE_SETUP = "systemctl disable chrony nginx auditd\nsystemctl unmask apt-daily.timer apt-daily-upgrade.timer\n"
 TOPOLOGY = """
 name: e2e-machine
 network: {{subnet: {subnet}}}
@@ -46,42 +46,42 @@ slo: {{outage: 10m, failed_requests: 100}}
 """
 # The machine is too slow to collect the access log of the web clients, so it has one service at a time.
 WEB, LOGS = "web: {shop: {nodes: [machine]}}", "logs: {nodes: [machine], queue: 64m}"
-PATIENCE = 1800  # seconds for a command, because the machine is emulated
+TIMEOUT = 1800  # seconds per command; this long because the machine is emulated
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
-FREE = "stat -f -c %a /var/log/cluster"  # in blocks
+FREE_BLOCKS = "stat -f -c %a /var/log/cluster"  # in blocks
 # The kernel writes a new file to the disk after 30 seconds. This command turns that off, then creates a file.
-UNSAVED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
+WRITE_UNSYNCED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
 
 
 @pytest.fixture(scope="module")
 def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
-    with booted(
-        lambda: image("drills", PACKAGES, FINISH), tmp_path_factory.mktemp("machine"), "cluster-drill"
-    ) as found:
-        set_up(found, WEB)
-        yield found
+    with booted_machine(
+        lambda: ensure_image("drills", PACKAGES, IMAGE_SETUP), tmp_path_factory.mktemp("machine"), "cluster-drill"
+    ) as vm:
+        apply_service(vm, WEB)
+        yield vm
 
 
-def set_up(machine: Machine, service: str) -> None:
-    """Give the machine this service, instead of the one that it has."""
+def apply_service(machine: Machine, service: str) -> None:
+    """Run `cluster up` with `service` as the only service of the machine."""
     subnet = ip_network(f"{MANAGEMENT}/24", strict=False)
     (machine.folder / "topology.yml").write_text(TOPOLOGY.format(subnet=subnet, key=machine.key, service=service))
-    done = machine.cluster("up", machine.folder, "--no-verify", "--yes", "--plain", seconds=PATIENCE)
+    done = machine.cluster("up", machine.folder, "--no-verify", "--yes", "--plain", seconds=TIMEOUT)
     assert done.code == 0, done
 
 
-def drill(machine: Machine, name: str, noticed: Callable[[], object], verdict: str = "passed") -> dict[str, Any]:
-    """Run a drill, wait until `noticed` confirms its fault on the machine, and return the result of the drill."""
-    words = ("drill", name, "-C", machine.folder, "--seconds", "45", "--force", "--yes", "--plain", "-o", "json")
+def drill(machine: Machine, name: str, has_fault: Callable[[], object], verdict: str = "passed") -> dict[str, Any]:
+    """Run a drill, wait until `has_fault` confirms its fault on the machine, and return the drill's result."""
+    args = ("drill", name, "-C", machine.folder, "--seconds", "45", "--force", "--yes", "--plain", "-o", "json")
     with ThreadPoolExecutor(1) as pool:
-        running = pool.submit(machine.cluster, *words, seconds=PATIENCE)
-        wait_for("the fault", lambda: running.done() or noticed(), PATIENCE, every=2)
-        assert not running.done(), f"the machine did not have the fault: {running.result()}"
-        done = running.result()
+        future = pool.submit(machine.cluster, *args, seconds=TIMEOUT)
+        wait_for("the fault", lambda: future.done() or has_fault(), TIMEOUT, every=2)
+        assert not future.done(), f"the machine did not have the fault: {future.result()}"
+        done = future.result()
     row: dict[str, Any] = done.json["drills"][0]
     assert row["verdict"] == verdict, done
-    assert machine.ssh(FAULT) == ""
-    outage, healthy = max((each["outage"] for each in row["clients"]), default=0), row["moments"]["healthy"]
+    assert machine.ssh(FAULT_LEFTOVERS) == ""
+    outage, healthy = max((client["outage"] for client in row["clients"]), default=0), row["moments"]["healthy"]
     print(f"{name}: longest outage {outage:g} s, healthy after {healthy:g} s (load {os.getloadavg()[0]:.0f})")
     return row
 
@@ -107,7 +107,7 @@ def test_a_machine_without_network_accepts_logins(machine: Machine) -> None:
 
 def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Machine) -> None:
     before = machine.ssh(BOOT_ID)
-    machine.ssh(UNSAVED)
+    machine.ssh(WRITE_UNSYNCED)
     row = drill(machine, "web/shop/node-killed", lambda: machine.ssh(BOOT_ID, check=False) not in ("", before))
     assert machine.ssh("cat /var/tmp/unsaved", check=False) == ""
     assert row["clients"][0]["outage"] > 1
@@ -116,7 +116,7 @@ def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Mac
 def test_a_full_disk_is_freed(machine: Machine) -> None:
     machine.ssh("systemctl disable --now nginx")
     machine.ssh("journalctl --rotate --vacuum-time=1s")  # a new sender would need minutes for the old records
-    set_up(machine, LOGS)
+    apply_service(machine, LOGS)
     # The verdict is "unmeasured" because the test client of logs needs a second node.
-    drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE)) == 0, verdict="unmeasured")
-    assert int(machine.ssh(FREE)) > 10_000
+    drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE_BLOCKS)) == 0, verdict="unmeasured")
+    assert int(machine.ssh(FREE_BLOCKS)) > 10_000

@@ -1,10 +1,10 @@
-"""Each of two sites is active for one database and replicates the other database. `make drill` runs it."""
+"""Each of two sites is active for one database and replicates the other. `make drill` runs this module."""
 
 from collections.abc import Iterator
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import cluster
 from .support.data_tier import only_in_drills
 
@@ -30,12 +30,12 @@ SECOND_SITES = """\
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("mixed-sites"), TOPOLOGY, "--no-verify") as stack:
+    with running_lab(tmp_path_factory.mktemp("mixed-sites"), TOPOLOGY, "--no-verify") as stack:
         yield stack
 
 
-def run(lab, *words):
-    done = cluster(*words, "-C", lab.folder, timeout=1200)
+def run(lab, *args):
+    done = cluster(*args, "-C", lab.folder, timeout=1200)
     assert done.code == 0, done
     return done
 
@@ -46,7 +46,7 @@ def apply(lab, text, *options):
     assert done.code == 0, done
 
 
-def active(lab):
+def active_databases(lab):
     return {row["active"] for row in lab.status()["sites"].values() if row["writable"] == [row["active"]]}
 
 
@@ -55,13 +55,13 @@ def test_running_databases_get_second_sites_and_move_alone_or_together(lab):
         "east1", "mariadb -e 'CREATE TABLE shop.orders (id INT PRIMARY KEY); INSERT INTO shop.orders VALUES (7)'"
     )
     apply(lab, TOPOLOGY + SECOND_SITES)
-    assert active(lab) == {"shop", "stock"}
+    assert active_databases(lab) == {"shop", "stock"}
     assert lab.on("west2", "mariadb -BNe 'SELECT id FROM shop.orders'").split() == ["7"]
     run(lab, "site", "switch", "west")
-    assert active(lab) == {"shop-west", "stock"}
+    assert active_databases(lab) == {"shop-west", "stock"}
     lab.settle()
     run(lab, "site", "switch", "shop")
-    assert active(lab) == {"shop", "stock"}
+    assert active_databases(lab) == {"shop", "stock"}
 
 
 def test_the_second_sites_can_be_removed(lab):

@@ -1,4 +1,4 @@
-"""Faults fire alerts, which reach their receiver. When a fault ends, the receiver learns that it is resolved.
+"""Faults fire alerts, which reach their receiver. When a fault ends, its alert is reported as resolved.
 
 `make test` causes the fast faults, all at the same time. `make drill` causes the others.
 """
@@ -18,17 +18,24 @@ from typing import Any
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import alert_cases, health_cases
-from .support.alert_receiver import PATIENCE, Receiver, firing, over, provoke, stand
+from .support.alert_receiver import (
+    ALERT_TIMEOUT,
+    Receiver,
+    alerting_lab,
+    firing_alerts,
+    trigger_alerts,
+    wait_until_resolved,
+)
 from .support.command import cluster, start, wait_for
-from .support.dashboards import Asked, ask_all, counted
+from .support.dashboards import QueryResult, count_rows, run_all_queries
 from .support.data_tier import DRILL, only_in_drills
-from .support.lean import lean, with_slow_vrrp
-from .support.monitoring_costs import NODE_MEGABYTES, costs, of_node
-from .support.status_page import Browser, Shown, differences
+from .support.lean import with_slow_vrrp, without_hardening
+from .support.monitoring_costs import NODE_MEGABYTES, measure_costs, node_total
+from .support.status_page import Browser, PageContent, differences
 
-NETWORK, DRAWN = "10.89.84", "10.89.96"
+NETWORK, DASHBOARD_NETWORK = "10.89.84", "10.89.96"
 VIP = f"{NETWORK}.100"
 TOPOLOGY = f"""
 name: e2e-monitoring
@@ -72,10 +79,10 @@ databases:
 """
 
 
-EVERYTHING = f"""
+ALL_SERVICES = f"""
 name: e2e-dashboards
 provider: podman
-network: {{subnet: {DRAWN}.0/24}}
+network: {{subnet: {DASHBOARD_NETWORK}.0/24}}
 nodes:
   lb1: {{}}
   lb2: {{}}
@@ -91,7 +98,7 @@ load_balancers:
   edge:
     nodes: [lb1, lb2]
     virtual_ips:
-      - {{address: {DRAWN}.100, prefer: lb1}}
+      - {{address: {DASHBOARD_NETWORK}.100, prefer: lb1}}
     frontends: {{secure: {{bind: 443, backend: shop, tls: {{}}}}}}
     backends: {{shop: {{nodes: [web1], port: 80}}}}
   inner:
@@ -115,7 +122,7 @@ logs: {{nodes: [mon1]}}
 monitoring: {{nodes: [mon1], interval: 2s, patience: 4s}}
 """
 KEY = "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nnobody gets as far as that\n-----END PGP PUBLIC KEY BLOCK-----\n"
-NOWHERE = f"""
+UNREACHABLE_REPOSITORY = f"""
 system:
   repositories:
     nowhere: {{uri: "http://{NETWORK}.1:9", suite: stable, signed_by: nowhere.asc}}
@@ -124,8 +131,10 @@ system:
 
 @pytest.fixture(scope="module")
 def lab(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with stand(receiver, tmp_path_factory.mktemp("monitoring"), with_slow_vrrp(lean(TOPOLOGY))) as found:
-        yield found
+    with alerting_lab(
+        receiver, tmp_path_factory.mktemp("monitoring"), with_slow_vrrp(without_hardening(TOPOLOGY))
+    ) as stack:
+        yield stack
 
 
 @pytest.fixture(scope="module")
@@ -133,22 +142,22 @@ def browser(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Browser:
     return Browser(lab, tmp_path_factory.mktemp("browser"))
 
 
-def agree(stack: Stack, browser: Browser) -> Shown:
+def wait_for_page(stack: Stack, browser: Browser) -> PageContent:
     """Wait until the status page agrees with `cluster status`, and return its content."""
-    found: list[Shown] = []
+    pages: list[PageContent] = []
 
-    def same() -> bool:
-        found.append(browser.shown())
-        left[:] = differences(found[-1], stack.status())
-        return not left
+    def agrees() -> bool:
+        pages.append(browser.content())
+        mismatches[:] = differences(pages[-1], stack.status())
+        return not mismatches
 
-    left: list[str] = []
+    mismatches: list[str] = []
     try:
-        took = wait_for("the status page to agree with `cluster status`", same, PATIENCE, every=1)
+        elapsed = wait_for("the status page to agree with `cluster status`", agrees, ALERT_TIMEOUT, every=1)
     except AssertionError as error:
-        raise AssertionError(f"{error}: {left}; problems on it: {found[-1].problems}") from None
-    print(f"the page is {found[-1].state} and agrees after {took:.1f} s")
-    return found[-1]
+        raise AssertionError(f"{error}: {mismatches}; problems on the page: {pages[-1].problems}") from None
+    print(f"the page is {pages[-1].state} and agrees after {elapsed:.1f} s")
+    return pages[-1]
 
 
 def test_every_alert_rule_passes_its_cases(lab: Stack, tmp_path: Path) -> None:
@@ -167,41 +176,41 @@ def test_every_alert_rule_passes_its_cases(lab: Stack, tmp_path: Path) -> None:
 def test_a_healthy_cluster_has_no_alerts(lab: Stack) -> None:
     wait_for(
         "the alerts to stop firing",
-        lambda: not {key for key in firing(lab) if key[0] not in SHARED},
-        PATIENCE,
+        lambda: not {key for key in firing_alerts(lab) if key[0] not in HOST_LOAD_ALERTS},
+        ALERT_TIMEOUT,
         every=1,
     )
 
 
 def test_the_page_agrees_with_status(lab: Stack, browser: Browser) -> None:
-    shown = agree(lab, browser)
-    assert set(shown.nodes) == {"lb1", "lb2", "web1", "mon1"}
-    assert (shown.state in ("ok", "warn")) == (not shown.problems and lab.status()["healthy"])
+    page = wait_for_page(lab, browser)
+    assert set(page.nodes) == {"lb1", "lb2", "web1", "mon1"}
+    assert (page.state in ("ok", "warn")) == (not page.problems and lab.status()["healthy"])
 
 
 def test_the_page_shows_the_last_runs(lab: Stack, browser: Browser) -> None:
     """The page lists `up`. A new run is first in the list, with its user, as soon as it has ended."""
-    up = newest(lab, "up")
-    assert (up, "ok") in agree(lab, browser).runs
+    up = latest_run(lab, "up")
+    assert (up, "ok") in wait_for_page(lab, browser).runs
     assert cluster("verify", lab.folder, "--role", "ntp").code == 0
-    assert agree(lab, browser).runs[0] == (newest(lab, "verify"), "ok")
+    assert wait_for_page(lab, browser).runs[0] == (latest_run(lab, "verify"), "ok")
     row = lab.status()["runs"][0]
     assert f"<td>{row['who']}</td>" in browser.get()
     assert row["seconds"] > 0
 
 
-def newest(stack: Stack, verb: str) -> str:
-    """Return the newest run of a verb from the history."""
+def latest_run(stack: Stack, command: str) -> str:
+    """Return the ID of a command's latest run in the history."""
     rows = cluster("history", stack.folder, "-o", "json").json["runs"]
-    return next(str(row["run"]) for row in rows if row["verb"] == verb)
+    return next(str(row["run"]) for row in rows if row["verb"] == command)
 
 
 def test_the_page_is_fast_and_needs_a_certificate(browser: Browser) -> None:
-    took = browser.seconds(7)
-    print(f"the page took {took[0]:.3f} to {took[-1]:.3f} s, {len(browser.get())} bytes")
-    assert not DRILL or took[len(took) // 2] < 1  # other labs may be running
+    times = browser.time_requests(7)
+    print(f"the page took {times[0]:.3f} to {times[-1]:.3f} s, {len(browser.get())} bytes")
+    assert not DRILL or times[len(times) // 2] < 1  # other labs may be running
     with pytest.raises((ssl.SSLError, OSError)):
-        browser.get(shows=False)
+        browser.get(with_certificate=False)
 
 
 def test_watch_prints_one_json_document_per_line(lab: Stack) -> None:
@@ -216,28 +225,31 @@ def test_watch_prints_one_json_document_per_line(lab: Stack) -> None:
     assert [row["changes"] for row in rows] == [None, []]
 
 
-def drawn(stack: Stack, seconds: float) -> None:
+def wait_for_panels(stack: Stack, seconds: float) -> None:
     """Wait until every panel has its data."""
-    asked: list[Asked] = []
+    queries: list[QueryResult] = []
 
-    def well() -> bool:
-        asked[:] = ask_all(stack, "mon1")
-        return all(each.well for each in asked)
+    def all_have_data() -> bool:
+        queries[:] = run_all_queries(stack, "mon1")
+        return all(query.is_expected for query in queries)
 
     try:
-        wait_for("every dashboard panel to have data", well, seconds, every=2)
+        wait_for("every dashboard panel to have data", all_have_data, seconds, every=2)
     except AssertionError:
-        raise AssertionError([each for each in asked if not each.well]) from None
-    full = sum(each.came != 0 for each in asked)
-    print(f"{len(asked)} queries of dashboards, {full} with data, {len(asked) - full} that may have none")
-    assert full > len(asked) / 3
+        raise AssertionError([query for query in queries if not query.is_expected]) from None
+    with_data = sum(query.rows != 0 for query in queries)
+    print(
+        f"{len(queries)} queries of dashboards, {with_data} with data, "
+        f"{len(queries) - with_data} that may have none"
+    )
+    assert with_data > len(queries) / 3
 
 
 def test_every_panel_has_data_or_a_reason_for_none(lab: Stack) -> None:
-    drawn(lab, PATIENCE)
+    wait_for_panels(lab, ALERT_TIMEOUT)
 
 
-PLANT = """
+GENERATE_METRICS = """
 import random, time
 now = int(time.time())
 planted = {"avail": lambda day: 25 + 2.5 * (14 - day) + random.gauss(0, 0.2), "size": lambda day: 100}
@@ -250,22 +262,22 @@ for name, value in planted.items():
 print("# EOF")
 """
 # Alerts that depend on the load of this machine, because all nodes run on it. The tests ignore them.
-SHARED = {"DiskFilling", "DiskFull", "FrontendSlow", "InodesFilling", "MemoryShort"}
+HOST_LOAD_ALERTS = {"DiskFilling", "DiskFull", "FrontendSlow", "InodesFilling", "MemoryShort"}
 
 
-def test_a_stranger_reads_no_metrics(lab: Stack) -> None:
-    """Other nodes get no answer at all. The tests of the roles cover clients without a certificate."""
-    ask = 'import socket; socket.create_connection(("{}", {}), 2)'
+def test_other_nodes_cannot_read_metrics(lab: Stack) -> None:
+    """Connections from other nodes time out. The role tests cover clients without a certificate."""
+    program = 'import socket; socket.create_connection(("{}", {}), 2)'
     for node, port in (("web1", 9100), ("lb1", 9101), ("mon1", 9090), ("mon1", 9093)):
         address = lab.workspace.inventory.host(node).address
-        output = lab.on("lb2", f"python3 -c '{ask.format(address, port)}' 2>&1 | tail -n 1")
+        output = lab.on("lb2", f"python3 -c '{program.format(address, port)}' 2>&1 | tail -n 1")
         assert "timed out" in output, (node, port, output)
 
 
-def test_faults_fire_and_resolve(lab: Stack, receiver: Receiver, browser: Browser) -> None:
+def test_faults_fire_alerts_that_resolve(lab: Stack, receiver: Receiver, browser: Browser) -> None:
     holder = lab.holder(VIP)
     other = next(node for node in ("lb1", "lb2") if node != holder)
-    wanted = {
+    expected = {
         ("BalancerDown", other),
         ("VirtualIpHeldTwice", VIP),
         ("ClockOff", "web1"),
@@ -280,38 +292,40 @@ def test_faults_fire_and_resolve(lab: Stack, receiver: Receiver, browser: Browse
         other: f"systemctl stop haproxy; ip address add {VIP}/32 dev lo",
         "web1": "systemctl stop chrony nginx",
     }
-    provoke(lab, receiver, faults, wanted)
-    seen = firing(lab)
-    assert seen["BalancerDown", other] == "critical"
-    assert seen["ClockOff", "web1"] == "warning"
+    trigger_alerts(lab, receiver, faults, expected)
+    severities = firing_alerts(lab)
+    assert severities["BalancerDown", other] == "critical"
+    assert severities["ClockOff", "web1"] == "warning"
     problems = lab.status()["problems"]
     assert any(problem.startswith("alert BackendEmpty: backend shop") for problem in problems), problems
     assert f"the load balancer on {other} is not running" in receiver.summaries
     assert f"frontend plain of edge gives no valid answer at {VIP}" in receiver.summaries
-    shown = agree(lab, browser)
-    assert (shown.state, shown.nodes["web1"], shown.holders[VIP]) == ("bad", "warn", sorted((holder, other)))
-    assert f"{other}: haproxy does not run" in shown.problems
-    assert shown.alerts >= {name for name, _ in wanted}
+    page = wait_for_page(lab, browser)
+    assert (page.state, page.nodes["web1"], page.holders[VIP]) == ("bad", "warn", sorted((holder, other)))
+    assert f"{other}: haproxy is not running" in page.problems
+    assert page.alerts >= {name for name, _ in expected}
     lab.on(holder, switch_frontend.format("enable"))
     lab.on(other, f"ip address del {VIP}/32 dev lo; systemctl start haproxy")
     lab.on("web1", "systemctl start chrony nginx")
-    over(receiver, wanted)
+    wait_until_resolved(receiver, expected)
     lab.settle()
     assert receiver.refused == 0
-    agree(lab, browser)
+    wait_for_page(lab, browser)
 
 
 def test_a_dead_node_fires_only_one_alert(lab: Stack, receiver: Receiver, browser: Browser) -> None:
     lab.lab.kill("web1")
-    wanted = {("NodeDown", "web1")}
+    expected = {("NodeDown", "web1")}
     try:
-        receiver.waited(wanted, "firing", PATIENCE)
-        alerts = {name for (name, about), state in receiver.state.items() if (about, state) == ("web1", "firing")}
+        receiver.wait_for_status(expected, "firing", ALERT_TIMEOUT)
+        alerts = {
+            name for (name, subject), state in receiver.state.items() if (subject, state) == ("web1", "firing")
+        }
         assert alerts == {"NodeDown"}
-        assert agree(lab, browser).nodes["web1"] == "bad"
+        assert wait_for_page(lab, browser).nodes["web1"] == "bad"
     finally:
         lab.lab.start("web1")
-    over(receiver, wanted)
+    wait_until_resolved(receiver, expected)
     lab.settle()
 
 
@@ -320,7 +334,7 @@ def test_a_missing_grafana_package_stops_nothing_else(lab: Stack) -> None:
     path = lab.folder / "topology.yml"
     before = path.read_text()
     (lab.folder / "nowhere.asc").write_text(KEY)
-    path.write_text(before.rstrip("\n") + "\n  grafana: {repository: nowhere}\n" + NOWHERE)
+    path.write_text(before.rstrip("\n") + "\n  grafana: {repository: nowhere}\n" + UNREACHABLE_REPOSITORY)
     try:
         done = cluster("up", lab.folder, "--only", "monitoring", "--only", "grafana", "-o", "json", timeout=600)
         output = " ".join(done.err.split())
@@ -339,20 +353,20 @@ def test_a_missing_grafana_package_stops_nothing_else(lab: Stack) -> None:
     assert cluster("up", lab.folder, "--only", "monitoring", "-o", "json", timeout=600).code == 0
 
 
-def test_monitoring_is_cheap(lab: Stack) -> None:
-    """Measures at an interval of two seconds. test_alerts.py measures more nodes at the default interval."""
-    found = costs(lab, ("mon1", "web1"), 5)
-    print(*found, sep="\n")
-    assert {each.unit for each in found if each.node == "web1"} == {"prometheus-node-exporter", "cluster-metrics"}
-    assert of_node(found, "web1")[0] < 1.25 * NODE_MEGABYTES, found  # shorter intervals need more memory
+def test_monitoring_uses_little_memory(lab: Stack) -> None:
+    """The scrape interval is two seconds. test_alerts.py measures more nodes at the default interval."""
+    usage = measure_costs(lab, ("mon1", "web1"), 5)
+    print(*usage, sep="\n")
+    assert {row.unit for row in usage if row.node == "web1"} == {"prometheus-node-exporter", "cluster-metrics"}
+    assert node_total(usage, "web1")[0] < 1.25 * NODE_MEGABYTES, usage  # shorter intervals need more memory
 
 
-def test_a_forecast_reports_too_short_a_history(lab: Stack) -> None:
+def test_a_forecast_reports_that_the_history_is_too_short(lab: Stack) -> None:
     done = cluster("forecast", "-C", lab.folder, "-o", "json")
     assert done.code == 0, done
     rows = done.json["resources"]
-    known = {(row["node"], row["resource"], row["what"]) for row in rows}
-    assert {("lb1", "sessions", "shop"), ("web1", "disk", "/"), ("mon1", "memory", "")} <= known
+    resources = {(row["node"], row["resource"], row["what"]) for row in rows}
+    assert {("lb1", "sessions", "shop"), ("web1", "disk", "/"), ("mon1", "memory", "")} <= resources
     assert {row["state"] for row in rows} == {"short"}
     assert all(0 <= row["used"] < row["limit"] for row in rows), rows
     assert "without forecast: less than 4 h of history is available, and 7 d are needed" in " ".join(
@@ -362,27 +376,27 @@ def test_a_forecast_reports_too_short_a_history(lab: Stack) -> None:
 
 @only_in_drills
 def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
-    """Two weeks of a disk that fills by 2.5 of 100 GB a day, with 25 GB left: it is full in ten days."""
-    lab.on("mon1", f"python3 -c '{PLANT}' > /root/planted.txt")
+    """A 100 GB disk has filled by 2.5 GB a day for two weeks. 25 GB remain, so it will be full in ten days."""
+    lab.on("mon1", f"python3 -c '{GENERATE_METRICS}' > /root/planted.txt")
     lab.on(
         "mon1", "cd /var/lib/prometheus && promtool tsdb create-blocks-from openmetrics /root/planted.txt metrics2"
     )
     lab.on("mon1", "chown -R prometheus: /var/lib/prometheus/metrics2")
 
-    def found() -> list[dict[str, Any]]:
+    def filling_disks() -> list[dict[str, Any]]:
         rows = cluster("forecast", "-C", lab.folder, "-o", "json").json["resources"]
         return [row for row in rows if row["what"] == "/planted" and row["state"] == "runs_out"]
 
     wait_for(
         "`cluster forecast` to report that /planted runs out of space",
-        lambda: bool(found()),
-        3 * PATIENCE,
+        lambda: bool(filling_disks()),
+        3 * ALERT_TIMEOUT,
         every=5,
     )  # Prometheus loads new blocks once a minute
-    row = found()[0]
-    full = time.time() + 10 * 86400
-    ends = [datetime.fromisoformat(row["runs_out"][end]).timestamp() for end in ("earliest", "latest")]
-    assert ends[0] - 86400 / 2 <= full <= ends[1] + 86400 / 2, (
+    row = filling_disks()[0]
+    full_at = time.time() + 10 * 86400
+    bounds = [datetime.fromisoformat(row["runs_out"][end]).timestamp() for end in ("earliest", "latest")]
+    assert bounds[0] - 86400 / 2 <= full_at <= bounds[1] + 86400 / 2, (
         row
     )  # noisy values reach the limit a few hours before the trend line does
     assert cluster("forecast", "-C", lab.folder).code == 1
@@ -391,48 +405,50 @@ def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
 def test_the_history_of_metrics_is_restored(lab: Stack) -> None:
     """The backup is made while Prometheus writes. The restore is refused until Prometheus is stopped."""
 
-    def verb(*words: str, code: int = 0) -> str:
-        done = cluster(*words, "-C", lab.folder, timeout=300)
+    def run(*args: str, code: int = 0) -> str:
+        done = cluster(*args, "-C", lab.folder, timeout=300)
         assert done.code == code, done
         return done.err
 
-    seen = f"up @ {time.time():.0f}"
-    (known,) = counted(lab, "mon1", [seen])
-    assert known
-    verb("backup", "run", "history")
-    verb("backup", "verify", "history")
-    assert "systemctl stop prometheus" in verb("restore", "history", "--to", "cluster", "--yes", code=1)
+    query = f"up @ {time.time():.0f}"
+    (count,) = count_rows(lab, "mon1", [query])
+    assert count
+    run("backup", "run", "history")
+    run("backup", "verify", "history")
+    assert "systemctl stop prometheus" in run("restore", "history", "--to", "cluster", "--yes", code=1)
     lab.on("mon1", "systemctl stop prometheus; find /var/lib/prometheus/metrics2 -mindepth 1 -delete")
-    verb("restore", "history", "--to", "cluster", "--yes")
-    verb("restore", "history", "--confirm", "--yes")
+    run("restore", "history", "--to", "cluster", "--yes")
+    run("restore", "history", "--confirm", "--yes")
     lab.on("mon1", "systemctl start prometheus")
     wait_for(
         "the status to report no problems after Prometheus was started",
         lambda: lab.status()["problems"] == [],
-        PATIENCE,
+        ALERT_TIMEOUT,
         every=1,
     )
-    assert counted(lab, "mon1", [seen]) == [known]
+    assert count_rows(lab, "mon1", [query]) == [count]
 
 
-def test_a_real_browser_draws_the_page(browser: Browser, tmp_path: Path) -> None:
+def test_a_real_browser_renders_the_page(browser: Browser, tmp_path: Path) -> None:
     """The browser uses TLS and a user's certificate. Without the certificate, it gets no page."""
     address = browser.addresses[0]
-    with browser.as_chromium(tmp_path) as real:
+    with browser.as_chromium(tmp_path) as chromium:
         # On a busy machine, the first start of Chromium can reach its time limit before the page has loaded.
         wait_for(
-            "the browser to show the nodes", lambda: Shown(real.dom(address)).nodes == browser.shown().nodes, 120
+            "the browser to show the nodes",
+            lambda: PageContent(chromium.dom(address)).nodes == browser.content().nodes,
+            120,
         )
-        shot = real.drawn(address, tmp_path / "page.png")
-    assert shot.startswith(b"\x89PNG")
-    assert len(shot) > 20_000
-    assert "data-node" not in real.dom(address)
+        screenshot = chromium.screenshot(address, tmp_path / "page.png")
+    assert screenshot.startswith(b"\x89PNG")
+    assert len(screenshot) > 20_000
+    assert "data-node" not in chromium.dom(address)
 
 
 @only_in_drills
 def test_slow_alerts_fire_and_resolve(lab: Stack, receiver: Receiver) -> None:
-    """A virtual IP without a holder, old metrics, a stopped exporter and a changed file."""
-    wanted = {
+    """The faults are a virtual IP without a holder, stale metrics, a stopped exporter and a changed file."""
+    expected = {
         ("VirtualIpUnheld", VIP),
         ("MetricsStale", "web1"),
         ("TargetMissing", "mon1"),
@@ -447,61 +463,63 @@ def test_slow_alerts_fire_and_resolve(lab: Stack, receiver: Receiver) -> None:
     lab.on("lb2", "cp -p /etc/issue /root/issue && echo by hand >> /etc/issue")
     for node, unit in units.items():
         lab.on(node, f"systemctl stop {unit}")
-    receiver.waited(wanted, "firing", 3 * PATIENCE)
+    receiver.wait_for_status(expected, "firing", 3 * ALERT_TIMEOUT)
     for node, unit in units.items():
         lab.on(node, f"systemctl start {unit}")
     lab.on("lb2", "cp -p /root/issue /etc/issue")
-    over(receiver, wanted)
+    wait_until_resolved(receiver, expected)
     lab.settle()
 
 
-# SMALL moves the data of Prometheus to a small tmpfs that a test can fill. LARGE removes the tmpfs again.
-SMALL = """systemctl stop prometheus; mkdir -p /run/small && mount -t tmpfs -o size=24m none /run/small
+# The first command moves the data of Prometheus to a small tmpfs that a test can fill. The second undoes that.
+MOUNT_SMALL_DISK = """systemctl stop prometheus; mkdir -p /run/small && mount -t tmpfs -o size=24m none /run/small
 cp -a /var/lib/prometheus/metrics2/. /run/small/ && chown prometheus: /run/small
 mount --bind /run/small /var/lib/prometheus/metrics2; systemctl start prometheus"""
-LARGE = """systemctl stop prometheus; umount /var/lib/prometheus/metrics2 /run/small; systemctl start prometheus"""
+UNMOUNT_SMALL_DISK = (
+    """systemctl stop prometheus; umount /var/lib/prometheus/metrics2 /run/small; systemctl start prometheus"""
+)
 
 
 @only_in_drills
 def test_prometheus_recovers_from_a_full_disk(lab: Stack, receiver: Receiver) -> None:
     """Prometheus loses the state of its alerts, reports its own failure, and continues when the disk has space."""
-    lab.on("mon1", SMALL)
-    lab.settle(PATIENCE)
-    wanted = {("PrometheusStoresNothing", "mon1")}
-    filled = {"mon1": "dd if=/dev/zero of=/run/small/fill bs=1M count=30 2>/dev/null; true"}
-    provoke(lab, receiver, filled, wanted, 4 * PATIENCE)
+    lab.on("mon1", MOUNT_SMALL_DISK)
+    lab.settle(ALERT_TIMEOUT)
+    expected = {("PrometheusStoresNothing", "mon1")}
+    faults = {"mon1": "dd if=/dev/zero of=/run/small/fill bs=1M count=30 2>/dev/null; true"}
+    trigger_alerts(lab, receiver, faults, expected, 4 * ALERT_TIMEOUT)
     assert "stores no metrics" in " ".join(lab.status()["problems"])
     lab.on("mon1", "rm /run/small/fill")
-    over(receiver, wanted)
-    lab.on("mon1", LARGE)
-    lab.settle(PATIENCE)
+    wait_until_resolved(receiver, expected)
+    lab.on("mon1", UNMOUNT_SMALL_DISK)
+    lab.settle(ALERT_TIMEOUT)
 
 
 @only_in_drills
-def test_faults_of_a_database_fire_and_resolve(
+def test_database_faults_fire_alerts_that_resolve(
     receiver: Receiver, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = tmp_path_factory.mktemp("monitoring-db")
-    with stand(receiver, folder, TOPOLOGY + DATABASE) as stack:
-        shown = agree(stack, Browser(stack, tmp_path_factory.mktemp("browser-db")))
+    with alerting_lab(receiver, folder, TOPOLOGY + DATABASE) as stack:
+        page = wait_for_page(stack, Browser(stack, tmp_path_factory.mktemp("browser-db")))
         primary = stack.status()["databases"]["main"]["primary"]
-        assert shown.writes["main"] == [primary]
+        assert page.writes["main"] == [primary]
         replica = next(node for node in ("lb1", "web1") if node != primary)
-        wanted = {
+        expected = {
             ("DatabaseNodeUnfit", replica),
             ("ReplicationStopped", replica),
             ("WritesUnacknowledged", primary),
         }
-        provoke(stack, receiver, {replica: "mariadb --no-defaults --skip-ssl -e 'STOP SLAVE'"}, wanted)
+        trigger_alerts(stack, receiver, {replica: "mariadb --no-defaults --skip-ssl -e 'STOP SLAVE'"}, expected)
         stack.on(replica, "mariadb --no-defaults --skip-ssl -e 'START SLAVE'")
-        over(receiver, wanted)
-        wanted = {("DatabaseServerDown", replica), ("ServiceDown", replica)}
-        provoke(stack, receiver, {replica: "systemctl stop mariadb"}, wanted)
+        wait_until_resolved(receiver, expected)
+        expected = {("DatabaseServerDown", replica), ("ServiceDown", replica)}
+        trigger_alerts(stack, receiver, {replica: "systemctl stop mariadb"}, expected)
         stack.on(replica, "systemctl start mariadb")
-        over(receiver, wanted)
+        wait_until_resolved(receiver, expected)
 
 
 @only_in_drills
 def test_every_panel_has_data_in_a_cluster_with_all_services(tmp_path_factory: pytest.TempPathFactory) -> None:
-    with running(tmp_path_factory.mktemp("dashboards"), EVERYTHING) as stack:
-        drawn(stack, 3 * PATIENCE)
+    with running_lab(tmp_path_factory.mktemp("dashboards"), ALL_SERVICES) as stack:
+        wait_for_panels(stack, 3 * ALERT_TIMEOUT)

@@ -1,4 +1,7 @@
-"""Existing machines with domains and capital letters in names, another SSH port, a dot in the login, and IPv6."""
+"""Existing machines with unusual settings.
+
+They have domains and capital letters in their host names, a custom SSH port, a dot in the user name, and IPv6.
+"""
 
 import time
 from collections.abc import Iterator
@@ -11,7 +14,7 @@ from .support import machines
 from .support.client import get
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
-from .support.faults import silences
+from .support.faults import measure_outages
 from .support.machines import Machines
 
 pytestmark = only_in_drills
@@ -46,16 +49,16 @@ echo 'jane.doe ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/90-jane
 cp -r /home/admin/.ssh /home/jane.doe/; chown -R jane.doe: /home/jane.doe/.ssh
 hostname NAME; echo NAME > /etc/hostname; sed -i 's/^127.0.1.1.*/127.0.1.1 FULL/' /etc/hosts
 """
-OTHER_PORT = "echo Port 2222 > /etc/ssh/sshd_config.d/10-port.conf; systemctl restart ssh"
-PROGRAM = """cat > /usr/local/bin/move-address <<'END'
+CHANGE_SSH_PORT = "echo Port 2222 > /etc/ssh/sshd_config.d/10-port.conf; systemctl restart ssh"
+INSTALL_NOTIFY = """cat > /usr/local/bin/move-address <<'END'
 #!/bin/sh
 logger -t moved "$*"
 LAST
 END
 chmod 755 /usr/local/bin/move-address"""
-CALLS = "journalctl -t moved --output cat"
+LIST_CALLS = "journalctl -t moved --output cat"
 # Makes the IPv4 addresses of the nodes unreachable from the control machine. SSH still works, over IPv6.
-UNREACHABLE = (
+BLOCK_IPV4 = (
     "nft 'table ip outside { chain closed { type filter hook input priority -300; ip saddr 10.89.167.1 drop; }; }'"
 )
 
@@ -72,15 +75,15 @@ class Site:
         """Return the output of a command on a machine."""
         return run(self.machines, machine, command)
 
-    def holds(self, machine: str) -> bool:
+    def holds_vips(self, machine: str) -> bool:
         """Return whether a machine has both virtual IPs."""
-        found = self.run(machine, "ip -o address")
-        return all(vip in found for vip in VIPS)
+        output = self.run(machine, "ip -o address")
+        return all(vip in output for vip in VIPS)
 
 
-def run(found: Machines, machine: str, command: str) -> str:
+def run(hosts: Machines, machine: str, command: str) -> str:
     """Return the output of a command on a machine."""
-    done = found.run(machine, command)
+    done = hosts.run(machine, command)
     assert done.returncode == 0, done
     return str(done.stdout).strip()
 
@@ -90,25 +93,25 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     """Run the machines, and apply the topology."""
     folder = tmp_path_factory.mktemp("names")
     releases = dict.fromkeys(NAMES, "bookworm")
-    with machines.running("names-e2e", "10.89.167.0/24", releases, folder, IPV6) as found:
-        for machine, (name, full) in NAMES.items():
-            run(found, machine, PREPARE.replace("NAME", name).replace("FULL", full))
-            run(found, machine, PROGRAM.replace("LAST", "exit 0"))
-        run(found, "lb1", OTHER_PORT)
-        before = run(found, "lb1", "hostname; hostname -f")
-        (folder / "topology.yml").write_text(TOPOLOGY.format(key=found.key))
+    with machines.running("names-e2e", "10.89.167.0/24", releases, folder, IPV6) as hosts:
+        for machine, (name, full_name) in NAMES.items():
+            run(hosts, machine, PREPARE.replace("NAME", name).replace("FULL", full_name))
+            run(hosts, machine, INSTALL_NOTIFY.replace("LAST", "exit 0"))
+        run(hosts, "lb1", CHANGE_SSH_PORT)
+        before = run(hosts, "lb1", "hostname; hostname -f")
+        (folder / "topology.yml").write_text(TOPOLOGY.format(key=hosts.key))
         done = cluster("up", folder)
         assert done.code == 0, done
-        yield Site(found, folder, before)
+        yield Site(hosts, folder, before)
 
 
 def test_machine_keeps_its_name_and_domain(site: Site) -> None:
     assert site.run("lb1", "hostname; hostname -f") == site.before
 
 
-def test_verification_works_from_outside(site: Site) -> None:
+def test_verify_works_without_access_to_the_cluster_network(site: Site) -> None:
     for machine in NAMES:
-        site.run(machine, UNREACHABLE)
+        site.run(machine, BLOCK_IPV4)
     try:
         done = cluster("verify", site.folder)
     finally:
@@ -117,34 +120,38 @@ def test_verification_works_from_outside(site: Site) -> None:
     assert done.code == 0, done
 
 
-def test_program_of_the_operator_is_called_with_each_change(site: Site) -> None:
+def test_the_notify_program_is_called_on_each_state_change(site: Site) -> None:
     assert [get(vip)[0] for vip in VIPS] == [200, 200]
     site.run("lb2", "systemctl stop haproxy")
     wait_for(
         "lb1 to take over both virtual IPs",
-        lambda: site.holds("lb1") and [get(vip)[0] for vip in VIPS] == [200, 200],
+        lambda: site.holds_vips("lb1") and [get(vip)[0] for vip in VIPS] == [200, 200],
         10,
     )
-    wanted = {"INSTANCE edge-vip1 MASTER 100", "INSTANCE edge-vip2 MASTER 100"}
+    expected = {"INSTANCE edge-vip1 MASTER 100", "INSTANCE edge-vip2 MASTER 100"}
     wait_for(
         "the notify program on lb1 to be called with MASTER for both virtual IPs",
-        lambda: wanted <= set(site.run("lb1", CALLS).splitlines()),
+        lambda: expected <= set(site.run("lb1", LIST_CALLS).splitlines()),
         5,
     )
-    wait_for("the notify program on lb2 to be called with FAULT", lambda: " FAULT " in site.run("lb2", CALLS), 5)
+    wait_for(
+        "the notify program on lb2 to be called with FAULT", lambda: " FAULT " in site.run("lb2", LIST_CALLS), 5
+    )
     site.run("lb2", "systemctl start haproxy")
-    wait_for("lb2 to hold the virtual IPs again", lambda: site.holds("lb2"), 10)
+    wait_for("lb2 to hold the virtual IPs again", lambda: site.holds_vips("lb2"), 10)
 
 
 def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) -> None:
     """The program hangs for one address, and fails for the other. This is the last test, because it kills lb2."""
-    site.run("lb1", PROGRAM.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
-    began = int(time.time())
-    gaps = silences(VIPS, lambda: site.machines.kill("lb2"))
+    site.run("lb1", INSTALL_NOTIFY.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
+    start = int(time.time())
+    gaps = measure_outages(VIPS, lambda: site.machines.kill("lb2"))
     print(f"holder killed: silent for {', '.join(f'{gap * 1000:.0f} ms' for gap in gaps)} (IPv4, IPv6)")
     assert max(gaps) < 1.0
-    assert site.holds("lb1")
-    calls = f"{CALLS} --since=@{began} | grep -c 'edge-vip2 MASTER' || true"
+    assert site.holds_vips("lb1")
+    count_calls = f"{LIST_CALLS} --since=@{start} | grep -c 'edge-vip2 MASTER' || true"
     wait_for(
-        "the failing notify program to be called again for edge-vip2", lambda: int(site.run("lb1", calls)) > 1, 10
+        "the failing notify program to be called again for edge-vip2",
+        lambda: int(site.run("lb1", count_calls)) > 1,
+        10,
     )

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.client import get
 from .support.command import cluster, wait_for
-from .support.faults import kill_holder, silence
+from .support.faults import kill_holder, measure_outage
 
 VIP = "10.89.73.100"
 LB1 = {"cluster": "10.89.71.11", "management": "10.89.72.11", "service": "10.89.73.11"}
@@ -35,31 +35,31 @@ web: {shop: {nodes: [web1], port: 8080}}
 @pytest.fixture(scope="module")
 def apart(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run two load balancers and a web server."""
-    with running(tmp_path_factory.mktemp("networks"), TOPOLOGY) as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("networks"), TOPOLOGY) as stack:
+        yield stack
 
 
-def answers(address: str, port: int, seconds: float = 2.0) -> bool:
+def can_connect(address: str, port: int, timeout: float = 2.0) -> bool:
     """Return whether this machine, which is in all three networks, can connect."""
     try:
-        with socket.create_connection((address, port), timeout=seconds):
+        with socket.create_connection((address, port), timeout=timeout):
             return True
     except OSError:
         return False
 
 
 @pytest.mark.usefixtures("apart")
-def test_ssh_answers_only_on_the_management_network() -> None:
-    assert {name: answers(address, 22) for name, address in LB1.items()} == {
+def test_ssh_is_reachable_only_on_the_management_network() -> None:
+    assert {name: can_connect(address, 22) for name, address in LB1.items()} == {
         "cluster": False,
         "management": True,
         "service": False,
     }
 
 
-def test_frontends_answer_only_on_the_service_network(apart: Stack) -> None:
+def test_frontends_are_reachable_only_on_the_service_network(apart: Stack) -> None:
     apart.settle()
-    assert {name: answers(address, 80) for name, address in LB1.items()} == {
+    assert {name: can_connect(address, 80) for name, address in LB1.items()} == {
         "cluster": False,
         "management": False,
         "service": True,
@@ -69,7 +69,7 @@ def test_frontends_answer_only_on_the_service_network(apart: Stack) -> None:
 
 @pytest.mark.usefixtures("apart")
 def test_statistics_are_shown_only_on_the_management_network() -> None:
-    assert {name: answers(address, 8404) for name, address in LB1.items()} == {
+    assert {name: can_connect(address, 8404) for name, address in LB1.items()} == {
         "cluster": False,
         "management": True,
         "service": False,
@@ -115,7 +115,7 @@ def test_a_cut_service_cable_moves_the_virtual_ip_and_keeps_ssh(apart: Stack) ->
     apart.settle()
     holder = apart.holder(VIP)
     try:
-        gap = silence(VIP, lambda: apart.lab.link(holder, up=False, purpose="service"))
+        gap = measure_outage(VIP, lambda: apart.lab.set_link(holder, up=False, purpose="service"))
         print(f"service cable pulled: silent for {gap * 1000:.0f} ms")
         assert gap < 1.5
         wait_for(
@@ -125,10 +125,10 @@ def test_a_cut_service_cable_moves_the_virtual_ip_and_keeps_ssh(apart: Stack) ->
         )
         assert apart.status()["nodes"][holder]["reachable"]
     finally:
-        apart.lab.link(holder, up=True, purpose="service")
-    began = time.monotonic()
+        apart.lab.set_link(holder, up=True, purpose="service")
+    start = time.monotonic()
     apart.settle()
-    print(f"well again {time.monotonic() - began:.0f} s after the cable was back")
+    print(f"well again {time.monotonic() - start:.0f} s after the cable was back")
 
 
 def test_down_leaves_no_network_behind(apart: Stack) -> None:

@@ -1,7 +1,7 @@
-"""The NFS client of Linux mounts shares with Kerberos, and continues when the server fails. `make drill` runs it.
+"""The Linux NFS client mounts shares with Kerberos, and continues when the server fails.
 
-Containers cannot load the client's kernel modules, so the client is a virtual machine in the lab's network. It
-also runs the KDC.
+Containers cannot load the client's kernel modules, so the client is a virtual machine in the lab's network. That
+machine also runs the KDC. `make drill` runs this module.
 """
 
 import json
@@ -15,10 +15,10 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.security.secrets.store import Secrets
-from tests.audit.image import image
-from tests.audit.machine import Machine, booted, run
+from tests.audit.image import ensure_image
+from tests.audit.machine import Machine, booted_machine, run_checked
 
-from .conftest import Stack, place, running
+from .conftest import Stack, lab_folder, running_lab
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 
@@ -46,8 +46,8 @@ shares:
     mount: {{path: /srv/public, nodes: [fs1, fs2]}}
 """
 PACKAGES = ("krb5-admin-server", "krb5-kdc", "krb5-user", "nfs-common", "tcpdump")
-ACCOUNTS = "useradd -u 2001 alice; useradd -u 2002 bob"
-FINISH = f"""{ACCOUNTS}
+ADD_USERS = "useradd -u 2001 alice; useradd -u 2002 bob"
+IMAGE_SETUP = f"""{ADD_USERS}
 cat >/etc/krb5.conf <<END
 [libdefaults]
 default_realm = {REALM}
@@ -79,29 +79,31 @@ while not os.path.exists("/run/stop"):
     time.sleep(0.05)
 print(json.dumps({"pause": longest, "lines": lines}))
 """
-CHOSEN = "echo 'show table nfs' | socat - /run/haproxy/admin.sock | sed -n 's/.*server_key=//p'"
+SHOW_ACTIVE_SERVER = "echo 'show table nfs' | socat - /run/haproxy/admin.sock | sed -n 's/.*server_key=//p'"
 PAUSE_SECONDS, HEAL_SECONDS = 20, 180
 
 
 @pytest.fixture(scope="module")
 def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
-    with booted(
-        lambda: image("kerberos", PACKAGES, FINISH), tmp_path_factory.mktemp("client"), "cluster-kerberos"
-    ) as found:
-        found.ssh(f"ip address add {NETWORK}.200/24 dev enp0s5; ip link set enp0s5 up")
-        found.ssh("systemctl start krb5-kdc rpc-gssd; mkdir /mnt/private /mnt/public")
-        yield found
+    with booted_machine(
+        lambda: ensure_image("kerberos", PACKAGES, IMAGE_SETUP),
+        tmp_path_factory.mktemp("client"),
+        "cluster-kerberos",
+    ) as vm:
+        vm.ssh(f"ip address add {NETWORK}.200/24 dev enp0s5; ip link set enp0s5 up")
+        vm.ssh("systemctl start krb5-kdc rpc-gssd; mkdir /mnt/private /mnt/public")
+        yield vm
 
 
 @pytest.fixture(scope="module")
 def stack(client: Machine, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     folder = tmp_path_factory.mktemp("kerberos")
-    set_keytab(place(folder), client)
-    with running(folder, TOPOLOGY) as found, connected(client):
+    set_keytab(lab_folder(folder), client)
+    with running_lab(folder, TOPOLOGY) as lab, connected(client):
         for node in SERVERS:
-            found.on(node, f"{ACCOUNTS}; true")
-        found.on("fs1", "install -d -m 700 -o alice -g alice /srv/private/alice /srv/public/alice")
-        yield found
+            lab.on(node, f"{ADD_USERS}; true")
+        lab.on("fs1", "install -d -m 700 -o alice -g alice /srv/private/alice /srv/public/alice")
+        yield lab
 
 
 def set_keytab(folder: Path, client: Machine) -> None:
@@ -114,25 +116,25 @@ def set_keytab(folder: Path, client: Machine) -> None:
 def connected(client: Machine) -> Iterator[None]:
     """Connect the switch of the client's second interface to the lab's network."""
     route = subprocess.run(["ip", "-j", "route", "show", f"{NETWORK}.0/24"], capture_output=True, check=True)
-    run("ip", "link", "add", "kerberos", "type", "veth", "peer", "name", "lab", "netns", client.space)
-    run("ip", "link", "set", "kerberos", "master", json.loads(route.stdout)[0]["dev"], "up")
-    client.inside("ip", "link", "set", "lab", "master", "brb", "up")
+    run_checked("ip", "link", "add", "kerberos", "type", "veth", "peer", "name", "lab", "netns", client.netns)
+    run_checked("ip", "link", "set", "kerberos", "master", json.loads(route.stdout)[0]["dev"], "up")
+    client.run_in_namespace("ip", "link", "set", "lab", "master", "brb", "up")
     try:
         yield
     finally:
-        run("ip", "link", "delete", "kerberos")  # otherwise the lab's bridge is not removed
+        run_checked("ip", "link", "delete", "kerberos")  # otherwise the lab's bridge is not removed
 
 
 def mount(client: Machine, share: str, options: str = "") -> str:
-    """Mount a share again. Return the error, or an empty text."""
+    """Unmount a share and mount it again. Return the error, or an empty string."""
     client.ssh(f"umount /mnt/{share}", check=False)
     return client.ssh(f"mount -t nfs4 -o retry=0,{options} {HOST}:/{share} /mnt/{share} 2>&1", check=False)
 
 
-def as_user(client: Machine, user: str, command: str, ticket: bool = True) -> str:
+def run_as_user(client: Machine, user: str, command: str, ticket: bool = True) -> str:
     """Run a command as a user, and return its output and errors."""
-    first = f"kinit -k -t /etc/{user}.keytab {user}" if ticket else "kdestroy -q"
-    return client.ssh(f"runuser -u {user} -- sh -c {shlex.quote(f'{first}; {command}')} 2>&1", check=False)
+    prepare = f"kinit -k -t /etc/{user}.keytab {user}" if ticket else "kdestroy -q"
+    return client.ssh(f"runuser -u {user} -- sh -c {shlex.quote(f'{prepare}; {command}')} 2>&1", check=False)
 
 
 def up(stack: Stack, *options: str) -> int:
@@ -154,10 +156,10 @@ def test_only_the_owner_with_a_ticket_can_use_files(stack: Stack, client: Machin
     assert mount(client, "private") == ""
     assert "sec=krb5p" in client.ssh("findmnt -no OPTIONS /mnt/private")
     write, read = "echo text > /mnt/private/alice/file", "cat /mnt/private/alice/file"
-    assert "Permission denied" in as_user(client, "alice", write, ticket=False)
-    assert as_user(client, "alice", f"{write}; {read}") == "text"
+    assert "Permission denied" in run_as_user(client, "alice", write, ticket=False)
+    assert run_as_user(client, "alice", f"{write}; {read}") == "text"
     assert stack.on("fs2", "stat -c %U:%G /srv/private/alice/file").strip() == "alice:alice"
-    assert "Permission denied" in as_user(client, "bob", read)
+    assert "Permission denied" in run_as_user(client, "bob", read)
     assert "Permission denied" in client.ssh(f"{read} 2>&1", check=False)
 
 
@@ -166,34 +168,34 @@ def test_only_the_share_without_kerberos_sends_plain_text(client: Machine) -> No
     client.ssh("systemd-run -q -p Type=exec --unit=capture tcpdump -U -i enp0s5 -w /tmp/packets port 2049")
     wait_for("the capture to begin", lambda: client.ssh("ls /tmp/packets", check=False), 60)
     for share in ("private", "public"):
-        assert as_user(client, "alice", f"echo content-of-{share} > /mnt/{share}/alice/sent") == ""
-    seen = "grep -ao 'content-of-p[a-z]*[ce]' /tmp/packets | sort -u"
-    wait_for("the last write to be captured", lambda: "public" in client.ssh(seen), 30)
+        assert run_as_user(client, "alice", f"echo content-of-{share} > /mnt/{share}/alice/sent") == ""
+    search = "grep -ao 'content-of-p[a-z]*[ce]' /tmp/packets | sort -u"
+    wait_for("the last write to be captured", lambda: "public" in client.ssh(search), 30)
     client.ssh("systemctl stop capture")
-    assert client.ssh(seen) == "content-of-public"
+    assert client.ssh(search) == "content-of-public"
 
 
 @pytest.mark.parametrize("share", ["private", "public"])
 def test_a_writer_continues_when_the_server_loses_power(stack: Stack, client: Machine, share: str) -> None:
     stack.settle(HEAL_SECONDS)
-    log, result = f"{share}/alice/log", f"/tmp/result-{share}"
+    log, result_file = f"{share}/alice/log", f"/tmp/result-{share}"
     client.ssh("rm -f /run/stop")
-    as_user(client, "alice", f"python3 -c {shlex.quote(WRITER)} /mnt/{log} </dev/null >{result} 2>&1 &")
+    run_as_user(client, "alice", f"python3 -c {shlex.quote(WRITER)} /mnt/{log} </dev/null >{result_file} 2>&1 &")
     wait_for("the first writes", lambda: stack.on("fs1", f"cat /srv/{log}; true").count("\n") > 20, 60)
-    server = stack.on("fs1", CHOSEN).strip()
+    server = stack.on("fs1", SHOW_ACTIVE_SERVER).strip()
     stack.lab.kill(server)
     time.sleep(PAUSE_SECONDS + 5)
     client.ssh("touch /run/stop")
     try:
-        wait_for("the writer to end", lambda: client.ssh(f"cat {result}"), 120)
+        wait_for("the writer to exit", lambda: client.ssh(f"cat {result_file}"), 120)
     finally:
         stack.lab.start(server)
     stack.settle(HEAL_SECONDS)
-    found = json.loads(client.ssh(f"cat {result}"))
+    stats = json.loads(client.ssh(f"cat {result_file}"))
     lines = stack.on("fs2", f"cat /srv/{log}").split()
-    print(f"\n{share}, {server} lost: pause {found['pause']:.1f} s, {len(lines)} of {found['lines']} synced lines")
-    assert lines == [str(number) for number in range(found["lines"])]
-    assert found["pause"] < PAUSE_SECONDS
+    print(f"\n{share}, {server} lost: pause {stats['pause']:.1f} s, {len(lines)} of {stats['lines']} synced lines")
+    assert lines == [str(number) for number in range(stats["lines"])]
+    assert stats["pause"] < PAUSE_SECONDS
     assert up(stack, "--full", "--only", "shares", "--no-verify") == 0
 
 
@@ -206,12 +208,12 @@ def test_a_new_key_is_used_after_the_next_up(stack: Stack, client: Machine) -> N
     set_keytab(stack.folder, client)
     assert up(stack) > 0
     assert (
-        as_user(client, "alice", "echo mounted > /mnt/private/alice/file; cat /mnt/private/alice/file")
+        run_as_user(client, "alice", "echo mounted > /mnt/private/alice/file; cat /mnt/private/alice/file")
         == "mounted"
     )
     client.ssh("umount /mnt/private /mnt/public; rm -f /tmp/krb5cc*; systemctl restart rpc-gssd")
     assert mount(client, "private") == ""
-    assert as_user(client, "alice", "cat /mnt/private/alice/file") == "mounted"
+    assert run_as_user(client, "alice", "cat /mnt/private/alice/file") == "mounted"
 
 
 def test_the_keytab_is_removed_with_kerberos(stack: Stack, client: Machine) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.data_tier import only_in_drills
 from .support.faults import kill_holder, kill_server, reload
 
@@ -35,8 +35,8 @@ web:
 @pytest.fixture(scope="module")
 def nginx(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run two nginx load balancers and two apache servers."""
-    with running(tmp_path_factory.mktemp("nginx"), TOPOLOGY) as found:
-        yield found
+    with running_lab(tmp_path_factory.mktemp("nginx"), TOPOLOGY) as stack:
+        yield stack
 
 
 def test_reloads_fail_no_request(nginx: Stack) -> None:

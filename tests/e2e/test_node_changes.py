@@ -5,13 +5,13 @@ from .support.client import Load
 from .support.command import cluster, wait_for
 
 
-def test_clients_notice_no_change_of_nodes(four_nodes: Stack) -> None:
+def test_node_changes_fail_no_request(four_nodes: Stack) -> None:
     stack = four_nodes
     path = stack.folder / "topology.yml"
     before, address = path.read_text(), str(stack.workspace.topology.nodes["web2"].address)
 
-    def change(verb: str, *words: str) -> None:
-        done = cluster("node", verb, "web2", *words, "-C", stack.folder, "-y", "-o", "json")
+    def change(action: str, *args: str) -> None:
+        done = cluster("node", action, "web2", *args, "-C", stack.folder, "-y", "-o", "json")
         assert done.code == 0, done
         assert done.json["up"]["verify"]["failed"] == 0
 
@@ -31,5 +31,5 @@ def test_clients_notice_no_change_of_nodes(four_nodes: Stack) -> None:
         wait_for("web2 to serve requests", lambda: load.good["web2"], 10)
     assert not load.bad
     assert path.read_text() == before
-    again = cluster("up", stack.folder, "--no-verify", "-o", "json")
-    assert (again.code, again.json["changed"]) == (0, 0), again
+    rerun = cluster("up", stack.folder, "--no-verify", "-o", "json")
+    assert (rerun.code, rerun.json["changed"]) == (0, 0), rerun

@@ -1,4 +1,4 @@
-"""Nodes of caches, etcd, shares, monitoring, logs and backups come and go while clients use the cluster."""
+"""Nodes of caches, etcd, shares, monitoring, logs and backups are added and removed under load."""
 
 import os
 from collections.abc import Iterator
@@ -6,14 +6,14 @@ from contextlib import contextmanager
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import coordination
 from .support.cache_writers import Writers
 from .support.client import Load
 from .support.command import cluster
 from .support.data_tier import only_in_drills
 from .support.removed import leaving_no_trace
-from .test_caches import PORT, login
+from .test_caches import PORT, application_login
 from .test_shares import WRITER, Share
 
 pytestmark = only_in_drills
@@ -55,7 +55,7 @@ LONGEST_GAP = 4.0
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("kinds"), TOPOLOGY) as stack:
+    with running_lab(tmp_path_factory.mktemp("kinds"), TOPOLOGY) as stack:
         run(stack, "backup run")
         yield stack
 
@@ -68,58 +68,61 @@ def run(stack: Stack, command: str) -> None:
     assert done.code == 0, done
 
 
-def primary(stack: Stack) -> str:
-    """Return the node that takes the writes of the cache."""
+def cache_primary(stack: Stack) -> str:
+    """Return the primary of the cache."""
     stack.settle(coordination.SETTLE_SECONDS)
     return str(stack.status()["caches"]["sessions"]["primary"])
 
 
-def replicas(stack: Stack) -> list[str]:
-    """Return the other nodes of the cache."""
-    return sorted({*stack.workspace.topology.caches["sessions"].nodes} - {primary(stack)})
+def cache_replicas(stack: Stack) -> list[str]:
+    """Return the replicas of the cache."""
+    return sorted({*stack.workspace.topology.caches["sessions"].nodes} - {cache_primary(stack)})
 
 
 @contextmanager
-def clients_of(stack: Stack) -> Iterator[None]:
+def running_clients(stack: Stack) -> Iterator[None]:
     """Request pages, and write to the cache and the share. Check that nothing failed, and nothing is lost."""
     share = Share(stack)
-    share.write("lb1", WRITER.replace("SHARE", share.name).replace("sleep(0.02)", "sleep(0.2)"))
+    share.start_writer("lb1", WRITER.replace("SHARE", share.name).replace("sleep(0.02)", "sleep(0.2)"))
     try:
-        with Load(ADDRESS, pause=0.2) as load, Writers(ADDRESS, PORT, login(stack), pause=PAUSE) as cache:
+        with (
+            Load(ADDRESS, pause=0.2) as load,
+            Writers(ADDRESS, PORT, application_login(stack), pause=PAUSE) as cache,
+        ):
             yield
-            cache.go_on(32)
+            cache.wait_for_writes(32)
     finally:
-        written = share.written("lb1")
+        stats = share.written("lb1")
     lost = cache.lost()
     print(f"{sum(load.good.values())} pages, {len(load.bad)} failed; load average {os.getloadavg()[1]:.0f}")
-    print(f"cache: {len(cache.acknowledged)} writes, {len(lost)} lost, gap {cache.gap:.1f} s; share: {written}")
-    assert (load.bad, lost, written["errors"]) == ([], [], [])
-    assert int(stack.on("lb1", "wc -l < /srv/uploads/writes/log")) == written["lines"]
-    assert max(cache.gap, written["pause"]) < LONGEST_GAP
+    print(f"cache: {len(cache.acknowledged)} writes, {len(lost)} lost, gap {cache.gap:.1f} s; share: {stats}")
+    assert (load.bad, lost, stats["errors"]) == ([], [], [])
+    assert int(stack.on("lb1", "wc -l < /srv/uploads/writes/log")) == stats["lines"]
+    assert max(cache.gap, stats["pause"]) < LONGEST_GAP
 
 
-def change(stack: Stack, *commands: str) -> None:
+def run_under_load(stack: Stack, *commands: str) -> None:
     """Run the commands under load, and check that `cluster up` then changes nothing."""
 
-    def all_commands() -> None:
+    def run_all() -> None:
         for command in commands:
             run(stack, command)
 
-    with clients_of(stack):
-        (etcd,) = coordination.under([coordination.Service(stack, "locks", "lb1")], all_commands, PAUSE)
+    with running_clients(stack):
+        (etcd,) = coordination.write_during_fault([coordination.Service(stack, "locks", "lb1")], run_all, PAUSE)
         print(f"etcd: {etcd.acknowledged} writes, gap {etcd.gap:.1f} s, {etcd.summary}")
         assert etcd.good, etcd.summary
         assert etcd.gap < LONGEST_GAP
-    again = cluster("up", stack.folder, "--no-verify", "-o", "json")
-    assert (again.code, again.json["changed"]) == (0, 0), again
+    rerun = cluster("up", stack.folder, "--no-verify", "-o", "json")
+    assert (rerun.code, rerun.json["changed"]) == (0, 0), rerun
 
 
-def test_nodes_that_are_needed_stay(lab: Stack) -> None:
+def test_changes_to_required_nodes_are_refused(lab: Stack) -> None:
     before = (lab.folder / "topology.yml").read_text()
     for command, reason in {
-        f"remove {primary(lab)}": "takes the writes",
-        f"drain {primary(lab)}": "takes the writes",
-        f"remove {' '.join(replicas(lab))}": "cannot be removed",
+        f"remove {cache_primary(lab)}": "is the primary of",
+        f"drain {cache_primary(lab)}": "is the primary of",
+        f"remove {' '.join(cache_replicas(lab))}": "cannot be removed",
         "remove lb2": "cannot be removed",
         "remove ops1": "no other node has tested backups",
         "replace ops1": "no other node has tested backups",
@@ -136,16 +139,16 @@ def test_nodes_that_are_needed_stay(lab: Stack) -> None:
 def test_nodes_with_data_are_added_and_removed(lab: Stack) -> None:
     """A share has a fixed number of copies, so the added and removed nodes hold no copy of it."""
     with leaving_no_trace(lab):
-        change(lab, "node add data4 data5 --like data3 --address 10.89.211.24", "node remove data2 data3")
+        run_under_load(lab, "node add data4 data5 --like data3 --address 10.89.211.24", "node remove data2 data3")
 
 
 def test_a_node_with_data_is_drained_and_replaced(lab: Stack) -> None:
     """data1 is the primary of the cache, and has a copy of the share."""
-    replica = replicas(lab)[0]
-    change(lab, f"node drain {replica}", f"node undrain {replica}", "node replace data1")
+    replica = cache_replicas(lab)[0]
+    run_under_load(lab, f"node drain {replica}", f"node undrain {replica}", "node replace data1")
 
 
-def test_a_node_for_monitoring_logs_and_backups_is_exchanged(lab: Stack) -> None:
-    added = ("node add ops2 --like ops1 --address 10.89.211.32", "backup run")
+def test_a_node_for_monitoring_logs_and_backups_is_replaced(lab: Stack) -> None:
+    commands = ("node add ops2 --like ops1 --address 10.89.211.32", "backup run")
     with leaving_no_trace(lab):
-        change(lab, *added, "node replace ops1", "node remove ops1")
+        run_under_load(lab, *commands, "node replace ops1", "node remove ops1")

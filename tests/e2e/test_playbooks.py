@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Stack, place, running
+from .conftest import Stack, lab_folder, running_lab
 from .support.command import cluster
 from .support.data_tier import only_in_drills
 
@@ -43,37 +43,37 @@ FILES = {
     "group_vars/all.yml": "app_user: shopper\napp_port: 80\n",
     "host_vars/web2.yml": "app_port: 8082\n",
 }
-SETTINGS = "cat /etc/app.conf"
+SHOW_SETTINGS = "cat /etc/app.conf"
 
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    folder = place(tmp_path_factory.mktemp("playbooks"))
+    folder = lab_folder(tmp_path_factory.mktemp("playbooks"))
     for name, text in FILES.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
-    with running(folder, TOPOLOGY) as stack:
+    with running_lab(folder, TOPOLOGY) as stack:
         yield stack
 
 
-def applied(folder: Path, *words: str, code: int = 0) -> dict[str, int]:
+def changes_by_stage(folder: Path, *args: str, code: int = 0) -> dict[str, int]:
     """Run `cluster up`, and return the number of changes for each stage or playbook that ran."""
-    done = cluster("up", folder, "--no-verify", "-o", "json", *words)
+    done = cluster("up", folder, "--no-verify", "-o", "json", *args)
     assert done.code == code, done
-    return {each["name"]: each["changed"] for each in done.json["stages"] if each["seconds"]}
+    return {stage["name"]: stage["changed"] for stage in done.json["stages"] if stage["seconds"]}
 
 
 def test_playbooks_run_only_once(lab: Stack) -> None:
-    assert lab.on("web2", SETTINGS) == "8082 of web1 and web2"
-    assert not {"users", "app", "web"} & applied(lab.folder).keys()
+    assert lab.on("web2", SHOW_SETTINGS) == "8082 of web1 and web2"
+    assert not {"users", "app", "web"} & changes_by_stage(lab.folder).keys()
 
 
 def test_a_changed_variable_is_applied_after_a_plan(lab: Stack) -> None:
     (lab.folder / "host_vars/web2.yml").write_text("app_port: 8083\n")
     plan = cluster("plan", lab.folder, "-o", "json")
-    assert [(each["node"], each["stage"]) for each in plan.json["changes"]] == [("web2", "app")], plan
+    assert [(change["node"], change["stage"]) for change in plan.json["changes"]] == [("web2", "app")], plan
     (lab.folder / "users.yml").write_text("- hosts: web1\n  tasks: [{ansible.builtin.command: 'false'}]\n")
-    assert "app" not in applied(lab.folder, code=1)
+    assert "app" not in changes_by_stage(lab.folder, code=1)
     (lab.folder / "users.yml").write_text("- hosts: web1\n")
-    assert applied(lab.folder)["app"] == 1
-    assert "8083" in lab.on("web2", SETTINGS)
+    assert changes_by_stage(lab.folder)["app"] == 1
+    assert "8083" in lab.on("web2", SHOW_SETTINGS)

@@ -44,7 +44,7 @@ def existing(stack: Stack, tmp_path: Path) -> Path:
     return tmp_path
 
 
-def change(folder: Path, old: str, new: str) -> None:
+def edit_topology(folder: Path, old: str, new: str) -> None:
     """Replace text in a topology."""
     path = folder / "topology.yml"
     text = path.read_text()
@@ -56,14 +56,14 @@ def test_existing_machines_are_pinned_at_first_contact_and_converged(existing: P
     done = cluster("up", existing, "--only", "base", "--no-verify")
     assert done.code == 0, done
     assert "host key stored: SHA256:" in done.err
-    again = cluster("up", existing, "--only", "base", "--no-verify", "-o", "json")
-    assert again.code == 0, again
-    assert again.json["changed"] == 0
-    assert "host key stored" not in again.err
+    rerun = cluster("up", existing, "--only", "base", "--no-verify", "-o", "json")
+    assert rerun.code == 0, rerun
+    assert rerun.json["changed"] == 0
+    assert "host key stored" not in rerun.err
 
 
 def test_an_unreachable_node_is_reported_and_the_others_are_configured(existing: Path) -> None:
-    change(existing, "web2: {address: 10.89.62.22}", "ghost: {address: 10.89.62.250}")
+    edit_topology(existing, "web2: {address: 10.89.62.22}", "ghost: {address: 10.89.62.250}")
     done = cluster("up", existing, "--only", "base", "--no-verify", "-o", "json")
     assert done.code == 4, done
     check_error_format(done)
@@ -72,10 +72,10 @@ def test_an_unreachable_node_is_reported_and_the_others_are_configured(existing:
     assert done.json["failed"] == 0
 
 
-def test_wrong_key_is_named(existing: Path, tmp_path: Path, stack: Stack) -> None:
+def test_a_wrong_ssh_key_is_reported(existing: Path, tmp_path: Path, stack: Stack) -> None:
     other = tmp_path / "other_key"
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(other)], check=True)
-    change(existing, f"key: {stack.workspace.paths.operator_key}", f"key: {other}")
+    edit_topology(existing, f"key: {stack.workspace.paths.operator_key}", f"key: {other}")
     done = cluster("up", existing)
     assert done.code == 4, done
     check_error_format(done)
@@ -84,8 +84,8 @@ def test_wrong_key_is_named(existing: Path, tmp_path: Path, stack: Stack) -> Non
 
 
 def test_a_changed_host_key_stops_the_run_and_shows_both_fingerprints(existing: Path, stack: Stack) -> None:
-    words = ("--only", "base", "--node", "web2", "--no-verify")
-    assert cluster("up", existing, *words).code == 0
+    args = ("--only", "base", "--node", "web2", "--no-verify")
+    assert cluster("up", existing, *args).code == 0
     key = "/etc/ssh/ssh_host_ed25519_key"
     stack.on(
         "web2",
@@ -102,10 +102,10 @@ def test_a_changed_host_key_stops_the_run_and_shows_both_fingerprints(existing: 
         assert len(set(re.findall(r"SHA256:[A-Za-z0-9+/]{43}", done.err))) == 2
         trusted = cluster("trust", "-C", existing, "--yes", "web2")
         assert trusted.code == 0, trusted
-        assert cluster("up", existing, *words).code == 0
+        assert cluster("up", existing, *args).code == 0
     finally:
-        healed = cluster("up", stack.folder, *words)  # a lab accepts new host keys
-    assert healed.code == 0, healed
+        repaired = cluster("up", stack.folder, *args)  # a lab accepts new host keys
+    assert repaired.code == 0, repaired
 
 
 def test_a_missing_engine_is_reported_with_the_next_step(stack: Stack, tmp_path: Path) -> None:
@@ -119,21 +119,21 @@ def test_a_missing_engine_is_reported_with_the_next_step(stack: Stack, tmp_path:
 
 
 def test_a_full_disk_is_reported_before_a_change(stack: Stack) -> None:
-    words = ("--only", "base", "--node", "web2", "--no-verify", "--full")
+    args = ("--only", "base", "--node", "web2", "--no-verify", "--full")
     stack.on("web2", "mount -t tmpfs -o size=1m none /var/cache/apt/archives")
     try:
-        done = cluster("up", stack.folder, *words)
+        done = cluster("up", stack.folder, *args)
         assert done.code == 1, done
         check_error_format(done)
         assert "web2" in done.err
         assert "/var/cache/apt/archives" in done.err
     finally:
         stack.on("web2", "umount /var/cache/apt/archives")
-    done = cluster("up", stack.folder, *words, "-o", "json")
+    done = cluster("up", stack.folder, *args, "-o", "json")
     assert done.json["changed"] == 0
 
 
-def test_stale_index_and_interrupted_dpkg_heal_themselves(stack: Stack) -> None:
+def test_up_recovers_from_a_stale_index_and_an_interrupted_dpkg(stack: Stack) -> None:
     stack.on(
         "web2",
         "dpkg --purge --force-depends nginx-light >/dev/null 2>&1; systemctl reset-failed nginx || true",
@@ -151,11 +151,11 @@ def test_stale_index_and_interrupted_dpkg_heal_themselves(stack: Stack) -> None:
     stack.settle()
 
 
-def test_a_second_operator_gets_the_name_of_the_first(stack: Stack) -> None:
+def test_a_second_run_is_refused_and_names_the_lock_holder(stack: Stack) -> None:
     first = start("up", str(stack.folder), "--only", "base", "--node", "web1", "--no-verify")
-    note = stack.workspace.paths.lock.with_suffix(".owner.json")
+    owner_file = stack.workspace.paths.lock.with_suffix(".owner.json")
     try:
-        wait_for("the first run to hold the lock", note.exists, 10)
+        wait_for("the first run to hold the lock", owner_file.exists, 10)
         done = cluster("up", stack.folder)
         assert done.code == 75, done
         check_error_format(done)
@@ -165,26 +165,26 @@ def test_a_second_operator_gets_the_name_of_the_first(stack: Stack) -> None:
     assert first.returncode == 0
 
 
-def begin(stack: Stack, stage: str) -> "subprocess.Popen[str]":
-    """Start an `up`, and wait until its journal contains the start of this stage."""
+def start_up_until(stack: Stack, stage: str) -> "subprocess.Popen[str]":
+    """Start an `up`, and wait until its journal shows that `stage` has begun."""
     runs = stack.workspace.paths.state / "runs"
     before = set(runs.iterdir())
-    running = start("up", str(stack.folder), "--plain")
+    process = start("up", str(stack.folder), "--plain")
 
-    def there() -> bool:
+    def has_begun() -> bool:
         journals = [run / "journal.jsonl" for run in set(runs.iterdir()) - before]
         return any(path.exists() and f'"stage":"{stage}"' in path.read_text() for path in journals)
 
-    wait_for(f"the stage {stage} to begin", there, 60)
-    return running
+    wait_for(f"the stage {stage} to begin", has_begun, 60)
+    return process
 
 
 def test_one_ctrl_c_stops_after_the_current_task_and_the_next_up_succeeds(stack: Stack) -> None:
     stack.on("web1", "echo broken > /etc/nginx/nginx.conf")
-    running = begin(stack, "base")
-    running.send_signal(signal.SIGINT)
-    _, err = running.communicate(timeout=60)
-    assert running.returncode == 130, err
+    process = start_up_until(stack, "base")
+    process.send_signal(signal.SIGINT)
+    _, err = process.communicate(timeout=60)
+    assert process.returncode == 130, err
     assert "stopping after the current task" in err
     assert "next" in err or "to continue" in err
     assert "broken" in stack.on("web1", "cat /etc/nginx/nginx.conf")
@@ -195,37 +195,37 @@ def test_one_ctrl_c_stops_after_the_current_task_and_the_next_up_succeeds(stack:
 
 def test_two_ctrl_c_stop_at_once(stack: Stack, tmp_path: Path) -> None:
     """A second control machine is refused during the run, and no process remains after it."""
-    running = begin(stack, "base")
-    words = ("--only", "base", "--no-verify")
-    refused = cluster("up", stack.folder, *words, env={"XDG_STATE_HOME": str(tmp_path)})
+    process = start_up_until(stack, "base")
+    args = ("--only", "base", "--no-verify")
+    refused = cluster("up", stack.folder, *args, env={"XDG_STATE_HOME": str(tmp_path)})
     assert refused.code == 75, refused
-    assert f"kill -INT {running.pid}" in refused.err
-    running.send_signal(signal.SIGINT)
-    running.send_signal(signal.SIGINT)
-    began = time.monotonic()
-    _, err = running.communicate(timeout=60)
-    assert running.returncode == 130, err
+    assert f"kill -INT {process.pid}" in refused.err
+    process.send_signal(signal.SIGINT)
+    process.send_signal(signal.SIGINT)
+    start_time = time.monotonic()
+    _, err = process.communicate(timeout=60)
+    assert process.returncode == 130, err
     assert kill_leftovers(stack.workspace.paths.state) == []
-    assert time.monotonic() - began < (5 if DRILL else 20)  # other labs may be running
+    assert time.monotonic() - start_time < (5 if DRILL else 20)  # other labs may be running
 
 
 def test_up_repairs_the_cluster_after_a_killed_run(stack: Stack) -> None:
     stack.on("lb1", "sed -i 's/maxconn 4100/maxconn 3100/' /etc/haproxy/haproxy.cfg && systemctl reload haproxy")
-    running = begin(stack, "ssh_trust")
-    os.killpg(running.pid, signal.SIGKILL)
-    running.communicate(timeout=30)
+    process = start_up_until(stack, "ssh_trust")
+    os.killpg(process.pid, signal.SIGKILL)
+    process.communicate(timeout=30)
     done = cluster("up", stack.folder, "--no-verify")
     assert done.code == 0, done
     assert "maxconn 4100" in stack.on("lb1", "cat /etc/haproxy/haproxy.cfg")
     limit = stack.on("lb1", "echo 'show info' | socat - /run/haproxy/admin.sock | grep ^Maxconn:")
     assert limit.split()[1] == "4100"
     rows = cluster("history", stack.folder, "-o", "json").json["runs"]
-    assert rows[1]["code"] is None  # the history has the killed run as unfinished
+    assert rows[1]["code"] is None  # the history lists the killed run as unfinished
 
 
 def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -> None:
     path = stack.folder / "topology.yml"
-    good = path.read_text()
+    original = path.read_text()
     folder = "/run/systemd/system/haproxy.service.d"
     for node in ("lb1", "lb2"):
         stack.on(
@@ -234,8 +234,8 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
         )
         stack.on(node, "systemctl daemon-reload")
     line = "engine: haproxy"
-    assert line in good
-    path.write_text(good.replace(line, f"{line}\n    max_connections: 3900"))
+    assert line in original
+    path.write_text(original.replace(line, f"{line}\n    max_connections: 3900"))
     try:
         with Load("10.89.62.100", clients=2, pause=0.05) as load:
             done = cluster("up", stack.folder, "--only", "load_balancer")
@@ -251,24 +251,24 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
     finally:
         for node in ("lb1", "lb2"):
             stack.on(node, f"rm {folder}/bad.conf && systemctl daemon-reload")
-    healed = cluster("up", stack.folder, "--only", "load_balancer", "--no-verify")
-    assert healed.code == 0, healed
+    repaired = cluster("up", stack.folder, "--only", "load_balancer", "--no-verify")
+    assert repaired.code == 0, repaired
     limits = {
         stack.on(node, "echo 'show info' | socat - /run/haproxy/admin.sock | grep ^Maxconn:")
         for node in ("lb1", "lb2")
     }
     assert {limit.split()[1] for limit in limits} == {"4000"}
-    path.write_text(good)
+    path.write_text(original)
     assert cluster("up", stack.folder, "--only", "load_balancer", "--no-verify").code == 0
 
 
 def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> None:
     """Otherwise the removed node would keep its old configuration, and claim a virtual IP."""
     path, address = stack.folder / "topology.yml", "10.89.62.100"
-    good = path.read_text()
+    original = path.read_text()
     assert stack.holder(address) == "lb1"
-    change(stack.folder, "nodes: [lb1, lb2]", "nodes: [lb2, web1]")
-    change(stack.folder, "prefer: lb1", "prefer: lb2")
+    edit_topology(stack.folder, "nodes: [lb1, lb2]", "nodes: [lb2, web1]")
+    edit_topology(stack.folder, "prefer: lb1", "prefer: lb2")
     try:
         only = ("--only", "base", "--node", "lb1")
         planned = cluster("plan", stack.folder, *only).out
@@ -278,12 +278,12 @@ def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> N
         states = stack.on("lb1", "systemctl is-active keepalived cluster-vip-watch haproxy || true")
         assert set(states.split()) == {"inactive"}
         wait_for("lb2 to hold the virtual IP", lambda: stack.holder(address) == "lb2", 5, every=0.2)
-        again = cluster("up", stack.folder, *only, "--no-verify", "-o", "json")
-        assert again.json["changed"] == 0
+        rerun = cluster("up", stack.folder, *only, "--no-verify", "-o", "json")
+        assert rerun.json["changed"] == 0
     finally:
-        path.write_text(good)
-    words = ("--only", "load_balancer", "--only", "keepalived", "--no-verify")
-    assert cluster("up", stack.folder, *words).code == 0
+        path.write_text(original)
+    args = ("--only", "load_balancer", "--only", "keepalived", "--no-verify")
+    assert cluster("up", stack.folder, *args).code == 0
     wait_for("the virtual IP to return to lb1", lambda: stack.holder(address) == "lb1", 30, every=0.5)
     assert set(stack.on("lb1", "systemctl is-enabled keepalived haproxy").split()) == {"enabled"}
 
@@ -302,7 +302,7 @@ load_balancers:
     backends: {{shop: {{nodes: [n1, n2], port: 8080}}}}
 web: {{shop: {{nodes: [n1, n2], engine: apache, port: 8080}}}}
 """
-STATE = (
+ETC_CHECKSUMS = (
     "cd /etc && find . -type f ! -path './ssl/*' ! -name '*-' ! -name passwd ! -name group ! -name 'shadow' "
     "! -name gshadow ! -name subuid ! -name subgid ! -name ld.so.cache ! -name mailcap ! -path './alternatives/*' "
     "! -path './rc?.d/*' ! -name machine-id ! -name .pwd.lock ! -name hostname | sort | xargs sha256sum"
@@ -310,7 +310,7 @@ STATE = (
 
 
 def test_down_restores_machines(tmp_path: Path) -> None:
-    """Two machines with existing files and services are set up and removed again."""
+    """After `up` and `down`, two existing machines have their original files and packages."""
     base = tmp_path / "base"
     base.mkdir()
     (base / "topology.yml").write_text(
@@ -318,25 +318,25 @@ def test_down_restores_machines(tmp_path: Path) -> None:
     )
     assert cluster("up", base, "--only", "lab").code == 0
     try:
-        made = Stack(base, cluster("validate", base))
-        (tmp_path / "topology.yml").write_text(MACHINES.format(key=made.workspace.paths.operator_key))
-        made.on("n1", "echo '10.9.9.9 printer' >> /etc/hosts")
-        packages = "dpkg-query -Wf '${db:Status-Abbrev} ${Package}\n' | grep ^ii"
-        before = {node: (made.on(node, STATE), made.on(node, packages)) for node in ("n1", "n2")}
+        lab = Stack(base, cluster("validate", base))
+        (tmp_path / "topology.yml").write_text(MACHINES.format(key=lab.workspace.paths.operator_key))
+        lab.on("n1", "echo '10.9.9.9 printer' >> /etc/hosts")
+        list_packages = "dpkg-query -Wf '${db:Status-Abbrev} ${Package}\n' | grep ^ii"
+        before = {node: (lab.on(node, ETC_CHECKSUMS), lab.on(node, list_packages)) for node in ("n1", "n2")}
         done = cluster("up", tmp_path, "--no-verify")
         assert done.code == 0, done
         refused = cluster("down", tmp_path)
         assert refused.code == 130 or refused.code == 2, refused
         removed = cluster("down", tmp_path, "--yes")
         assert removed.code == 0, removed
-        for node, (state, installed) in before.items():
-            assert set(made.on(node, STATE).splitlines()) ^ set(state.splitlines()) == set()
-            assert set(made.on(node, packages).splitlines()) ^ set(installed.splitlines()) == set()
-            assert ":80 " not in made.on(node, "ss -Hltn")
-            assert made.on(node, "nft list ruleset") == ""
+        for node, (checksums, installed) in before.items():
+            assert set(lab.on(node, ETC_CHECKSUMS).splitlines()) ^ set(checksums.splitlines()) == set()
+            assert set(lab.on(node, list_packages).splitlines()) ^ set(installed.splitlines()) == set()
+            assert ":80 " not in lab.on(node, "ss -Hltn")
+            assert lab.on(node, "nft list ruleset") == ""
         if DRILL:
-            again = cluster("up", tmp_path)
-            assert again.code == 0, again
+            rerun = cluster("up", tmp_path)
+            assert rerun.code == 0, rerun
     finally:
         cluster("down", base, "--yes")
 
@@ -356,15 +356,15 @@ def test_down_removes_everything(tmp_path: Path) -> None:
     assert refused.returncode == 2
     assert cluster("down", tmp_path, "--yes").code == 0
     for kind in (["ps", "-a"], ["network", "ls"], ["volume", "ls"]):
-        left = subprocess.run(
+        remaining = subprocess.run(
             ["podman", *kind, "--format", "json"], capture_output=True, text=True, check=True
         ).stdout
-        assert "e2e-down" not in left
+        assert "e2e-down" not in remaining
     assert "nothing to remove" in cluster("down", tmp_path, "--yes").out
 
 
 def test_a_custom_port_a_jump_host_and_a_root_login_work(existing: Path, stack: Stack, tmp_path: Path) -> None:
-    """lb2 is a jump host. web1 has another SSH port, and a login as root without sudo."""
+    """lb2 is a jump host. web1 has a custom SSH port, and a root login without sudo."""
     daemon = "/usr/sbin/sshd -f /dev/null -o Port=2222 -o AllowTcpForwarding=yes -o PidFile=/run/second.pid"
     for node in ("lb2", "web1"):
         stack.on(node, f"{daemon} -o HostKey=/etc/ssh/ssh_host_ed25519_key -o UsePAM=yes")
@@ -378,16 +378,18 @@ def test_a_custom_port_a_jump_host_and_a_root_login_work(existing: Path, stack: 
         (home / "known_hosts").write_text(f"[10.89.62.12]:2222 {bastion[0]} {bastion[1]}\n")
         (home / "config").write_text(f"Host 10.89.62.12\n  User admin\n  Port 2222\n  IdentityFile {key}\n")
         (home / "config").chmod(0o600)
-        change(existing, "ssh: {user: admin,", "ssh: {user: root, sudo: false, port: 2222, jump: 10.89.62.12,")
-        change(existing, "  web2: {address: 10.89.62.22}\n", "")
+        edit_topology(
+            existing, "ssh: {user: admin,", "ssh: {user: root, sudo: false, port: 2222, jump: 10.89.62.12,"
+        )
+        edit_topology(existing, "  web2: {address: 10.89.62.22}\n", "")
         # ssh reads ~/.ssh for the jump host, so mount the test's directory there, for this command only
         Path("~/.ssh").expanduser().mkdir(mode=0o700, exist_ok=True)
         script = (
             f"mount --bind {home} ~/.ssh && {CLUSTER} up {existing} --only base --no-verify >&2 && "
             f"{CLUSTER} exec -C {existing} 'id -un; hostname; echo $SSH_CONNECTION'"
         )
-        words = ["unshare", "--mount", "sh", "-c", script]
-        done = subprocess.run(words, capture_output=True, text=True, timeout=120, check=False)
+        args = ["unshare", "--mount", "sh", "-c", script]
+        done = subprocess.run(args, capture_output=True, text=True, timeout=120, check=False)
         assert done.returncode == 0, done
         assert "root" in done.stdout
         assert "web1" in done.stdout

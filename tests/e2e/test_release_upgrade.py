@@ -1,7 +1,8 @@
-"""`cluster upgrade --release` takes three tiers from Debian 12 to 13 while clients read and write.
+"""`cluster upgrade --release` upgrades three tiers from Debian 12 to 13 while clients read and write.
 
-A lab with Galera gets new nodes. Machines with a primary and replicas are upgraded in place. Each upgrade is
-interrupted ten times. Afterwards, nodes of each kind are added to the lab, drained, replaced and removed.
+A lab with Galera is upgraded by replacing its nodes. Machines with a primary and replicas are upgraded in place.
+Each upgrade is interrupted ten times. Afterwards, nodes of each kind are added to the lab, drained, replaced and
+removed.
 """
 
 import signal
@@ -15,17 +16,17 @@ import yaml
 
 from cluster_cli.lab.lab import Lab
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support import machines
 from .support.command import CHECKOUT, cluster
 from .support.data_tier import GALERA, REPLICATION, Database, only_in_drills
-from .support.interruptions import Interruptions, moments
-from .support.observed import assert_converged, clients_of
+from .support.interruptions import Interruptions, random_moments
+from .support.observed import assert_converged, running_clients
 
 pytestmark = only_in_drills
-TEXT = (CHECKOUT / "inventories/three-tier/topology.yml").read_text(encoding="utf-8")
+EXAMPLE = (CHECKOUT / "inventories/three-tier/topology.yml").read_text(encoding="utf-8")
 INTERRUPTIONS = 10
-CODES = {None: (0,), signal.SIGINT: (130, -signal.SIGINT), signal.SIGKILL: (-signal.SIGKILL,)}
+EXIT_CODES = {None: (0,), signal.SIGINT: (130, -signal.SIGINT), signal.SIGKILL: (-signal.SIGKILL,)}
 MACHINES = ("db1", "db2", "db3")  # only three, because apt takes minutes per machine; db1 and db2 run all tiers
 SERVICES = """
 time: {servers: [db1, db2]}
@@ -47,7 +48,7 @@ databases:
     settings: {innodb_buffer_pool_size: 128M, max_connections: 100}
 """
 CHANGES = (
-    "add web3 --like web2 --no-apply",  # the third command applies all four nodes
+    "add web3 --like web2 --no-apply",  # the third command sets up all four new nodes
     "add lb3 --like lb2 --no-apply",
     "add db4 db5 --like db3",
     "drain web1 lb1 db5",
@@ -61,7 +62,7 @@ CHANGES = (
 
 def topology() -> str:
     """Return the three-tier example with Debian 12."""
-    text = TEXT.replace("{release: trixie} # Debian 13", "{release: bookworm}")
+    text = EXAMPLE.replace("{release: trixie} # Debian 13", "{release: bookworm}")
     text = text.replace("name: three-tier", "name: e2e-upgrade-galera").replace("10.89.44.", "10.89.192.")
     return text.replace("    through: edge\n", "    through: edge\n    mode: galera\n")
 
@@ -69,7 +70,7 @@ def topology() -> str:
 @pytest.fixture(scope="module")
 def galera(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Database]:
     """Return the database of a lab with Debian 12."""
-    with running(tmp_path_factory.mktemp("upgrade-galera"), topology(), "--no-verify") as stack:
+    with running_lab(tmp_path_factory.mktemp("upgrade-galera"), topology(), "--no-verify") as stack:
         (address,) = stack.status()["virtual_ips"]
         yield Database(stack, address, tmp_path_factory.mktemp("records"), GALERA)
 
@@ -78,31 +79,33 @@ def galera(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Database]:
 def replication(tmp_path: Path) -> Iterator[Database]:
     """Return the database of machines with Debian 12."""
     releases = dict.fromkeys(MACHINES, "bookworm")
-    with machines.running("e2e-in-place", "10.89.193.0/24", releases, tmp_path / "key") as found:
+    with machines.running("e2e-in-place", "10.89.193.0/24", releases, tmp_path / "key") as hosts:
         (folder := tmp_path / "cluster").mkdir()
-        (folder / "topology.yml").write_text(yaml.safe_dump(found.topology()) + SERVICES)
+        (folder / "topology.yml").write_text(yaml.safe_dump(hosts.topology()) + SERVICES)
         stack = Stack(folder, cluster("up", folder, "--no-verify", timeout=1800))
         assert stack.first.code == 0, stack.first
-        yield on_machines(stack, found, tmp_path)
+        yield database_on_machines(stack, hosts, tmp_path)
 
 
-def on_machines(stack: Stack, found: machines.Machines, records: Path) -> Database:
-    """Return a `Database` for existing machines. Tests reach their containers as they reach those of a lab."""
-    stack.lab = Lab(found.name, found.engine, {}, "")
+def database_on_machines(stack: Stack, hosts: machines.Machines, records: Path) -> Database:
+    """Return a `Database` for existing machines. Tests access their containers like the nodes of a lab."""
+    stack.lab = Lab(hosts.name, hosts.engine, {}, "")
     mode = replace(REPLICATION, database=GALERA.database, nodes=GALERA.nodes, port=GALERA.port)
-    return Database(stack, str(found.subnet[100]), records, mode)
+    return Database(stack, str(hosts.subnet[100]), records, mode)
 
 
-def upgrade(database: Database, span: float) -> None:
-    """Repeat an upgrade until it is no longer interrupted. One node takes about `span` seconds."""
+def upgrade(database: Database, node_seconds: float) -> None:
+    """Repeat an upgrade until it is no longer interrupted. One node takes about `node_seconds` seconds."""
     nodes = tuple(database.stack.workspace.topology.nodes)
-    interruptions = Interruptions(moments(database.mode.name, INTERRUPTIONS, len(nodes), span), len(nodes))
-    with clients_of(database) as clients:
+    interruptions = Interruptions(
+        random_moments(database.mode.name, INTERRUPTIONS, len(nodes), node_seconds), len(nodes)
+    )
+    with running_clients(database) as clients:
         for _ in range(INTERRUPTIONS + 1):
             interruptions.begin()
             code = clients.run("upgrade", "--release", "trixie", interrupter=interruptions)
-            assert code in CODES[interruptions.sent]
-    assert (code, interruptions.left) == (0, [])
+            assert code in EXIT_CODES[interruptions.sent]
+    assert (code, interruptions.remaining) == (0, [])
     assert all("trixie" in database.stack.on(node, "cat /etc/os-release") for node in nodes)
     assert all(database.asked(node, "SELECT VERSION()").startswith("11.8") for node in database.nodes)
     with closing(database.connect()) as connection, connection.cursor() as cursor:
@@ -113,17 +116,17 @@ def upgrade(database: Database, span: float) -> None:
 def test_machines_are_upgraded_in_place(replication: Database) -> None:
     updated = cluster("upgrade", "--all", "-C", replication.stack.folder, "--yes", timeout=1800)
     assert updated.code == 0, updated
-    upgrade(replication, span=120)
+    upgrade(replication, node_seconds=120)
 
 
 def test_a_lab_is_upgraded_by_replacing_its_nodes(galera: Database) -> None:
-    upgrade(galera, span=45)
+    upgrade(galera, node_seconds=45)
 
 
-def test_nodes_of_each_kind_come_and_go(galera: Database) -> None:
-    with clients_of(galera) as clients:
+def test_nodes_of_each_kind_are_added_and_removed(galera: Database) -> None:
+    with running_clients(galera) as clients:
         for change in CHANGES:
             writer = galera.writer()
-            words = change.format(writer=writer, readers=" ".join(galera.others(writer)[:2])).split()
-            assert clients.run("node", *words) == 0
+            args = change.format(writer=writer, readers=" ".join(galera.others(writer)[:2])).split()
+            assert clients.run("node", *args) == 0
     assert_converged(galera)

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 
@@ -31,8 +31,8 @@ system:
       nodes: [app1]
       pin: {packages: [cluster-hello]}
 """
-# A repository with a package of its own, and one that would replace a package of Debian.
-MAKE = r"""
+# Creates a repository with two packages. One is new, and the other would replace a Debian package.
+CREATE_REPOSITORY = r"""
 export DEBIAN_FRONTEND=noninteractive GNUPGHOME=/root/sign
 apt-get update -q
 set -e
@@ -61,13 +61,13 @@ systemd-run --unit packages python3 -m http.server -d /srv/packages 8099
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    with running(tmp_path_factory.mktemp("repositories"), TOPOLOGY) as stack:
-        stack.on("shelf1", MAKE, 300)
+    with running_lab(tmp_path_factory.mktemp("repositories"), TOPOLOGY) as stack:
+        stack.on("shelf1", CREATE_REPOSITORY, 300)
         (stack.folder / "keys").mkdir()
         yield stack
 
 
-def brought_up(lab: Stack, key: str, text: str = TOPOLOGY + REPOSITORY) -> Done:
+def run_base_stage(lab: Stack, key: str, text: str = TOPOLOGY + REPOSITORY) -> Done:
     """Run the stage `base` with the topology in `text`, and with the signing key "right" or "wrong"."""
     (lab.folder / "keys/hello.asc").write_text(lab.on("shelf1", f"cat /root/{key}.asc"))
     (lab.folder / "topology.yml").write_text(text)
@@ -75,16 +75,16 @@ def brought_up(lab: Stack, key: str, text: str = TOPOLOGY + REPOSITORY) -> Done:
 
 
 def test_a_repository_with_another_key_is_not_used(lab: Stack) -> None:
-    done = brought_up(lab, "wrong")
+    done = run_base_stage(lab, "wrong")
     assert done.code == 1, done
     assert "cluster-hello.sources was not replaced" in done.err
     assert "is not signed" in done.err
     assert lab.on("app1", "ls -A /etc/apt/sources.list.d").strip() == ""
 
 
-def test_an_unreachable_repository_is_named(lab: Stack) -> None:
+def test_an_unreachable_repository_is_reported(lab: Stack) -> None:
     lab.on("shelf1", "systemctl stop packages")
-    done = brought_up(lab, "right")
+    done = run_base_stage(lab, "right")
     lab.on("shelf1", "systemd-run --unit packages python3 -m http.server -d /srv/packages 8099")
     wait_for(
         "the package server to listen again", lambda: "LISTEN" in lab.on("shelf1", "ss -Hltn sport = :8099"), 20
@@ -95,7 +95,7 @@ def test_an_unreachable_repository_is_named(lab: Stack) -> None:
 
 def test_a_repository_provides_only_its_packages(lab: Stack) -> None:
     text = TOPOLOGY + REPOSITORY.replace("packages: [cluster-hello]\n  rep", "packages: [less]\n  rep")
-    done = brought_up(lab, "right", text)
+    done = run_base_stage(lab, "right", text)
     assert done.code == 0, done
     lab.on("app1", "apt-get install -yq cluster-hello")
     assert lab.on("app1", "dpkg-query -W -f '${Version}' cluster-hello") == "1.0"
@@ -114,6 +114,6 @@ def test_an_unreachable_repository_does_not_block_others(lab: Stack) -> None:
 
 
 def test_a_repository_removed_from_the_topology_is_removed(lab: Stack) -> None:
-    done = brought_up(lab, "right", TOPOLOGY)
+    done = run_base_stage(lab, "right", TOPOLOGY)
     assert done.code == 0, done
     assert lab.on("app1", "find /etc/apt -name 'cluster-*'") == ""

@@ -1,4 +1,4 @@
-"""A share at two sites: one takes the writes, the other copies the files, and no file disappears when they swap.
+"""A share at two sites: one accepts writes, and the other copies the files. No file is lost when they swap roles.
 
 `make drill` runs this module. It takes about 25 minutes.
 """
@@ -13,13 +13,13 @@ from dataclasses import dataclass
 
 import pytest
 
-from .conftest import Stack, place
-from .support.alert_receiver import Receiver, over, stand
+from .conftest import Stack, lab_folder
+from .support.alert_receiver import Receiver, alerting_lab, wait_until_resolved
 from .support.command import cluster, interrupt, wait_for
 from .support.data_tier import SEED, only_in_drills
 from .support.file_writers import CLIENTS, MOUNT, Writers
 from .support.site_topologies import EXAMPLE
-from .support.two_sites import OTHER
+from .support.two_sites import OTHER_SITE
 
 pytestmark = only_in_drills
 
@@ -55,12 +55,12 @@ monitoring:
 NAMES = {"east": "uploads", "west": "uploads-west"}
 NODES = {site: [f"{site}{number}" for number in (1, 2, 3)] for site in NAMES}
 GAP_SECONDS, PROMOTION_SECONDS = 10, 60
-UNUSUAL_FILES = f"""set -e; rm -rf {MOUNT}/kinds; mkdir -p {MOUNT}/kinds/empty; cd {MOUNT}/kinds
+CREATE_UNUSUAL_FILES = f"""set -e; rm -rf {MOUNT}/kinds; mkdir -p {MOUNT}/kinds/empty; cd {MOUNT}/kinds
 echo text > file; chown 1234:4321 file; chmod 640 file; ln file link; ln -s /etc/passwd symbolic; mkfifo pipe
 chmod 2775 empty; truncate -s 20M sparse; head -c 30M /dev/urandom > large; echo > "$(printf 'line\\nbreak \\377')"
 python3 -c 'import os; os.setxattr("file", "user.note", b"kept")'
 """
-DESCRIPTION = f"""cd {MOUNT}/kinds; sleep 2; {{
+DESCRIBE_FILES = f"""cd {MOUNT}/kinds; sleep 2; {{
 find . -printf '%p %y %m %U %G %T@ %l\\n' | sort; stat -c %h file; find . -type f -exec sha256sum {{}} + | sort
 python3 -c 'import os; print(os.getxattr("file", "user.note"))'; }} | cat -v
 """
@@ -68,12 +68,12 @@ python3 -c 'import os; print(os.getxattr("file", "user.note"))'; }} | cat -v
 
 @dataclass
 class Sites:
-    """The lab."""
+    """A lab with a share at two sites."""
 
     stack: Stack
 
-    def run(self, *words):
-        done = cluster(*words, "-C", self.stack.folder, timeout=600)
+    def run(self, *args):
+        done = cluster(*args, "-C", self.stack.folder, timeout=600)
         assert done.code == 0, done
         return done
 
@@ -92,11 +92,11 @@ class Sites:
 
     def wait_for_copy(self):
         """Wait until the other site has all files that the active site has now."""
-        began = time.monotonic()
+        start = time.monotonic()
 
         def is_copied():
-            passed, delay = time.monotonic() - began, self.state()["delay_seconds"]
-            return delay is not None and delay < passed - 2
+            elapsed, delay = time.monotonic() - start, self.state()["delay_seconds"]
+            return delay is not None and delay < elapsed - 2
 
         return wait_for("the other site to have all current files", is_copied, 120, every=1)
 
@@ -107,12 +107,12 @@ class Sites:
 
 @pytest.fixture(scope="module")
 def sites(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sites]:
-    """A share that gets its second site while clients write. None of them may notice that."""
+    """Add a second site to a share while clients write, and check that no write fails."""
     folder = tmp_path_factory.mktemp("share-sites")
-    place(folder).mkdir(exist_ok=True, parents=True)
-    shutil.copy(EXAMPLE / "announce.sh", place(folder))
-    with stand(receiver, folder, ONE_SITE) as stack:
-        stack.on("east2", UNUSUAL_FILES)
+    lab_folder(folder).mkdir(exist_ok=True, parents=True)
+    shutil.copy(EXAMPLE / "announce.sh", lab_folder(folder))
+    with alerting_lab(receiver, folder, ONE_SITE) as stack:
+        stack.on("east2", CREATE_UNUSUAL_FILES)
         writers = Writers(stack)
         writers.start("east", ["east"])
         Sites(stack).up(TWO_SITES)
@@ -121,47 +121,52 @@ def sites(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Itera
         yield Sites(stack)
 
 
-def switch(sites, to, run):
+def switch(sites, target, run):
     """Switch under load, and return the longest time without a write."""
     writers = Writers(sites.stack)
-    writers.start(OTHER[to])
-    run("site", "switch", to)
-    writers.wait_for_more(to)
+    writers.start(OTHER_SITE[target])
+    run("site", "switch", target)
+    writers.wait_for_more(target)
     writers.stop(*CLIENTS)
-    before, after = writers.acknowledged(OTHER[to]), writers.acknowledged(to)
-    print(f"switch to {to}: {len(before) + len(after)} acknowledged, longest gap {writers.gap():.2f} s")
+    before, after = writers.acknowledged(OTHER_SITE[target]), writers.acknowledged(target)
+    print(f"switch to {target}: {len(before) + len(after)} acknowledged, longest gap {writers.gap():.2f} s")
     assert max(before.values()) < min(after.values())
     sites.wait_for_copy()
     assert all({*before, *after} <= writers.complete(site) for site in CLIENTS)
-    assert NAMES[to] in (sites.stack.folder / "active-uploads.txt").read_text().split()
+    assert NAMES[target] in (sites.stack.folder / "active-uploads.txt").read_text().split()
     return writers.gap()
 
 
-def disaster(sites, lost, run):
-    """Cut a site off, kill it while clients write to it, and promote the other. Return clients and time."""
+def lose_site(sites, lost, run):
+    """Cut a site off, kill it while clients write to it, and promote the other site.
+
+    Return the clients, and the seconds from the start of the promotion until the first write.
+    """
     writers = Writers(sites.stack)
     writers.start(lost)
     sites.wait_for_copy()
     sites.run("site", "cut", lost)
     writers.wait_for_more(lost, 10)
     sites.on_all(lost, sites.stack.lab.kill)
-    began = time.time()
-    shown = run("site", "promote", OTHER[lost], "--yes").err
-    writers.wait_for_more(OTHER[lost], 10)
-    writers.stop(OTHER[lost])
-    seconds = min(writers.acknowledged(OTHER[lost]).values()) - began
-    print(f"promotion of {OTHER[lost]}: first write after {seconds:.1f} s", *re.findall("missing: .*", shown))
+    start = time.time()
+    output = run("site", "promote", OTHER_SITE[lost], "--yes").err
+    writers.wait_for_more(OTHER_SITE[lost], 10)
+    writers.stop(OTHER_SITE[lost])
+    seconds = min(writers.acknowledged(OTHER_SITE[lost]).values()) - start
+    print(
+        f"promotion of {OTHER_SITE[lost]}: first write after {seconds:.1f} s", *re.findall("missing: .*", output)
+    )
     return writers, seconds
 
 
-def come_back(sites, lost, writers, run):
-    """Start the lost site. It must stay read-only, and save each acknowledged file that the active site lacks."""
-    active = OTHER[lost]
+def rejoin_site(sites, lost, writers, run):
+    """Start the lost site. Check that it stays read-only and saves the acknowledged files that the other lacks."""
+    active = OTHER_SITE[lost]
     sites.on_all(lost, sites.stack.lab.start)
-    mounted = f"mountpoint -q {MOUNT} && ls {MOUNT}/kinds"
+    check_mount = f"mountpoint -q {MOUNT} && ls {MOUNT}/kinds"
     wait_for(
         "the share to be mounted at the restarted site",
-        lambda: sites.stack.peek.run(CLIENTS[lost], ["sh", "-c", mounted]).stdout,
+        lambda: sites.stack.peek.run(CLIENTS[lost], ["sh", "-c", check_mount]).stdout,
         120,
         every=1,
     )
@@ -183,28 +188,28 @@ def come_back(sites, lost, writers, run):
 
 def test_the_second_site_has_the_same_files_and_refuses_writes(sites):
     sites.wait_for_copy()
-    assert sites.stack.on("west2", DESCRIPTION) == sites.stack.on("east2", DESCRIPTION)
+    assert sites.stack.on("west2", DESCRIBE_FILES) == sites.stack.on("east2", DESCRIBE_FILES)
     assert (sites.is_writable("east"), sites.is_writable("west")) == (True, False)
 
 
-def test_a_switch_and_back_loses_nothing_and_saves_nothing(sites):
-    assert max(switch(sites, to, sites.run) for to in ("west", "east")) <= GAP_SECONDS
+def test_switching_sites_and_back_loses_no_file_and_sets_none_aside(sites):
+    assert max(switch(sites, target, sites.run) for target in ("west", "east")) <= GAP_SECONDS
     assert sites.state()["saved"] == {}
 
 
 @pytest.mark.parametrize("cycle", range(5))
 def test_a_site_is_lost_and_comes_back_without_losing_a_file(sites, cycle):
-    chance = random.Random(f"{SEED} {cycle}")
-    victim = ("switch", "promote", "rejoin", "switch", "promote")[cycle]
+    rng = random.Random(f"{SEED} {cycle}")
+    interrupted = ("switch", "promote", "rejoin", "switch", "promote")[cycle]
 
-    def run(*words):
-        if words[1] == victim:
-            interrupt(chance.uniform(0.5, 15 if victim == "promote" else 4), *words, "-C", sites.stack.folder)
-        return sites.run(*words)
+    def run(*args):
+        if args[1] == interrupted:
+            interrupt(rng.uniform(0.5, 15 if interrupted == "promote" else 4), *args, "-C", sites.stack.folder)
+        return sites.run(*args)
 
     gap = switch(sites, "west", run)
-    writers, seconds = disaster(sites, "west", run)
-    come_back(sites, "west", writers, run)
+    writers, seconds = lose_site(sites, "west", run)
+    rejoin_site(sites, "west", writers, run)
     assert gap <= GAP_SECONDS
     assert seconds <= PROMOTION_SECONDS
 
@@ -212,10 +217,10 @@ def test_a_site_is_lost_and_comes_back_without_losing_a_file(sites, cycle):
 def test_copying_continues_when_its_receiver_or_its_source_dies(sites):
     writers = Writers(sites.stack)
     writers.start("east", ["east"])
-    for part, node in (("receiver", "west1"), ("source", "east1")):
-        wait_for(f"{node} as the {part}", lambda: sites.state()[part] == node, 60, every=1)  # noqa: B023
+    for role, node in (("receiver", "west1"), ("source", "east1")):
+        wait_for(f"{node} as the {role}", lambda: sites.state()[role] == node, 60, every=1)  # noqa: B023
         sites.stack.lab.kill(node)
-        print(f"{part} {node} killed: a new copy was complete after {sites.wait_for_copy():.1f} s")
+        print(f"{role} {node} killed: a new copy was complete after {sites.wait_for_copy():.1f} s")
         sites.stack.lab.start(node)
         wait_for(
             "west1 to be the receiver again",
@@ -231,7 +236,7 @@ def test_copying_continues_when_its_receiver_or_its_source_dies(sites):
 
 
 def test_a_switch_needs_only_a_majority_of_each_site(sites):
-    """The brick of east3 stays writable, because the services that would close it do not run."""
+    """The brick of east3 stays writable, because the services that would make it read-only are stopped."""
     sites.stack.on("east3", "systemctl stop cluster-share-lease cluster-sites")
     wait_for(
         "`site switch --dry-run` to report the stopped services of east3",
@@ -256,24 +261,24 @@ def test_a_site_that_is_cut_off_stops_by_itself_and_continues_afterwards(sites):
 
 
 def test_the_lease_ends_even_if_the_service_hangs(sites):
-    signal = "systemctl kill --kill-whom=main --signal={} cluster-sites"
-    sites.on_all("east", lambda node: sites.stack.on(node, signal.format("STOP")))
+    send_signal = "systemctl kill --kill-whom=main --signal={} cluster-sites"
+    sites.on_all("east", lambda node: sites.stack.on(node, send_signal.format("STOP")))
     wait_for("east to refuse writes", lambda: not sites.is_writable("east"), 13)
-    sites.on_all("east", lambda node: sites.stack.on(node, signal.format("CONT")))
+    sites.on_all("east", lambda node: sites.stack.on(node, send_signal.format("CONT")))
     wait_for("east to accept writes again", lambda: sites.is_writable("east"), 30)
 
 
 def test_a_second_up_changes_nothing_whichever_site_is_active(sites):
-    for to in ("west", "east"):
+    for target in ("west", "east"):
         sites.stack.settle(120)
-        sites.run("site", "switch", to)
+        sites.run("site", "switch", target)
         assert sites.up(None, "--full").json["changed"] == 0
-        assert sites.state()["writable"] == [NAMES[to]]
+        assert sites.state()["writable"] == [NAMES[target]]
 
 
 def test_an_active_site_that_has_lost_its_files_does_not_erase_the_other_one(sites):
     sites.wait_for_copy()
-    before = sites.stack.on("west2", DESCRIPTION)
+    before = sites.stack.on("west2", DESCRIBE_FILES)
     erase = (
         "systemctl stop glusterd; cd /var/lib/cluster-shares/uploads/brick; rm -rf ./* .cluster-site .glusterfs*; "
         """python3 -c 'import os; os.removexattr(".", "trusted.cluster-site")'"""
@@ -287,21 +292,21 @@ def test_an_active_site_that_has_lost_its_files_does_not_erase_the_other_one(sit
         every=1,
     )
     assert not sites.is_writable("east")
-    assert sites.stack.on("west2", DESCRIPTION) == before
+    assert sites.stack.on("west2", DESCRIBE_FILES) == before
     sites.run("site", "promote", "west", "--yes")
     sites.run("site", "rejoin", "east")
     sites.run("site", "switch", "east")
-    assert sites.stack.on("east2", DESCRIPTION) == before
+    assert sites.stack.on("east2", DESCRIBE_FILES) == before
 
 
 def test_a_lost_site_fires_alerts(sites, receiver):
     sites.up(TWO_SITES + MONITORING.replace("PORT", str(receiver.port)))
-    wanted = {("ShareSiteNotFollowing", "uploads"), ("ShareSiteLagging", "uploads")}
+    alerts = {("ShareSiteNotFollowing", "uploads"), ("ShareSiteLagging", "uploads")}
     sites.on_all("east", lambda node: sites.stack.on(node, "systemctl stop glusterd"))
-    receiver.waited(wanted, "firing", 120)
+    receiver.wait_for_status(alerts, "firing", 120)
     sites.on_all("east", lambda node: sites.stack.on(node, "systemctl start glusterd"))
     sites.wait_for_copy()
-    over(receiver, wanted)
+    wait_until_resolved(receiver, alerts)
 
 
 def test_the_second_site_can_be_removed_unless_it_is_active(sites):

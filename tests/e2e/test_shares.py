@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from .conftest import Stack
-from .support.alert_receiver import PATIENCE, Receiver, over, provoke, stand
+from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 
@@ -72,7 +72,7 @@ while not os.path.exists("/run/stop"):
 with open("/run/result", "w") as result:
     json.dump({"pause": longest, "lines": lines, "errors": errors[:3]}, result)
 """
-# Copies one small file after another to the share with NFS, and repeats failed ones. A copy ends with a sync.
+# Copies one small file after another to the share with NFS, and retries on failure. Each copy is synced.
 NFS_WRITER = """
 import json, os, subprocess, time
 longest, files, last = 0.0, 0, time.monotonic()
@@ -90,7 +90,7 @@ DIGEST = (
     "cd /var/lib/cluster-shares/SHARE/brick && find . -path ./.glusterfs -prune -o -type f -print0 | sort -z "
     "| xargs -0 sha256sum | sha256sum"
 )
-TABLE: list[tuple[str, ...]] = []
+RESULTS: list[tuple[str, ...]] = []
 
 
 @dataclass
@@ -99,67 +99,69 @@ class Share:
 
     stack: Stack
     name: str = "uploads"
-    unhealed: int = 0  # files that the status reported during the last fault
+    unhealed: int = 0  # number of unhealed files that the status reported during the last fault
 
     def state(self) -> dict[str, Any]:
         """Return the share's part of `cluster status`."""
-        found: dict[str, Any] = self.stack.status()["shares"][self.name]
-        return found
+        state: dict[str, Any] = self.stack.status()["shares"][self.name]
+        return state
 
-    def healed(self) -> bool:
-        """Return whether all copies run, and lack nothing."""
+    def is_healed(self) -> bool:
+        """Return whether all copies are running and no file needs healing."""
         row = self.state()
         return all(row["copies"].values()) and row["unhealed"] == 0
 
-    def write(self, node: str, program: str) -> None:
+    def start_writer(self, node: str, program: str) -> None:
         """Start a program that writes until the file `stop` exists."""
         start = f"systemd-run -q --unit=writer python3 -c {shlex.quote(program)}"
         self.stack.on(node, f"rm -f /run/stop /run/result; {start}; sleep 2")
 
     def written(self, node: str) -> dict[str, Any]:
-        """Stop the program that `write` started, and return its result."""
+        """Stop the writing program, and return its result."""
         self.stack.on(node, "touch /run/stop")
         wait_for(
             "the writing program to stop and save its result",
             lambda: "pause" in self.stack.on(node, "cat /run/result 2>/dev/null; true"),
             30,
         )
-        found: dict[str, Any] = json.loads(self.stack.on(node, "cat /run/result"))
-        return found
+        stats: dict[str, Any] = json.loads(self.stack.on(node, "cat /run/result"))
+        return stats
 
     def nfs_server(self) -> str:
-        """Return the node to which the load balancers connect clients of NFS."""
-        question = "for _ in $(seq 50); do ss -Hnt state established 'sport = :2049'; sleep 0.02; done | wc -l"
-        number = {node: int(self.stack.on(node, question)) for node in ("fs1", "fs2", "fs3")}
-        print(f"connections of NFS: {number}")
-        return max(number, key=lambda node: number[node])
+        """Return the node to which the load balancers connect NFS clients."""
+        command = "for _ in $(seq 50); do ss -Hnt state established 'sport = :2049'; sleep 0.02; done | wc -l"
+        counts = {node: int(self.stack.on(node, command)) for node in ("fs1", "fs2", "fs3")}
+        print(f"connections of NFS: {counts}")
+        return max(counts, key=lambda node: counts[node])
 
-    def under(self, what: str, fault: Callable[[], object], repair: Callable[[], object]) -> None:
+    def run_fault(self, label: str, fault: Callable[[], object], repair: Callable[[], object]) -> None:
         """Cause a fault while fs1 writes, change many files, repair the fault, and compare the copies."""
-        wait_for("all copies of the share to be in sync", self.healed, HEAL_SECONDS, every=1)
-        self.write("fs1", WRITER.replace("SHARE", self.name))
+        wait_for("all copies of the share to be in sync", self.is_healed, HEAL_SECONDS, every=1)
+        self.start_writer("fs1", WRITER.replace("SHARE", self.name))
         fault()
-        many = f"/srv/{self.name}/many"
-        self.stack.on("fs1", f"mkdir -p {many}; for i in $(seq {FILES}); do echo {what} $i > {many}/$i; done", 600)
+        folder = f"/srv/{self.name}/many"
+        self.stack.on(
+            "fs1", f"mkdir -p {folder}; for i in $(seq {FILES}); do echo {label} $i > {folder}/$i; done", 600
+        )
         self.unhealed = self.state()["unhealed"]
         repair()
-        healed = wait_for("the files to heal", self.healed, HEAL_SECONDS, every=1)
-        found = self.written("fs1")
+        heal_time = wait_for("the files to heal", self.is_healed, HEAL_SECONDS, every=1)
+        stats = self.written("fs1")
         lines = int(self.stack.on("fs2", f"wc -l < /srv/{self.name}/writes/log"))
-        wait_for("the last writes to reach all copies of the share", self.healed, HEAL_SECONDS, every=1)
+        wait_for("the last writes to reach all copies of the share", self.is_healed, HEAL_SECONDS, every=1)
         nodes = self.stack.workspace.topology.shares[self.name].nodes
         equal = len({self.stack.on(node, DIGEST.replace("SHARE", self.name)) for node in nodes}) == 1
-        synced = f"{lines} of {found['lines']}"
-        row = (what, f"{found['pause']:.1f}", str(len(found["errors"])), synced, f"{healed:.0f}")
-        TABLE.append((*row, "yes" if equal else "NO"))
-        print("  ".join(TABLE[-1]))
-        assert not found["errors"], found
-        assert lines == found["lines"]
+        synced = f"{lines} of {stats['lines']}"
+        row = (label, f"{stats['pause']:.1f}", str(len(stats["errors"])), synced, f"{heal_time:.0f}")
+        RESULTS.append((*row, "yes" if equal else "NO"))
+        print("  ".join(RESULTS[-1]))
+        assert not stats["errors"], stats
+        assert lines == stats["lines"]
         assert equal
-        assert found["pause"] < PAUSE_SECONDS
-        self.changes_nothing()
+        assert stats["pause"] < PAUSE_SECONDS
+        self.check_up_changes_nothing()
 
-    def changes_nothing(self) -> None:
+    def check_up_changes_nothing(self) -> None:
         """Check that another run, which applies the roles again, changes nothing."""
         done = cluster("up", self.stack.folder, "--full", "--only", "shares", "--no-verify", "-o", "json")
         assert (done.code, done.json["changed"]) == (0, 0), done
@@ -167,14 +169,14 @@ class Share:
 
 @pytest.fixture(scope="module")
 def share(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Share]:
-    with stand(receiver, tmp_path_factory.mktemp("shares"), TOPOLOGY) as stack:
+    with alerting_lab(receiver, tmp_path_factory.mktemp("shares"), TOPOLOGY) as stack:
         yield Share(stack)
         print_table()
 
 
 def print_table() -> None:
     """Print all results."""
-    rows = [("fault", "longest pause, s", "errors", "synced writes", "healed after, s", "copies equal"), *TABLE]
+    rows = [("fault", "longest pause, s", "errors", "synced writes", "healed after, s", "copies equal"), *RESULTS]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     for row in rows:
         print("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)))
@@ -187,16 +189,16 @@ def up(share: Share) -> None:
 
 
 def test_a_killed_node_heals_by_itself(share: Share) -> None:
-    share.under("power loss", lambda: share.stack.lab.kill("fs3"), lambda: share.stack.lab.start("fs3"))
+    share.run_fault("power loss", lambda: share.stack.lab.kill("fs3"), lambda: share.stack.lab.start("fs3"))
     assert share.unhealed >= FILES
 
 
 def test_one_copy_continues_with_the_arbiter(share: Share) -> None:
     thumbs, lab = Share(share.stack, "thumbs"), share.stack.lab
-    thumbs.under("power loss, with an arbiter", lambda: lab.kill("fs3"), lambda: lab.start("fs3"))
+    thumbs.run_fault("power loss, with an arbiter", lambda: lab.kill("fs3"), lambda: lab.start("fs3"))
 
 
-def test_a_node_cannot_use_the_share_of_others(share: Share) -> None:
+def test_a_node_cannot_read_a_share_that_it_does_not_mount(share: Share) -> None:
     """The node `client` mounts another share, so it has a valid certificate and passes the firewall."""
     server = share.stack.workspace.inventory.host("fs1").address
     attempt = (
@@ -208,14 +210,14 @@ def test_a_node_cannot_use_the_share_of_others(share: Share) -> None:
 
 
 def test_a_disconnected_node_heals_by_itself(share: Share) -> None:
-    link = share.stack.lab.link
-    share.under("network link cut", lambda: link("fs3", up=False), lambda: link("fs3", up=True))
+    link = share.stack.lab.set_link
+    share.run_fault("network link cut", lambda: link("fs3", up=False), lambda: link("fs3", up=True))
 
 
-def test_a_lost_node_is_refilled_by_the_next_up(share: Share) -> None:
-    state = "glusterd/glusterd.info glusterd/peers glusterd/vols cluster-shares/*"
-    lost = f"systemctl stop glusterd; cd /var/lib; rm -rf {state}"
-    share.under("disk lost, then up", lambda: share.stack.on("fs3", lost), lambda: up(share))
+def test_the_next_up_rebuilds_a_node_that_lost_its_disk(share: Share) -> None:
+    paths = "glusterd/glusterd.info glusterd/peers glusterd/vols cluster-shares/*"
+    wipe = f"systemctl stop glusterd; cd /var/lib; rm -rf {paths}"
+    share.run_fault("disk lost, then up", lambda: share.stack.on("fs3", wipe), lambda: up(share))
 
 
 @pytest.mark.parametrize("nodes", [("fs1", "fs2", "client"), ("fs1", "fs2", "fs3")], ids=["away", "back"])
@@ -230,41 +232,43 @@ def test_a_copy_moves_to_another_node(share: Share, nodes: tuple[str, ...]) -> N
         up(share)
         assert tuple(share.state()["copies"]) == nodes
 
-    share.under(f"copy moved to {nodes[-1]}", move, lambda: None)
+    share.run_fault(f"copy moved to {nodes[-1]}", move, lambda: None)
 
 
 def test_a_backup_has_all_files(share: Share, tmp_path: Path) -> None:
     share.stack.on("fs2", "mkdir -p /srv/uploads/kept && echo before > /srv/uploads/kept/file")
-    for words in (("backup", "run", "uploads"), ("restore", "uploads", "--into", str(tmp_path / "uploads"))):
-        done = cluster(*words, "-C", share.stack.folder, "-o", "json", timeout=600)
+    for args in (("backup", "run", "uploads"), ("restore", "uploads", "--into", str(tmp_path / "uploads"))):
+        done = cluster(*args, "-C", share.stack.folder, "-o", "json", timeout=600)
         assert done.code == 0, done
-    [found] = (tmp_path / "uploads").rglob("kept/file")
-    assert found.read_text() == "before\n"
+    [restored] = (tmp_path / "uploads").rglob("kept/file")
+    assert restored.read_text() == "before\n"
 
 
-def test_clients_of_nfs_continue_with_another_server(share: Share) -> None:
+def test_nfs_clients_continue_with_another_server(share: Share) -> None:
     """The node with the active NFS server loses power. It might also hold the virtual IP."""
-    wait_for("all copies of the share to be in sync", share.healed, HEAL_SECONDS, every=1)
+    wait_for("all copies of the share to be in sync", share.is_healed, HEAL_SECONDS, every=1)
     share.stack.on("fs1", "rm -rf /srv/uploads/public; mkdir /srv/uploads/public; chmod 777 /srv/uploads/public")
-    share.write("client", NFS_WRITER)
+    share.start_writer("client", NFS_WRITER)
     server = share.nfs_server()
     share.stack.lab.kill(server)
     time.sleep(NFS_PAUSE_SECONDS)
-    found = share.written("client")
+    stats = share.written("client")
     share.stack.lab.start(server)
-    wait_for("all copies of the share to be in sync", share.healed, HEAL_SECONDS, every=1)
-    read = "cd /srv/uploads/public && for i in $(seq 0 {}); do [ $(cat $i) = $i ] || echo $i; done".format(
-        found["files"] - 1
+    wait_for("all copies of the share to be in sync", share.is_healed, HEAL_SECONDS, every=1)
+    list_bad_files = (
+        "cd /srv/uploads/public && for i in $(seq 0 {}); do [ $(cat $i) = $i ] || echo $i; done".format(
+            stats["files"] - 1
+        )
     )
-    lost = share.stack.on("fs2", read).split()
-    kept = f"{found['files'] - len(lost)} of {found['files']}"
-    TABLE.append(("power loss of the NFS server", f"{found['pause']:.1f}", "0", kept, "", ""))
+    lost = share.stack.on("fs2", list_bad_files).split()
+    kept = f"{stats['files'] - len(lost)} of {stats['files']}"
+    RESULTS.append(("power loss of the NFS server", f"{stats['pause']:.1f}", "0", kept, "", ""))
     assert not lost
-    assert found["pause"] < NFS_PAUSE_SECONDS
-    started = "systemctl show --value -p ActiveEnterTimestampMonotonic srv-uploads.mount nginx"
-    mounted, serving = map(int, share.stack.on(server, started).split())
+    assert stats["pause"] < NFS_PAUSE_SECONDS
+    show_start_times = "systemctl show --value -p ActiveEnterTimestampMonotonic srv-uploads.mount nginx"
+    mounted, serving = map(int, share.stack.on(server, show_start_times).split())
     assert 0 < mounted < serving
-    share.changes_nothing()
+    share.check_up_changes_nothing()
 
 
 def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:
@@ -278,9 +282,9 @@ def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:
         "fs2": "systemctl stop cluster-share-mounts srv-uploads.mount; mkdir -p /srv/uploads; "
         "touch /srv/uploads/obstacle; systemctl start cluster-share-mounts",
     }
-    wanted = {("ShareCopyDown", "fs3"), ("ShareNotHealed", "fs1"), ("ShareNotMounted", "fs2")}
-    provoke(share.stack, receiver, faults, wanted, 2 * PATIENCE)
+    alerts = {("ShareCopyDown", "fs3"), ("ShareNotHealed", "fs1"), ("ShareNotMounted", "fs2")}
+    trigger_alerts(share.stack, receiver, faults, alerts, 2 * ALERT_TIMEOUT)
     share.stack.on("fs3", "systemctl start glusterd")
     share.stack.on("fs2", "rm /srv/uploads/obstacle")
-    wait_for("all copies of the share to be in sync", share.healed, HEAL_SECONDS, every=1)
-    over(receiver, wanted)
+    wait_for("all copies of the share to be in sync", share.is_healed, HEAL_SECONDS, every=1)
+    wait_until_resolved(receiver, alerts)

@@ -17,13 +17,13 @@ import pytest
 
 from cluster_node.drill.verdict import OK, UNKNOWN
 
-from .conftest import place, running
+from .conftest import lab_folder, running_lab
 from .support import following_cost
 from .support.command import CLUSTER, cluster, wait_for
 from .support.data_tier import DRILL, SEED, only_in_drills
-from .support.lean import lean, with_slow_vrrp
+from .support.lean import with_slow_vrrp, without_hardening
 from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
-from .support.two_sites import NAMES, OTHER, ROWS, TwoSites
+from .support.two_sites import DATABASE_NAMES, OTHER_SITE, ROWS, TwoSites
 
 # `make test` runs two labs at a time, so its limits only detect a hang. `make drill` has the real limits.
 GAP_SECONDS, PROMOTION_SECONDS = (5, 60) if DRILL else (30, 120)
@@ -32,10 +32,12 @@ CYCLES = 5 if DRILL else 1
 
 @pytest.fixture(scope="module", params=MODES if DRILL else ["small"])
 def sites(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoSites]:
-    folder = place(tmp_path_factory.mktemp(f"sites-{request.param}"))
+    folder = lab_folder(tmp_path_factory.mktemp(f"sites-{request.param}"))
     folder.mkdir(exist_ok=True, parents=True)
     shutil.copy(EXAMPLE / "announce.sh", folder)
-    with running(folder, example_with(request.param) if DRILL else with_slow_vrrp(lean(SMALL))) as stack:
+    with running_lab(
+        folder, example_with(request.param) if DRILL else with_slow_vrrp(without_hardening(SMALL))
+    ) as stack:
         yield TwoSites(stack, tmp_path_factory.mktemp("ledgers"))
 
 
@@ -46,39 +48,45 @@ def east_is_active(sites):
         sites.run("site", "switch", "east")
 
 
-def switch(sites, to, run):
-    """Switch under load, with clients at the site that hands over."""
-    with sites.ledger(OTHER[to]) as ledger:
-        run("site", "switch", to)
+def switch(sites, target, run):
+    """Switch sites while clients write at the old active site. Return the longest time without a write."""
+    with sites.ledger(OTHER_SITE[target]) as ledger:
+        run("site", "switch", target)
         ledger.wait_for(ROWS, 60)
-    found = sites.verdict(ledger)
-    print(f"switch to {to}: {found.acknowledged} acknowledged, longest gap {found.gap:.2f} s, {found.summary}")
-    assert found.good, found.summary
-    assert (sites.is_writable(to), sites.is_writable(OTHER[to])) == (True, False)
-    assert f"A {sites.addresses[to]}" in (sites.stack.folder / "dns-update-main.txt").read_text()
-    return found.gap
+    verdict = sites.verdict(ledger)
+    print(
+        f"switch to {target}: {verdict.acknowledged} acknowledged, "
+        f"longest gap {verdict.gap:.2f} s, {verdict.summary}"
+    )
+    assert verdict.good, verdict.summary
+    assert (sites.is_writable(target), sites.is_writable(OTHER_SITE[target])) == (True, False)
+    assert f"A {sites.addresses[target]}" in (sites.stack.folder / "dns-update-main.txt").read_text()
+    return verdict.gap
 
 
-def disaster(sites, lost, run):
-    """Cut a site off, kill it while clients write to it, and promote the other. Return the ledger and the time."""
+def lose_site(sites, lost, run):
+    """Cut a site off, kill it while clients write to it, and promote the other site.
+
+    Return the ledger of writes, and the seconds from the start of the promotion until the first write.
+    """
     with sites.ledger(lost) as ledger:
         sites.run("site", "cut", lost)
         ledger.wait_for(20, 30)
         sites.kill(lost)
-    began = time.monotonic()
-    shown = run("site", "promote", OTHER[lost], "--yes").err
-    seconds = sites.seconds_until_writes(OTHER[lost], began)
-    print(f"promotion of {OTHER[lost]}: first write after {seconds:.1f} s")
-    print(*(line for line in shown.splitlines() if line.startswith("missing")))
+    start = time.monotonic()
+    output = run("site", "promote", OTHER_SITE[lost], "--yes").err
+    seconds = sites.seconds_until_writes(OTHER_SITE[lost], start)
+    print(f"promotion of {OTHER_SITE[lost]}: first write after {seconds:.1f} s")
+    print(*(line for line in output.splitlines() if line.startswith("missing")))
     return ledger, seconds
 
 
-def come_back(sites, lost, ledger, run):
+def rejoin_site(sites, lost, ledger, run):
     """Start the lost site. Check that `rejoin` saves exactly the missing writes, and that they can be replayed."""
-    active, records = OTHER[lost], ledger.records()
+    active, records = OTHER_SITE[lost], ledger.records()
     present = {row.number for rows in sites.rows(ledger.table, active).values() for row in rows}
-    missing = {each.number for each in records if each.kind == OK} - present
-    assert missing, "the cut must leave writes behind"
+    missing = {record.number for record in records if record.kind == OK} - present
+    assert missing, "the active site has every acknowledged write, so the cut left no writes to save"
     sites.start(lost)
     sites.wait_for_reports(lost)
     assert not sites.is_writable(lost)
@@ -87,26 +95,32 @@ def come_back(sites, lost, ledger, run):
     text, listed = sites.saved_rows(lost, ledger.table)
     print(f"return of {lost}: {len(missing)} acknowledged rows were missing, {len(listed)} rows are listed")
     assert len(listed) == len(set(listed))
-    assert missing <= set(listed) <= missing | {each.number for each in records if each.kind == UNKNOWN} - present
-    words = [CLUSTER, "db", "shell", NAMES[active], "-C", sites.stack.folder]
-    subprocess.run(words, input=text, text=True, check=True)
-    found = sites.verdict(ledger)
-    assert found.good, found.summary
+    assert (
+        missing
+        <= set(listed)
+        <= missing | {record.number for record in records if record.kind == UNKNOWN} - present
+    )
+    args = [CLUSTER, "db", "shell", DATABASE_NAMES[active], "-C", sites.stack.folder]
+    subprocess.run(args, input=text, text=True, check=True)
+    verdict = sites.verdict(ledger)
+    assert verdict.good, verdict.summary
 
 
 @pytest.mark.parametrize("cycle", range(CYCLES))
 def test_a_site_is_lost_and_comes_back_without_losing_a_write(sites, cycle):
-    chance = random.Random(f"{SEED} {cycle}")
-    victim = ("rejoin", "switch", "promote", "rejoin", "rejoin")[cycle] if DRILL else ""
-    longest = {"switch": 6, "promote": 20, "rejoin": 60}
+    rng = random.Random(f"{SEED} {cycle}")
+    interrupted = ("rejoin", "switch", "promote", "rejoin", "rejoin")[cycle] if DRILL else ""
+    max_delay = {"switch": 6, "promote": 20, "rejoin": 60}
 
-    def run(*words):
-        return sites.interrupted(chance, longest[victim], *words) if words[1] == victim else sites.run(*words)
+    def run(*args):
+        return (
+            sites.interrupted(rng, max_delay[interrupted], *args) if args[1] == interrupted else sites.run(*args)
+        )
 
     gaps = [switch(sites, "west", run)] if DRILL else []
     lost = "west" if DRILL else "east"
-    ledger, seconds = disaster(sites, lost, run)
-    come_back(sites, lost, ledger, run)
+    ledger, seconds = lose_site(sites, lost, run)
+    rejoin_site(sites, lost, ledger, run)
     if not DRILL:
         gaps.append(switch(sites, "east", run))
     assert max(gaps) <= GAP_SECONDS
@@ -114,36 +128,36 @@ def test_a_site_is_lost_and_comes_back_without_losing_a_write(sites, cycle):
 
 
 @only_in_drills
-def test_a_switch_and_back_loses_nothing(sites):
-    assert max(switch(sites, to, sites.run) for to in ("west", "east")) <= GAP_SECONDS
+def test_switching_sites_and_back_loses_no_write(sites):
+    assert max(switch(sites, target, sites.run) for target in ("west", "east")) <= GAP_SECONDS
 
 
 @only_in_drills
 def test_replication_continues_when_its_receiver_or_its_source_dies(sites):
     with sites.ledger("east") as ledger:
-        for part in ("receiver", "source"):
-            node = sites.state()[part]
+        for role in ("receiver", "source"):
+            node = sites.state()[role]
             sites.stack.lab.kill(node)
-            if part == "receiver" and sites.mode == "replication":
+            if role == "receiver" and sites.mode == "replication":
                 sites.run("failover", "main-west", "--yes")
-            seconds = wait_for(f"another {part}", lambda: sites.state()[part] not in (None, node), 90, every=1)  # noqa: B023
-            print(f"{part} {node} killed: replication continued within {seconds:.1f} s")
+            seconds = wait_for(f"another {role}", lambda: sites.state()[role] not in (None, node), 90, every=1)  # noqa: B023
+            print(f"{role} {node} killed: replication continued within {seconds:.1f} s")
             ledger.wait_for(ROWS, 60)
             sites.stack.lab.start(node)
-            if part == "receiver" and sites.mode == "replication":
+            if role == "receiver" and sites.mode == "replication":
                 sites.wait_for_reports("west")
                 sites.run("rejoin", node, "--yes")
             sites.stack.settle(240)
-    found = sites.verdict(ledger)
-    assert found.good, found.summary
-    for to in ("west", "east"):  # a node that has crashed must still give its site's writes the same GTIDs
-        switch(sites, to, sites.run)
+    verdict = sites.verdict(ledger)
+    assert verdict.good, verdict.summary
+    for target in ("west", "east"):  # a node that has crashed must still give its site's writes the same GTIDs
+        switch(sites, target, sites.run)
 
 
 @only_in_drills
 def test_a_new_table_arrives_although_a_backup_pauses_the_receiver(sites):
     if sites.mode != "galera":
-        pytest.skip("only Galera refuses a change of a table during a backup")
+        pytest.skip("only Galera refuses schema changes during a backup")
     pause = "BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; DO SLEEP(10); BACKUP STAGE END"
     with ThreadPoolExecutor(1) as pool:
         pool.submit(sites.sql, sites.state()["receiver"], pause)
@@ -152,23 +166,23 @@ def test_a_new_table_arrives_although_a_backup_pauses_the_receiver(sites):
             wait_for("replication to stop", lambda: sites.state()["receiver"] is None, 10, every=0.5)
             assert not sites.state()["needs_copy"]
             sites.run("site", "switch", "west")
-    found = sites.verdict(ledger)
-    assert found.good, found.summary
+    verdict = sites.verdict(ledger)
+    assert verdict.good, verdict.summary
 
 
 @only_in_drills
 def test_each_site_can_move_its_primary(sites):
     with sites.ledger("east") as ledger:
-        for name in NAMES.values() if sites.mode != "galera" else ["main"]:
+        for name in DATABASE_NAMES.values() if sites.mode != "galera" else ["main"]:
             sites.run("switchover", name)
             ledger.wait_for(ROWS, 60)
-    found = sites.verdict(ledger)
-    print(f"switchover at each site: longest gap {found.gap:.2f} s, {found.summary}")
-    assert found.good, found.summary
+    verdict = sites.verdict(ledger)
+    print(f"switchover at each site: longest gap {verdict.gap:.2f} s, {verdict.summary}")
+    assert verdict.good, verdict.summary
 
 
 @only_in_drills
-def test_the_other_site_keeps_following_when_the_primary_dies(sites):
+def test_the_other_site_keeps_replicating_when_the_primary_dies(sites):
     with sites.ledger("east") as ledger:
         node = sites.stack.status()["databases"]["main"]["primary"]
         sites.stack.lab.kill(node)
@@ -179,9 +193,9 @@ def test_the_other_site_keeps_following_when_the_primary_dies(sites):
         if sites.mode == "replication":
             sites.wait_for_reports("east")
             sites.run("rejoin", node, "--yes")
-    found = sites.verdict(ledger)
-    print(f"primary {node} killed: longest gap {found.gap:.2f} s, {found.summary}")
-    assert found.good, found.summary
+    verdict = sites.verdict(ledger)
+    print(f"primary {node} killed: longest gap {verdict.gap:.2f} s, {verdict.summary}")
+    assert verdict.good, verdict.summary
 
 
 @only_in_drills
@@ -193,8 +207,8 @@ def test_a_site_that_is_cut_off_stops_by_itself_and_continues_afterwards(sites):
         assert not sites.is_writable("west")
         sites.run("site", "reconnect")
         ledger.wait_for(ROWS, 60)
-    found = sites.verdict(ledger)
-    assert found.good, found.summary
+    verdict = sites.verdict(ledger)
+    assert verdict.good, verdict.summary
 
 
 @only_in_drills
@@ -204,41 +218,41 @@ def test_the_active_site_continues_if_either_the_other_site_or_the_witness_is_cu
         sites.run("site", "cut", lost)
         ledger.run(15)
         sites.run("site", "reconnect")
-    found = sites.verdict(ledger)
-    assert found.good, found.summary
-    assert found.gap <= GAP_SECONDS
+    verdict = sites.verdict(ledger)
+    assert verdict.good, verdict.summary
+    assert verdict.gap <= GAP_SECONDS
 
 
 @only_in_drills
 def test_a_second_up_changes_nothing_whichever_site_is_active(sites):
-    for to in ("west", "east"):
-        sites.run("site", "switch", to)
+    for target in ("west", "east"):
+        sites.run("site", "switch", target)
         done = cluster("up", sites.stack.folder, "-o", "json", timeout=900)
         assert (done.code, done.json["changed"]) == (0, 0), done
-        assert sites.state()["writable"] == [NAMES[to]]
+        assert sites.state()["writable"] == [DATABASE_NAMES[target]]
 
 
 @only_in_drills
 def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
-    with sites.ledger("east") as kept:
-        for name in NAMES.values():
+    with sites.ledger("east") as earlier:
+        for name in DATABASE_NAMES.values():
             sites.run("backup", "run", name)
-    for name in NAMES.values():
+    for name in DATABASE_NAMES.values():
         sites.run("backup", "verify", name)
-    moment = datetime.now(UTC).isoformat(timespec="seconds")
+    timestamp = datetime.now(UTC).isoformat(timespec="seconds")
     time.sleep(2)
     with sites.ledger("east") as later:
         later.run(15)  # the backup node fetches binary logs every 10 s
-    sites.run("restore", "main", "--to", "cluster", "--at", moment, "--yes")
+    sites.run("restore", "main", "--to", "cluster", "--at", timestamp, "--yes")
     wait_for("west to notice the restore", lambda: sites.state()["needs_copy"], 30, every=1)
     sites.run("site", "rejoin", "west", "--yes")
     sites.run("restore", "main", "--delete-previous", "--yes")
-    found = sites.verdict(kept)
-    assert found.good, found.summary
-    assert not any(sites.rows(later.table, *NAMES).values())
+    verdict = sites.verdict(earlier)
+    assert verdict.good, verdict.summary
+    assert not any(sites.rows(later.table, *DATABASE_NAMES).values())
 
 
 @only_in_drills
-def test_following_costs_the_active_site_little(sites):
-    """Keep this test last, because the following site needs minutes to apply its writes."""
+def test_replication_barely_slows_the_active_site(sites):
+    """Keep this test last, because the second site needs minutes to apply the test's writes."""
     assert following_cost.compare(sites)["equal_shares"] >= 0.95

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from .conftest import Stack, running
+from .conftest import Stack, running_lab
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 
@@ -45,7 +45,7 @@ databases:
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 """
 MEMBERS = {"main": ("g1", "g2"), "orders": ("rep1", "rep2")}
-FOLLOWS_SECONDS = 90  # a source that did not answer is not used for a minute
+REPLICATION_TIMEOUT = 90  # seconds; the standby avoids an unresponsive source for a minute
 pytestmark = only_in_drills
 
 
@@ -60,55 +60,58 @@ class Shop:
         socket = f"--socket=/run/mysqld/{database}.sock" if database else ""
         return self.stack.on(node, f'mariadb --no-defaults --skip-ssl {socket} -BNe "{text}"').strip()
 
-    def beside(self, database: str) -> dict:  # type: ignore[type-arg]
+    def standby_state(self, database: str) -> dict:  # type: ignore[type-arg]
         """Return the state of a database on the standby."""
-        found: dict = json.loads(self.stack.on(STANDBY, "python3 -IB /usr/local/lib/cluster/standby look"))  # type: ignore[type-arg]
-        shown: dict = found[database]  # type: ignore[type-arg]
-        return shown
+        output = self.stack.on(STANDBY, "python3 -IB /usr/local/lib/cluster/standby look")
+        states: dict = json.loads(output)  # type: ignore[type-arg]
+        state: dict = states[database]  # type: ignore[type-arg]
+        return state
 
     def follows(self, database: str, node: str) -> None:
         """Wait until the standby replicates from a node."""
 
-        def well() -> bool:
-            shown = self.beside(database)
-            return (shown.get("follows"), shown.get("io")) == (node, "Yes")
+        def is_following() -> bool:
+            state = self.standby_state(database)
+            return (state.get("follows"), state.get("io")) == (node, "Yes")
 
-        wait_for(f"the standby of {database} to follow {node}", well, FOLLOWS_SECONDS)
+        wait_for(f"the standby of {database} to follow {node}", is_following, REPLICATION_TIMEOUT)
 
-    def row(self, database: str) -> dict:  # type: ignore[type-arg]
-        found: dict = self.stack.status()["databases"][database]  # type: ignore[type-arg]
-        return found
+    def database_status(self, database: str) -> dict:  # type: ignore[type-arg]
+        status: dict = self.stack.status()["databases"][database]  # type: ignore[type-arg]
+        return status
 
-    def has(self, database: str, schema: str) -> bool:
-        """Return whether the standby shows a schema."""
+    def has_schema(self, database: str, schema: str) -> bool:
+        """Return whether a schema exists on the standby."""
         return schema in self.sql(STANDBY, "SHOW SCHEMAS", database).split()
 
-    def received(self, database: str, schema: str) -> bool:
+    def has_received(self, database: str, schema: str) -> bool:
         """Return whether the relay log of the standby has a schema."""
-        place = f"/var/lib/cluster-standby/{database}/data/relay.0*"
-        return bool(self.stack.on(STANDBY, f"grep -ls {schema} {place} || true"))
+        pattern = f"/var/lib/cluster-standby/{database}/data/relay.0*"
+        return bool(self.stack.on(STANDBY, f"grep -ls {schema} {pattern} || true"))
 
-    def is_late(self, schema: str) -> None:
-        """Check that the standby of `orders` has received a schema and does not show it."""
+    def check_delayed(self, schema: str) -> None:
+        """Check that the standby of `orders` has received a schema, but has not applied it yet."""
         wait_for(
             f"the schema {schema} to reach the standby's relay log",
-            lambda: self.received("orders", schema),
-            FOLLOWS_SECONDS,
+            lambda: self.has_received("orders", schema),
+            REPLICATION_TIMEOUT,
         )
-        assert not self.has("orders", schema)
+        assert not self.has_schema("orders", schema)
 
-    def is_prompt(self, schema: str) -> None:
+    def wait_for_schema(self, schema: str) -> None:
         wait_for(
-            f"the schema {schema} to reach the standby of main", lambda: self.has("main", schema), FOLLOWS_SECONDS
+            f"the schema {schema} to reach the standby of main",
+            lambda: self.has_schema("main", schema),
+            REPLICATION_TIMEOUT,
         )
 
-    def run(self, *words: str) -> Done:
-        done = cluster(*words, "-C", self.stack.folder, timeout=600)
+    def run(self, *args: str) -> Done:
+        done = cluster(*args, "-C", self.stack.folder, timeout=600)
         assert done.code == 0, done
         return done
 
-    def refused(self, *words: str) -> str:
-        done = cluster(*words, "-C", self.stack.folder, timeout=120)
+    def refused(self, *args: str) -> str:
+        done = cluster(*args, "-C", self.stack.folder, timeout=120)
         assert done.code == 1, done
         return done.err
 
@@ -120,7 +123,7 @@ class Shop:
             print("\n".join(line for line in done.err.splitlines() if " changed" in line))
         return changed
 
-    def balanced(self, backend: str) -> set[str]:
+    def servers_up(self, backend: str) -> set[str]:
         """Return the servers of a backend that the load balancer reports as up."""
         statistics = self.stack.on(STANDBY, "echo 'show stat' | socat stdio /run/haproxy/admin.sock")
         rows = (line.split(",") for line in statistics.splitlines())
@@ -129,7 +132,7 @@ class Shop:
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
-    with running(tmp_path_factory.mktemp("standby"), TOPOLOGY) as stack:
+    with running_lab(tmp_path_factory.mktemp("standby"), TOPOLOGY) as stack:
         yield Shop(stack)
 
 
@@ -137,10 +140,10 @@ def test_one_node_is_the_standby_of_both_databases(shop: Shop) -> None:
     assert shop.up() == 0
     shop.sql("g1", "CREATE SCHEMA first")
     shop.sql("rep1", "CREATE SCHEMA first")
-    shop.is_prompt("first")
-    shop.is_late("first")
-    assert shop.beside("orders")["follows"] == "rep2"  # not the primary
-    assert shop.row("orders")["acknowledging"] == 1
+    shop.wait_for_schema("first")
+    shop.check_delayed("first")
+    assert shop.standby_state("orders")["follows"] == "rep2"  # not the primary
+    assert shop.database_status("orders")["acknowledging"] == 1
     shop.stack.settle(120)
     status = cluster("status", shop.stack.folder).out
     assert "late1 stands by (delayed by 1h)" in status
@@ -149,31 +152,31 @@ def test_one_node_is_the_standby_of_both_databases(shop: Shop) -> None:
 
 def test_the_delay_of_a_standby_survives_a_restart(shop: Shop) -> None:
     shop.stack.on(STANDBY, "systemctl restart mariadb@orders mariadb@main", 120)
-    shop.is_late("first")
+    shop.check_delayed("first")
     shop.stack.settle(120)
 
 
 def test_a_standby_changes_its_source_when_the_source_stops(shop: Shop) -> None:
     shop.follows("orders", "rep2")  # on a busy machine, it may have chosen the primary at its last restart
     for database, nodes in MEMBERS.items():
-        gone = shop.beside(database)["follows"]
-        other = next(node for node in nodes if node != gone)
-        shop.stack.on(gone, "systemctl stop mariadb", 120)
+        source = shop.standby_state(database)["follows"]
+        other = next(node for node in nodes if node != source)
+        shop.stack.on(source, "systemctl stop mariadb", 120)
         shop.follows(database, other)
         if database == "main":
             shop.sql(other, "CREATE SCHEMA second")
-            shop.is_prompt("second")
-        shop.stack.on(gone, "systemctl start mariadb", 120)
+            shop.wait_for_schema("second")
+        shop.stack.on(source, "systemctl start mariadb", 120)
     shop.follows("orders", "rep2")  # the standby prefers the replica again
     shop.stack.settle(120)
 
 
 def test_a_standby_follows_the_new_replica_after_a_switchover(shop: Shop) -> None:
     shop.run("switchover", "orders")
-    assert shop.row("orders")["primary"] == "rep2"
+    assert shop.database_status("orders")["primary"] == "rep2"
     shop.follows("orders", "rep1")
     shop.sql("rep2", "CREATE SCHEMA third")
-    shop.is_late("third")
+    shop.check_delayed("third")
     shop.run("switchover", "orders", "--to", "rep1")
     shop.stack.settle(120)
 
@@ -197,10 +200,10 @@ def test_the_standby_still_has_deleted_data(shop: Shop) -> None:
     shop.stack.on(STANDBY, "systemctl restart mariadb@orders", 120)
     wait_for(
         "the standby to receive binary logs after its restart",
-        lambda: shop.beside("orders").get("io") == "Yes",
+        lambda: shop.standby_state("orders").get("io") == "Yes",
         60,
     )
-    assert shop.beside("orders")["sql"] == "No"
+    assert shop.standby_state("orders")["sql"] == "No"
     dump = shop.stack.on(STANDBY, "mariadb-dump --socket=/run/mysqld/orders.sock stock items")
     load = "mariadb --no-defaults --skip-ssl stock"
     done = shop.stack.lab.exec("rep1", load.split(), stdin=dump)
@@ -212,11 +215,11 @@ def test_the_standby_still_has_deleted_data(shop: Shop) -> None:
 
 def test_a_standby_that_cannot_continue_gets_a_new_copy(shop: Shop) -> None:
     assert "already follows" in shop.refused("rejoin", STANDBY, "main")
-    row = "CREATE TABLE fourth.kept (n INT PRIMARY KEY, v INT); INSERT INTO fourth.kept VALUES (1, 1)"
-    shop.sql("g1", f"CREATE SCHEMA fourth; {row}")
-    shop.is_prompt("fourth")
-    there = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'fourth'"
-    wait_for("the new table to reach the standby", lambda: shop.sql(STANDBY, there, "main") == "1", 60)
+    create_table = "CREATE TABLE fourth.kept (n INT PRIMARY KEY, v INT); INSERT INTO fourth.kept VALUES (1, 1)"
+    shop.sql("g1", f"CREATE SCHEMA fourth; {create_table}")
+    shop.wait_for_schema("fourth")
+    count_tables = "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 'fourth'"
+    wait_for("the new table to reach the standby", lambda: shop.sql(STANDBY, count_tables, "main") == "1", 60)
     wait_for(
         "the new row to reach the standby",
         lambda: shop.sql(STANDBY, "SELECT COUNT(*) FROM fourth.kept", "main") == "1",
@@ -226,7 +229,7 @@ def test_a_standby_that_cannot_continue_gets_a_new_copy(shop: Shop) -> None:
     shop.sql("g1", "UPDATE fourth.kept SET v = 2")
     wait_for(
         "the status to report that the standby stopped replicating",
-        lambda: "does not follow" in " ".join(shop.stack.status()["problems"]),
+        lambda: "is not replicating" in " ".join(shop.stack.status()["problems"]),
         60,
     )
     shop.run("rejoin", STANDBY, "main", "--yes")
@@ -238,7 +241,7 @@ def test_a_standby_that_cannot_continue_gets_a_new_copy(shop: Shop) -> None:
 
 def test_a_working_node_is_not_replaced(shop: Shop) -> None:
     before = (shop.stack.folder / "topology.yml").read_text()
-    assert "rep1 takes the writes" in shop.refused("db", "replace", "rep1", "--yes")
+    assert "rep1 accepts writes" in shop.refused("db", "replace", "rep1", "--yes")
     shop.stack.on("rep2", "systemctl stop ssh; pkill sshd || true")
     assert "is running" in shop.refused("db", "replace", "rep2", "--yes")
     shop.stack.on("rep2", "systemctl start ssh")
@@ -246,27 +249,29 @@ def test_a_working_node_is_not_replaced(shop: Shop) -> None:
     assert (shop.stack.folder / "topology.yml").read_text() == before
 
 
-def test_a_spare_takes_the_place_of_a_dead_node(shop: Shop) -> None:
+def test_a_spare_replaces_a_dead_node(shop: Shop) -> None:
     shop.stack.lab.kill("rep2")
     done = shop.run("db", "replace", "rep2", "--yes")
     assert "+    nodes: [rep1, free1]" in done.err
     shop.up()  # this also starts the dead node of the lab
     shop.stack.settle(120)
-    assert set(shop.row("orders")["replicas"]) == {"free1"}
+    assert set(shop.database_status("orders")["replicas"]) == {"free1"}
     assert shop.sql("free1", "SELECT COUNT(*) FROM stock.items") == "3"
-    wait_for("the load balancer to list free1 in orders-read", lambda: "free1" in shop.balanced("orders-read"), 30)
+    wait_for(
+        "the load balancer to list free1 in orders-read", lambda: "free1" in shop.servers_up("orders-read"), 30
+    )
     assert (
         shop.stack.on("rep2", "systemctl is-active mariadb cluster-doorbell || true").split() == ["inactive"] * 2
     )
-    assert shop.row("orders")["acknowledging"] == 1
+    assert shop.database_status("orders")["acknowledging"] == 1
     assert shop.up() == 0
     shop.follows("orders", "rep1")  # free1 has no binary logs from before its copy
 
 
 def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:
     shop.stack.on("rep2", "systemctl start mariadb || true", 120)
-    assert shop.row("orders")["acknowledging"] == 1  # the firewall blocks rep2
-    shop.stack.on("rep1", "nft delete table inet cluster")  # as without a firewall
+    assert shop.database_status("orders")["acknowledging"] == 1  # the firewall blocks rep2
+    shop.stack.on("rep1", "nft delete table inet cluster")  # simulate a cluster without a firewall
     wait_for(
         "the status to report a replica that is not a node of the database",
         lambda: "is not a node of the database" in " ".join(shop.stack.status()["problems"]),
@@ -283,7 +288,7 @@ def test_a_node_added_again_keeps_its_data(shop: Shop) -> None:
     shop.run("db", "replace", "free1", "--by", "rep2", "--yes")
     shop.up()
     shop.stack.settle(120)
-    assert set(shop.row("orders")["replicas"]) == {"rep2"}
+    assert set(shop.database_status("orders")["replicas"]) == {"rep2"}
     assert shop.stack.on("rep2", "ls -d /var/lib/mysql.before-* 2>/dev/null || true") == ""
     assert (shop.stack.folder / "topology.yml").read_text() == TOPOLOGY
 
@@ -292,11 +297,11 @@ def test_a_running_galera_node_is_replaced_by_a_spare(shop: Shop) -> None:
     shop.run("db", "replace", "g2", "--yes")
     shop.up()
     shop.stack.settle(120)
-    row = shop.row("main")
+    row = shop.database_status("main")
     assert set(row["nodes"]) == {"g1", "free1"}
     assert row["quorum"]["present"] == 3
     assert "fourth" not in shop.sql("free1", "SHOW SCHEMAS").split()
     assert "second" in shop.sql("free1", "SHOW SCHEMAS").split()
     shop.sql("free1", "CREATE SCHEMA fifth")
-    shop.is_prompt("fifth")
+    shop.wait_for_schema("fifth")
     assert shop.up() == 0

@@ -17,20 +17,20 @@ from cluster_cli.security.certificates.authority import (
     Authority,
     Scope,
     Terms,
-    new_issuing,
-    new_root,
-    private_text,
+    new_issuing_ca,
+    new_root_ca,
+    private_key_pem,
     sign,
 )
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import to_text
+from cluster_cli.services.certificates.reading import to_pem
 
-from .conftest import Stack, running
-from .support.client import Load, Secure
+from .conftest import Stack, running_lab
+from .support.client import Load, TlsSettings
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import DRILL
 from .support.faults import kill_server
-from .support.lean import lean
+from .support.lean import without_hardening
 
 LB1, LB2, WEB = "10.89.122.11", "10.89.122.12", "10.89.122.13"
 NAMES = {LB1: "www1.example.com", LB2: "www2.example.com"}
@@ -62,7 +62,7 @@ load_balancers:
 web:
   shop: {{nodes: [web1, web2]}}
 """
-FOLDER = "/etc/cluster/certificates"
+CERT_DIR = "/etc/cluster/certificates"
 RENEWALS, PAUSE = (4, 0.01) if DRILL else (1, 0.05)
 
 
@@ -71,34 +71,34 @@ def tls(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run haproxy and nginx load balancers with TLS, and web servers."""
     folder = tmp_path_factory.mktemp("tls")
     (folder / "acme-root.pem").write_text("none yet\n")
-    with running(folder, lean(TOPOLOGY), "--no-verify") as found:
-        yield found
+    with running_lab(folder, without_hardening(TOPOLOGY), "--no-verify") as stack:
+        yield stack
 
 
-def issuing(stack: Stack) -> Authority:
+def issuing_authority(stack: Stack) -> Authority:
     """Return the issuing authority of the cluster with its key."""
     paths = stack.workspace.paths
     return Authority.read(Secrets.open(paths.secrets, paths.name).get(TLS_ISSUING), TLS_ISSUING)
 
 
-def trusting(text: str) -> ssl.SSLContext:
-    """Return a TLS client that trusts only these certificates."""
+def context_trusting(text: str) -> ssl.SSLContext:
+    """Return a client TLS context that trusts only the certificates in `text`."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cadata=text)
     return context
 
 
 def client_context(stack: Stack) -> ssl.SSLContext:
-    """Return a TLS client that trusts only the root certificate of the cluster."""
-    return trusting(cluster("certs", "authority", "-C", stack.folder).out)
+    """Return a client TLS context that trusts only the root certificate of the cluster."""
+    return context_trusting(cluster("certs", "authority", "-C", stack.folder).out)
 
 
-def secure_shop(stack: Stack) -> Secure:
+def secure_shop(stack: Stack) -> TlsSettings:
     """Return the TLS settings for clients of the shop."""
-    return Secure(cluster("certs", "authority", "-C", stack.folder).out, "shop.example.com")
+    return TlsSettings(cluster("certs", "authority", "-C", stack.folder).out, "shop.example.com")
 
 
-def serial(context: ssl.SSLContext, address: str, port: int, name: str) -> str:
+def fetch_serial(context: ssl.SSLContext, address: str, port: int, name: str) -> str:
     """Return the serial number of the server's certificate. Raises an error if the client does not trust it."""
     with (
         socket.create_connection((address, port), timeout=5) as plain,
@@ -113,9 +113,9 @@ def up(stack: Stack) -> Done:
     return cluster("up", stack.folder, *stages, "--no-verify", "-o", "json")
 
 
-def plant(stack: Stack, node: str, name: str, chain: str, key: str = "") -> None:
+def install_certificate(stack: Stack, node: str, name: str, chain: str, key: str = "") -> None:
     """Replace a certificate by hand, and reload the load balancer."""
-    folder = f"{FOLDER}/{name}"
+    folder = f"{CERT_DIR}/{name}"
     texts = {"cert.pem": chain} | ({"key.pem": key} if key else {})
     for file, text in texts.items():
         stack.on(node, f"cat > {folder}/{file} <<'END'\n{text}END")
@@ -125,18 +125,18 @@ def plant(stack: Stack, node: str, name: str, chain: str, key: str = "") -> None
     stack.on(node, "systemctl reload haproxy 2>/dev/null || systemctl reload nginx")
 
 
-def made(authority: Authority, *, begins: datetime, days: int = 90) -> tuple[str, str]:
+def issue_certificate(authority: Authority, *, not_before: datetime, days: int = 90) -> tuple[str, str]:
     """Return a certificate for lb1 that `authority` has signed, and the certificate's key."""
-    key = private_text(ec.generate_private_key(ec.SECP256R1()))
+    key = private_key_pem(ec.generate_private_key(ec.SECP256R1()))
     names = frozenset({"lb1", "lb1.e2e-tls.internal", "shop.example.com"})
     terms = Terms(names, frozenset({LB1}), "server", timedelta(days=days))
-    return sign(authority, signing_request(key, sorted(names)).decode(), terms, begins), key
+    return sign(authority, signing_request(key, sorted(names)).decode(), terms, not_before), key
 
 
 def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
     """The certificates of haproxy and nginx are renewed by the same command."""
     context = client_context(tls)
-    before = {address: serial(context, address, 443, "shop.example.com") for address in (LB1, LB2)}
+    before = {address: fetch_serial(context, address, 443, "shop.example.com") for address in (LB1, LB2)}
     shop = secure_shop(tls)
     with Load(LB1, 2, PAUSE, tls=shop) as haproxy, Load(LB2, 2, PAUSE, tls=shop) as nginx:
         for _ in range(RENEWALS):
@@ -145,7 +145,7 @@ def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
         nginx.run(1.0)
     for load in (haproxy, nginx):
         print(f"renewed under load: {load.good.total()} answers, {len(load.bad)} failed {load.bad[:3]}")
-        assert serial(context, load.address, 443, "shop.example.com") != before[load.address]
+        assert fetch_serial(context, load.address, 443, "shop.example.com") != before[load.address]
         assert load.good.total() > 100
         assert not load.bad
 
@@ -161,8 +161,8 @@ def test_plain_http_is_redirected() -> None:
     for address in (LB1, LB2):
         connection = http.client.HTTPConnection(address, timeout=5)
         connection.request("GET", "/x?y=1", headers={"Host": "shop.example.com"})
-        answer = connection.getresponse()
-        assert (answer.status, answer.headers["Location"]) == (308, "https://shop.example.com/x?y=1")
+        response = connection.getresponse()
+        assert (response.status, response.headers["Location"]) == (308, "https://shop.example.com/x?y=1")
 
 
 def test_a_second_run_changes_nothing(tls: Stack) -> None:
@@ -171,13 +171,18 @@ def test_a_second_run_changes_nothing(tls: Stack) -> None:
 
 def test_expired_certificate_and_wrong_key_are_noticed_and_renewed(tls: Stack) -> None:
     """lb1 gets an expired certificate. On lb2, the key file is overwritten while nginx keeps running."""
-    plant(tls, "lb1", "edge-secure", *made(issuing(tls), begins=datetime.now(UTC) - timedelta(days=91)))
-    other = private_text(ec.generate_private_key(ec.SECP256R1()))
-    tls.on("lb2", f"cat > {FOLDER}/side-secure/key.pem <<'END'\n{other}END")
+    install_certificate(
+        tls,
+        "lb1",
+        "edge-secure",
+        *issue_certificate(issuing_authority(tls), not_before=datetime.now(UTC) - timedelta(days=91)),
+    )
+    wrong_key = private_key_pem(ec.generate_private_key(ec.SECP256R1()))
+    tls.on("lb2", f"cat > {CERT_DIR}/side-secure/key.pem <<'END'\n{wrong_key}END")
     context = client_context(tls)
     with pytest.raises(ssl.SSLCertVerificationError, match="expired"):
-        serial(context, LB1, 443, "shop.example.com")
-    assert serial(context, LB2, 443, "shop.example.com")
+        fetch_serial(context, LB1, 443, "shop.example.com")
+    assert fetch_serial(context, LB2, 443, "shop.example.com")
     problems = [row for row in tls.status()["problems"] if "edge-secure" in row]
     assert problems == [
         "lb1: certificate edge-secure: it has expired; next: cluster certs renew edge-secure --node lb1"
@@ -189,30 +194,33 @@ def test_expired_certificate_and_wrong_key_are_noticed_and_renewed(tls: Stack) -
     assert "it is for another key" in verified.err
     assert cluster("certs", "renew", "-C", tls.folder).code == 0
     for address in (LB1, LB2):
-        assert serial(context, address, 443, "shop.example.com")
-    assert other not in tls.on("lb2", f"cat {FOLDER}/side-secure/key.pem")
+        assert fetch_serial(context, address, 443, "shop.example.com")
+    assert wrong_key not in tls.on("lb2", f"cat {CERT_DIR}/side-secure/key.pem")
     assert tls.status()["healthy"]
 
 
 def test_certificate_of_another_authority_is_refused_and_replaced(tls: Stack) -> None:
     scope = Scope(frozenset({"lb1", "e2e-tls.internal", "shop.example.com"}), frozenset({"10.89.122.0/25"}))
     now = datetime.now(UTC)
-    plant(
-        tls, "lb1", "edge-secure", *made(new_issuing(new_root("e2e-tls", now), "e2e-tls", scope, now), begins=now)
+    install_certificate(
+        tls,
+        "lb1",
+        "edge-secure",
+        *issue_certificate(new_issuing_ca(new_root_ca("e2e-tls", now), "e2e-tls", scope, now), not_before=now),
     )
     context = client_context(tls)
     with pytest.raises(ssl.SSLCertVerificationError):
-        serial(context, LB1, 443, "shop.example.com")
+        fetch_serial(context, LB1, 443, "shop.example.com")
     verified = cluster("verify", tls.folder, "--role", "certificates", "--node", "lb1")
     assert "another CA signed it" in verified.err
     assert up(tls).code == 0
-    assert serial(context, LB1, 443, "shop.example.com")
+    assert fetch_serial(context, LB1, 443, "shop.example.com")
 
 
 def test_a_plan_shows_expiry_dates_and_creates_nothing(tls: Stack) -> None:
-    tls.on("lb1", f"mv {FOLDER}/edge-secure/cert.pem /root/kept.pem")
+    tls.on("lb1", f"mv {CERT_DIR}/edge-secure/cert.pem /root/kept.pem")
     planned = cluster("plan", tls.folder, "--only", "certificates", "-o", "json")
-    tls.on("lb1", f"mv /root/kept.pem {FOLDER}/edge-secure/cert.pem")
+    tls.on("lb1", f"mv /root/kept.pem {CERT_DIR}/edge-secure/cert.pem")
     assert planned.code == 3
     (change,) = planned.json["changes"]
     until = datetime.now(UTC) + timedelta(days=90)
@@ -225,8 +233,8 @@ def test_a_plan_shows_expiry_dates_and_creates_nothing(tls: Stack) -> None:
 def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Stack, tmp_path: Path) -> None:
     """Only commands that need the key of the root fail, and they name the reason."""
     (tmp_path / "pass").write_text("correct horse battery staple\n")
-    words = ("-C", tls.folder, "--passphrase-file", tmp_path / "pass", tmp_path / "root.key")
-    assert cluster("certs", "take-offline", *words).code == 0
+    args = ("-C", tls.folder, "--passphrase-file", tmp_path / "pass", tmp_path / "root.key")
+    assert cluster("certs", "take-offline", *args).code == 0
     assert cluster("certs", "renew", "-C", tls.folder, "-n", "lb1", "--force").code == 0
     text = (tls.folder / "topology.yml").read_text()
     (tls.folder / "topology.yml").write_text(
@@ -236,27 +244,27 @@ def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Sta
     assert refused.code == 1
     assert "it is not allowed to certify new.example.org" in refused.err
     assert "cluster certs bring-online" in refused.err
-    assert cluster("certs", "bring-online", *words).code == 0
+    assert cluster("certs", "bring-online", *args).code == 0
     assert up(tls).code == 0
-    assert serial(client_context(tls), LB1, 443, "new.example.org")
+    assert fetch_serial(client_context(tls), LB1, 443, "new.example.org")
 
 
-def test_a_certificate_of_the_operator_is_validated_and_used(tls: Stack) -> None:
-    """Certificates of the operator are checked before any change, and then used."""
+def test_an_operator_supplied_certificate_is_validated_and_used(tls: Stack) -> None:
+    """The operator's certificate is checked before any change, and then used."""
     now = datetime.now(UTC)
     scope = Scope(frozenset({"example.com"}), frozenset({"10.89.122.0/25"}))
-    outside = new_issuing(new_root("example", now), "example", scope, now)
-    key, other = (private_text(ec.generate_private_key(ec.SECP256R1())) for _ in range(2))
+    external_ca = new_issuing_ca(new_root_ca("example", now), "example", scope, now)
+    key, wrong_key = (private_key_pem(ec.generate_private_key(ec.SECP256R1())) for _ in range(2))
     terms = Terms(frozenset({"www1.example.com"}), frozenset(), "server", timedelta(days=90))
     (tls.folder / "www.pem").write_text(
-        sign(outside, signing_request(key, ["www1.example.com"]).decode(), terms, now)
+        sign(external_ca, signing_request(key, ["www1.example.com"]).decode(), terms, now)
     )
-    (tls.folder / "www.key").write_text(other)
+    (tls.folder / "www.key").write_text(wrong_key)
     text = (tls.folder / "topology.yml").read_text()
-    own = text.replace(
+    changed = text.replace(
         "{names: [www1.example.com]}", "{names: [www1.example.com], certificate: www.pem, key: www.key}"
     )
-    (tls.folder / "topology.yml").write_text(own)
+    (tls.folder / "topology.yml").write_text(changed)
     refused = cluster("validate", tls.folder)
     assert refused.code == 2
     assert "the key does not belong to the certificate" in refused.err
@@ -264,35 +272,37 @@ def test_a_certificate_of_the_operator_is_validated_and_used(tls: Stack) -> None
     (tls.folder / "www.key").write_text(key)
     assert cluster("validate", tls.folder).code == 0
     assert up(tls).code == 0
-    assert serial(trusting(to_text([outside.root])), LB1, 8443, "www1.example.com")
+    assert fetch_serial(context_trusting(to_pem([external_ca.root])), LB1, 8443, "www1.example.com")
     (tls.folder / "topology.yml").write_text(text)
 
 
 def test_both_engines_get_certificates_from_an_acme_service(tls: Stack) -> None:
     """Both engines answer the challenges of a real ACME service, and use its certificate."""
-    root = pebble(tls)
+    fetch_root = start_pebble(tls)
     text = (tls.folder / "topology.yml").read_text()
-    asked = text.replace("[www1.example.com]", "[www1.example.com], acme: true")
-    (tls.folder / "topology.yml").write_text(asked.replace("[www2.example.com]", "[www2.example.com], acme: true"))
+    with_acme = text.replace("[www1.example.com]", "[www1.example.com], acme: true")
+    (tls.folder / "topology.yml").write_text(
+        with_acme.replace("[www2.example.com]", "[www2.example.com], acme: true")
+    )
     done = up(tls)
     assert done.code == 0, done
-    context = trusting(root())
-    first = {address: serial(context, address, 8443, NAMES[address]) for address in NAMES}
+    context = context_trusting(fetch_root())
+    serials = {address: fetch_serial(context, address, 8443, NAMES[address]) for address in NAMES}
     assert up(tls).json["changed"] == 0
     assert cluster("certs", "renew", "-C", tls.folder, "--force", "edge-public").code == 0
-    assert serial(context, LB1, 8443, NAMES[LB1]) != first[LB1]
-    assert serial(context, LB2, 8443, NAMES[LB2]) == first[LB2]
+    assert fetch_serial(context, LB1, 8443, NAMES[LB1]) != serials[LB1]
+    assert fetch_serial(context, LB2, 8443, NAMES[LB2]) == serials[LB2]
 
 
-def pebble(stack: Stack):  # noqa: ANN201
+def start_pebble(stack: Stack):  # noqa: ANN201
     """Run the ACME service on web1, and return a function that returns its root certificate."""
     now = datetime.now(UTC)
     scope = Scope(frozenset({"pebble"}), frozenset({"10.89.122.0/25"}))
-    outside = new_issuing(new_root("acme", now), "acme", scope, now)
-    key = private_text(ec.generate_private_key(ec.SECP256R1()))
+    external_ca = new_issuing_ca(new_root_ca("acme", now), "acme", scope, now)
+    key = private_key_pem(ec.generate_private_key(ec.SECP256R1()))
     terms = Terms(frozenset({"pebble"}), frozenset({WEB}), "server", timedelta(days=90))
-    chain = sign(outside, signing_request(key, ["pebble"]).decode(), terms, now)
-    (stack.folder / "acme-root.pem").write_text(to_text([outside.root]))
+    chain = sign(external_ca, signing_request(key, ["pebble"]).decode(), terms, now)
+    (stack.folder / "acme-root.pem").write_text(to_pem([external_ca.root]))
     config = {
         "listenAddress": f"{WEB}:14000",
         "managementListenAddress": "127.0.0.1:15000",
@@ -314,16 +324,16 @@ def pebble(stack: Stack):  # noqa: ANN201
         "systemd-run --collect --unit=pebble -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 "
         "pebble -config /root/pebble.json -dnsserver 127.0.0.1:8053",
     )
-    ask = "python3 -c 'import urllib.request as u, ssl, sys; print(u.urlopen(%s).read().decode())'"
-    row = json.dumps({"host": f"{NAMES[LB2]}.", "addresses": [LB2]})
-    add = ask % f'"http://127.0.0.1:8055/add-a", data=b"""{row}"""'
+    fetch = "python3 -c 'import urllib.request as u, ssl, sys; print(u.urlopen(%s).read().decode())'"
+    record = json.dumps({"host": f"{NAMES[LB2]}.", "addresses": [LB2]})
+    add_record = fetch % f'"http://127.0.0.1:8055/add-a", data=b"""{record}"""'
 
-    def works() -> bool:
-        return stack.lab.exec("web1", ["sh", "-c", f"{add} && ss -ltn | grep -q :14000"]).returncode == 0
+    def is_ready() -> bool:
+        return stack.lab.exec("web1", ["sh", "-c", f"{add_record} && ss -ltn | grep -q :14000"]).returncode == 0
 
-    wait_for("the ACME service", works, 20, every=0.5)
+    wait_for("the ACME service", is_ready, 20, every=0.5)
     return lambda: stack.on(
-        "web1", ask % '"https://127.0.0.1:15000/roots/0", context=ssl._create_unverified_context()'
+        "web1", fetch % '"https://127.0.0.1:15000/roots/0", context=ssl._create_unverified_context()'
     )
 
 

@@ -13,18 +13,18 @@ from cryptography.x509 import load_der_x509_certificate
 
 from cluster_cli.services.certificates.reading import describe
 
-from .conftest import Stack, place, running
+from .conftest import Stack, lab_folder, running_lab
 from .support import application, protocols
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.throughput import compare
 
 BALANCERS = {"haproxy": "10.89.74.11", "nginx": "10.89.74.12"}
-SILENCE = 4.0  # seconds; longer than server_timeout and client_timeout
-LONG_SILENCE = 65.0  # longer than the default time limits of nginx and Apache
-UPLOAD = 200_000_000  # bytes
-# Ports that lead through web servers. Each is listed twice, because requests alternate between nginx and Apache.
-BOTH_SITES, BOTH_GRPC_SITES = (82, 82), (88, 88)
+IDLE_SECONDS = 4.0  # seconds; longer than server_timeout and client_timeout
+LONG_IDLE_SECONDS = 65.0  # longer than the default time limits of nginx and Apache
+UPLOAD_BYTES = 200_000_000  # bytes
+# Ports that forward to web servers. Each is listed twice, because requests alternate between nginx and Apache.
+WEB_PORTS, WEB_GRPC_PORTS = (82, 82), (88, 88)
 TOPOLOGY = """
 name: e2e-traffic
 provider: podman
@@ -91,20 +91,20 @@ web:
 @pytest.fixture(scope="module")
 def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run two load balancers, and two nodes with applications."""
-    folder = place(tmp_path_factory.mktemp("traffic"))
+    folder = lab_folder(tmp_path_factory.mktemp("traffic"))
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "down.html").write_text("<h1>Back soon</h1>")
-    with running(folder, TOPOLOGY, "--no-verify") as found:
+    with running_lab(folder, TOPOLOGY, "--no-verify") as lab:
         program = base64.b64encode(Path(application.__file__).read_bytes()).decode()
         for node in ("app1", "app2"):
-            found.on(node, f"echo {program} | base64 -d > /run/application.py")
-            start(found, node, "application", "3000 3001 3002")
-            start(found, node, "spare", "3010")
-        found.settle()
-        yield found
+            lab.on(node, f"echo {program} | base64 -d > /run/application.py")
+            start_application(lab, node, "application", "3000 3001 3002")
+            start_application(lab, node, "spare", "3010")
+        lab.settle()
+        yield lab
 
 
-def start(stack: Stack, node: str, unit: str, ports: str) -> None:
+def start_application(stack: Stack, node: str, unit: str, ports: str) -> None:
     """Start an application on a node."""
     run = f"systemd-run --collect --unit={unit} python3 /run/application.py {node} {ports}"
     stack.on(node, f"systemctl is-active --quiet {unit} || {run}")
@@ -116,16 +116,16 @@ def address(request: pytest.FixtureRequest, stack: Stack) -> str:  # noqa: ARG00
     return BALANCERS[str(request.param)]
 
 
-def test_silent_connections_stay_open(address: str) -> None:
+def test_idle_connections_stay_open(address: str) -> None:
     with ThreadPoolExecutor() as pool:
-        sockets = [pool.submit(protocols.websocket, (address, port), SILENCE) for port in (81, *BOTH_SITES)]
-        events = [pool.submit(protocols.events, (address, port)) for port in (81, *BOTH_SITES)]
-        wire = pool.submit(protocols.tcp, (address, 84), SILENCE)
-    assert [each.result() for each in sockets] == [b"still here"] * 3
-    for first, second in (each.result() for each in events):
+        sockets = [pool.submit(protocols.websocket, (address, port), IDLE_SECONDS) for port in (81, *WEB_PORTS)]
+        events = [pool.submit(protocols.event_times, (address, port)) for port in (81, *WEB_PORTS)]
+        tcp = pool.submit(protocols.tcp, (address, 84), IDLE_SECONDS)
+    assert [future.result() for future in sockets] == [b"still here"] * 3
+    for first, second in (future.result() for future in events):
         assert first < application.PAUSE <= second
-    assert wire.result().startswith(b"PROXY TCP4 ")
-    assert wire.result().endswith(b"hello\nstill here\n")
+    assert tcp.result().startswith(b"PROXY TCP4 ")
+    assert tcp.result().endswith(b"hello\nstill here\n")
 
 
 def test_slow_page_is_requested_once(address: str) -> None:
@@ -135,12 +135,15 @@ def test_slow_page_is_requested_once(address: str) -> None:
 
 
 def test_application_gets_large_uploads(address: str) -> None:
-    for port in BOTH_SITES:
-        assert protocols.request((address, port), "/up", method="POST", body=bytes(UPLOAD)) == (200, str(UPLOAD))
+    for port in WEB_PORTS:
+        assert protocols.request((address, port), "/up", method="POST", body=bytes(UPLOAD_BYTES)) == (
+            200,
+            str(UPLOAD_BYTES),
+        )
 
 
 def test_grpc_calls_are_answered_with_trailers(address: str) -> None:
-    for port in (85, *BOTH_GRPC_SITES):
+    for port in (85, *WEB_GRPC_PORTS):
         assert protocols.grpc((address, port)) == (b"\x00\x00\x00\x00\x05hello", True)
 
 
@@ -160,7 +163,7 @@ def test_host_and_path_choose_the_backend(address: str, host: str, path: str, no
 
 def test_servers_can_be_outside_of_the_cluster(address: str) -> None:
     """The test runs the backend server itself, on the control machine."""
-    with ThreadingHTTPServer(("10.89.74.1", 3020), application.Http) as server:
+    with ThreadingHTTPServer(("10.89.74.1", 3020), application.HttpHandler) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         wait_for(
             "the server outside the cluster to answer through the load balancer",
@@ -170,7 +173,7 @@ def test_servers_can_be_outside_of_the_cluster(address: str) -> None:
         server.shutdown()
 
 
-def test_redirect_has_exceptions(address: str) -> None:
+def test_routed_paths_are_not_redirected(address: str) -> None:
     assert protocols.request((address, 80), "/status")[0] == 200
     assert protocols.request((address, 80), "/other")[0] == 308
 
@@ -178,39 +181,39 @@ def test_redirect_has_exceptions(address: str) -> None:
 @pytest.mark.parametrize("host", ["shop.example.com", "[2001:db8::1]"])
 @pytest.mark.parametrize("port", ["", ":80"])
 def test_redirect_keeps_the_host(address: str, host: str, port: str) -> None:
-    assert protocols.location((address, 80), "/a?b", host + port) == f"https://{host}/a?b"
+    assert protocols.redirect_location((address, 80), "/a?b", host + port) == f"https://{host}/a?b"
 
 
 @pytest.mark.parametrize("client", ["192.0.2.7", "2001:db8::7"])
 def test_a_sticky_client_stays_with_its_server(address: str, client: str) -> None:
-    servers = {re.findall(r"app\d", protocols.proxied((address, 91), client))[0] for _ in range(6)}
+    servers = {re.findall(r"app\d", protocols.proxied_request((address, 91), client))[0] for _ in range(6)}
     assert len(servers) == 1
 
 
 @pytest.mark.parametrize(("asked", "name"), [("www.example.com", "*.example.com"), ("a.example.org",) * 2])
-def test_name_chooses_the_certificate(address: str, asked: str, name: str) -> None:
-    shown = load_der_x509_certificate(protocols.certificate((address, 443), asked))
-    assert name in describe(shown).names
+def test_the_server_name_selects_the_certificate(address: str, asked: str, name: str) -> None:
+    certificate = load_der_x509_certificate(protocols.certificate((address, 443), asked))
+    assert name in describe(certificate).names
 
 
 def test_proxy_protocol_passes_the_client_address(address: str) -> None:
-    assert "app1 192.0.2.7" in protocols.proxied((address, 86), "192.0.2.7")
+    assert "app1 192.0.2.7" in protocols.proxied_request((address, 86), "192.0.2.7")
 
 
-def test_clients_are_limited(address: str) -> None:
-    found = [protocols.request((address, 87))[0] for _ in range(25)]
-    assert found[:10] == [200] * 10
-    assert found[-1] == 429
+def test_clients_are_rate_limited(address: str) -> None:
+    statuses = [protocols.request((address, 87))[0] for _ in range(25)]
+    assert statuses[:10] == [200] * 10
+    assert statuses[-1] == 429
 
 
 def test_requests_fall_back_to_the_spare_server_and_then_to_the_error_page(stack: Stack, address: str) -> None:
-    def answer() -> tuple[int, str]:
+    def fetch() -> tuple[int, str]:
         status, text = protocols.request((address, 83))
         return status, text.split()[0]
 
-    assert answer() == (200, "app1")
+    assert fetch() == (200, "app1")
     stack.on("app1", "systemctl stop spare")
-    wait_for("the spare server app2 to answer", lambda: answer() == (200, "app2"), 10)
+    wait_for("the spare server app2 to answer", lambda: fetch() == (200, "app2"), 10)
     stack.on("app2", "systemctl stop spare")
     wait_for(
         "the load balancer to serve the error page",
@@ -218,8 +221,8 @@ def test_requests_fall_back_to_the_spare_server_and_then_to_the_error_page(stack
         10,
     )
     for node in ("app1", "app2"):
-        start(stack, node, "spare", "3010")
-    wait_for("app1 to answer again", lambda: answer() == (200, "app1"), 20)
+        start_application(stack, node, "spare", "3010")
+    wait_for("app1 to answer again", lambda: fetch() == (200, "app1"), 20)
 
 
 def test_applications_pass_the_verification(stack: Stack) -> None:
@@ -230,12 +233,12 @@ def test_applications_pass_the_verification(stack: Stack) -> None:
 
 @only_in_drills
 @pytest.mark.usefixtures("stack")
-def test_grpc_calls_stay_open_while_the_client_is_silent() -> None:
-    """Port 88 leads through both web servers in turn."""
-    ports = [(address, port) for address in BALANCERS.values() for port in (85, *BOTH_GRPC_SITES)]
-    with ThreadPoolExecutor(len(ports)) as pool:
-        calls = [pool.submit(protocols.grpc, each, silence=LONG_SILENCE) for each in ports]
-    assert [each.result() for each in calls] == [(b"\x00\x00\x00\x00\x05hello", True)] * len(ports)
+def test_grpc_calls_stay_open_while_the_client_is_idle() -> None:
+    """Port 88 forwards to both web servers in turn."""
+    endpoints = [(address, port) for address in BALANCERS.values() for port in (85, *WEB_GRPC_PORTS)]
+    with ThreadPoolExecutor(len(endpoints)) as pool:
+        calls = [pool.submit(protocols.grpc, item, idle_seconds=LONG_IDLE_SECONDS) for item in endpoints]
+    assert [item.result() for item in calls] == [(b"\x00\x00\x00\x00\x05hello", True)] * len(endpoints)
 
 
 @only_in_drills

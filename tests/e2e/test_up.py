@@ -17,7 +17,7 @@ BIN = Path(sys.executable).parent
 ONE_OF_EACH_KIND = ("lb1", "web1", "ops1")
 WITH_ALL_ROLES = ("lb1", "web1")  # plain Ansible takes three times as long as `cluster up`
 # Appends a line to all files that roles have written, and prints their names. It skips the files in SHARED,
-# in which lines of other programs are allowed.
+# because other programs may add lines to them.
 APPEND_TO_FILES = """python3 -c '
 import json
 SHARED = ("authorized_keys", "-cert.pub", "/login.defs", "/pam.d/su")
@@ -26,11 +26,11 @@ for path in json.load(open("/var/lib/cluster/files.json")):
         print(path)
         with open(path, "a") as file:
             file.write("# drift\\n")'"""
-RULES = "Load the rules, and restore the old ones if the control machine loses access"
+FIREWALL_TASK = "Load the rules, and restore the old ones if the control machine loses access"
 OTHER_MANUAL_CHANGES = {  # manual changes on web2, by the task that must report them
     "Run nginx with this configuration": "systemctl stop nginx",
     "Apply the kernel settings to the running system": "sysctl -qw net.ipv4.tcp_syncookies=0",
-    RULES: "nft delete table inet cluster",
+    FIREWALL_TASK: "nft delete table inet cluster",
 }
 BROKEN = (("web2", "web"), ("ops2", "ntp"), ("web3", "web"), ("web3", "firewall"))  # node and role
 
@@ -45,8 +45,8 @@ def test_the_first_up_is_verified_in_time(stack: Stack) -> None:
 
 def test_a_second_up_changes_nothing(stack: Stack) -> None:
     """Neither a normal run nor one with --full changes anything."""
-    some = () if DRILL else ("--node=ops1",)  # plain Ansible repeats the roles of the other kinds of nodes
-    for options in ((), ("--full", *some)):
+    node_filter = () if DRILL else ("--node=ops1",)  # the plain Ansible test covers the other kinds of nodes
+    for options in ((), ("--full", *node_filter)):
         done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options, program=CLUSTER)
         assert done.code == 0, done
         print(f"second up {' '.join(options)}: {done.json['seconds']} s")
@@ -59,7 +59,7 @@ def test_virtual_ip_reaches_every_web_server(stack: Stack) -> None:
     assert {get(VIP)[1] for _ in range(12)} == {"web1", "web2", "web3"}
 
 
-def test_status_has_what_scripts_rely_on(stack: Stack) -> None:
+def test_status_has_the_fields_that_scripts_rely_on(stack: Stack) -> None:
     status = stack.status()
     assert status["schema_version"] == 1
     assert status["cluster"] == "e2e"
@@ -76,9 +76,9 @@ def test_plain_ansible_changes_nothing(stack: Stack) -> None:
     env = {**os.environ, "PATH": f"{BIN}:{os.environ['PATH']}"}
     topology = stack.folder / "topology.yml"
 
-    def ansible(*words: str) -> str:
+    def ansible(*args: str) -> str:
         done = subprocess.run(
-            words, cwd=CHECKOUT, env=env, capture_output=True, text=True, timeout=300, check=False
+            args, cwd=CHECKOUT, env=env, capture_output=True, text=True, timeout=300, check=False
         )
         assert done.returncode == 0, done.stdout[-3000:] + done.stderr[-3000:]
         return done.stdout
@@ -95,25 +95,28 @@ def test_plain_ansible_changes_nothing(stack: Stack) -> None:
 
 
 def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
-    """Changes all managed files on one node of each kind, and a service, a sysctl and the firewall on web2.
+    """The test changes all managed files on one node of each kind.
 
-    This needs only one `plan` and one `up`, and covers the files of new roles.
+    It also changes a service, a sysctl and the firewall on web2. This needs only one `plan` and one `up`, and
+    covers the files of new roles.
     """
     clean = cluster("plan", stack.folder, "-o", "json")
     assert (clean.code, clean.json["changes"]) == (0, []), clean
-    written = {(node, path) for node in ONE_OF_EACH_KIND for path in stack.on(node, APPEND_TO_FILES).split()}
+    modified = {(node, path) for node in ONE_OF_EACH_KIND for path in stack.on(node, APPEND_TO_FILES).split()}
     for command in OTHER_MANUAL_CHANGES.values():
         stack.on("web2", command)
     planned = cluster("plan", stack.folder, "-o", "json")
     assert planned.code == 3, planned
     changes = planned.json["changes"]
-    named = {(row["node"], line[4:]) for row in changes for line in row["diff"].splitlines() if line[:4] == "+++ "}
-    assert len(written) > 60
-    assert written - named == set()
+    reported = {
+        (row["node"], line[4:]) for row in changes for line in row["diff"].splitlines() if line[:4] == "+++ "
+    }
+    assert len(modified) > 60
+    assert modified - reported == set()
     assert OTHER_MANUAL_CHANGES.keys() <= {row["task"] for row in changes if row["node"] == "web2"}
     assert "# drift" in stack.on("web1", "cat /etc/nginx/nginx.conf")
-    mended = cluster("up", stack.folder, "--no-verify", "-o", "json")
-    assert (mended.code, mended.json["changed"]) == (0, len(changes)), mended
+    repaired = cluster("up", stack.folder, "--no-verify", "-o", "json")
+    assert (repaired.code, repaired.json["changed"]) == (0, len(changes)), repaired
     after = cluster("plan", stack.folder, "-o", "json")
     assert (after.code, after.json["changes"]) == (0, []), after
 
@@ -123,12 +126,12 @@ def test_verify_finds_a_stopped_service_a_missing_file_and_a_closed_port(stack: 
     stack.on("ops2", "mv /etc/chrony/cluster.keys /etc/chrony/away")
     stack.on("web3", "nft insert rule inet cluster input tcp dport 80 drop")
     try:
-        roles = [word for role in sorted({role for _, role in BROKEN}) for word in ("--role", role)]
-        done = cluster("verify", stack.folder, *roles, "-o", "json")
+        options = [arg for role in sorted({role for _, role in BROKEN}) for arg in ("--role", role)]
+        done = cluster("verify", stack.folder, *options, "-o", "json")
         assert done.code == 5, done
         assert "web2" in done.err
-        found = json.loads(Path(done.json["report"]).with_suffix(".json").read_text())["verify"]["matrix"]
-        assert [found[node][role]["failed"] > 0 for node, role in BROKEN] == [True] * len(BROKEN), found
+        matrix = json.loads(Path(done.json["report"]).with_suffix(".json").read_text())["verify"]["matrix"]
+        assert [matrix[node][role]["failed"] > 0 for node, role in BROKEN] == [True] * len(BROKEN), matrix
         status = cluster("status", stack.folder, "-o", "json")
         assert status.code == 1
         assert "web2: nginx is inactive" in status.json["problems"]
@@ -145,8 +148,8 @@ def test_the_report_is_a_single_self_contained_file(stack: Stack) -> None:
     page = Path(done.out.strip()).read_text()
     assert "<svg" in page
     assert VIP in page
-    for outside in ('src="http', 'href="http', "url(http", "@import"):
-        assert outside not in page.replace(f'href="http://{VIP}', "").replace(f'href="https://{VIP}', "")
+    for reference in ('src="http', 'href="http', "url(http", "@import"):
+        assert reference not in page.replace(f'href="http://{VIP}', "").replace(f'href="https://{VIP}', "")
     assert cluster("report", stack.folder, "-o", "json").json["verify"]["failed"] == 0
 
 
@@ -163,17 +166,17 @@ def test_exec_and_logs_reach_the_nodes(stack: Stack) -> None:
     assert {name: row["out"].strip() for name, row in done.json["nodes"].items()} == {"lb1": "0", "lb2": "0"}
     logs = cluster("logs", "-C", stack.folder, "-s", "keepalived", "--since", "-1h")
     assert "MASTER" in logs.out
-    moments = [line.split()[0] for line in logs.out.splitlines() if not line.startswith("#")]
-    assert moments == sorted(moments)
-    word = cluster("ssh", "-C", stack.folder, "web1", "--", "hostname")
-    assert word.out.strip() == "web1"
+    timestamps = [line.split()[0] for line in logs.out.splitlines() if not line.startswith("#")]
+    assert timestamps == sorted(timestamps)
+    ssh = cluster("ssh", "-C", stack.folder, "web1", "--", "hostname")
+    assert ssh.out.strip() == "web1"
 
 
 def test_run_files_are_small_and_contain_no_secrets(stack: Stack) -> None:
     state = stack.workspace.paths.state
     assert (state.stat().st_mode & 0o777) == 0o700
-    kept = sorted(path.name for path in (state / "runs").iterdir() for path in path.iterdir())
-    assert set(kept) <= {
+    names = sorted(path.name for path in (state / "runs").iterdir() for path in path.iterdir())
+    assert set(names) <= {
         "inventory.json",
         "journal.jsonl",
         "junit.xml",
@@ -181,9 +184,9 @@ def test_run_files_are_small_and_contain_no_secrets(stack: Stack) -> None:
         "report.json",
         "run.json",
     }
-    private = stack.workspace.paths.operator_key.read_text().splitlines()[2]
+    key_line = stack.workspace.paths.operator_key.read_text().splitlines()[2]
     texts = [path.read_text() for path in (state / "runs").rglob("*") if path.is_file()]
-    assert not any(private in text for text in texts)
+    assert not any(key_line in text for text in texts)
     assert stack.workspace.paths.secrets.read_text().startswith("$ANSIBLE_VAULT;")
 
 

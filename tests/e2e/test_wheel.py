@@ -5,7 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from .conftest import make_room
+from .conftest import remove_earlier_labs
 from .support.command import CHECKOUT, Done, cluster
 
 TOPOLOGY = """\
@@ -23,36 +23,36 @@ web: {shop: {nodes: [web1]}}
 """
 
 
-def run(*words: object, cwd: Path) -> None:
+def run(*args: object, cwd: Path) -> None:
     """Run a program that must succeed."""
-    done = subprocess.run(list(map(str, words)), cwd=cwd, capture_output=True, text=True, timeout=600, check=False)
+    done = subprocess.run(list(map(str, args)), cwd=cwd, capture_output=True, text=True, timeout=600, check=False)
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr[-3000:]
 
 
 def test_a_pip_installation_sets_up_a_cluster(tmp_path: Path) -> None:
-    """Checks that an installation from a git URL works.
+    """An installation from a git URL works.
 
     pip builds the wheel of the last commit and installs the newest packages that pyproject.toml allows. All other
     tests use the versions of the lock file.
     """
-    make_room()
+    remove_earlier_labs()
     environment, shop = tmp_path / "environment", tmp_path / "shop"
     run(sys.executable, "-m", "venv", environment, cwd=tmp_path)
     run(environment / "bin/pip", "install", "-q", "--no-compile", f"git+file://{CHECKOUT}", cwd=tmp_path)
 
-    def installed(*words: object) -> Done:
-        clean = {"PYTHONPATH": "", "PATH": os.environ["PATH"].replace(f"{CHECKOUT}/.venv/bin:", "")}
-        return cluster(*words, env=clean, timeout=600, program=environment / "bin/cluster")
+    def run_installed(*args: object) -> Done:
+        clean_env = {"PYTHONPATH": "", "PATH": os.environ["PATH"].replace(f"{CHECKOUT}/.venv/bin:", "")}
+        return cluster(*args, env=clean_env, timeout=600, program=environment / "bin/cluster")
 
-    assert installed("init", shop, "--template", "lab").code == 0
-    assert installed("validate", shop).code == 0
+    assert run_installed("init", shop, "--template", "lab").code == 0
+    assert run_installed("validate", shop).code == 0
     (shop / "topology.yml").write_text(TOPOLOGY)
     try:
-        done = installed("up", shop, "--no-verify", "-o", "json")
+        done = run_installed("up", shop, "--no-verify", "-o", "json")
         assert done.code == 0, done
         print(f"installed: first up {done.json['seconds']} s")
-        done = installed("verify", shop, "-o", "json")
+        done = run_installed("verify", shop, "-o", "json")
         assert done.code == 0, done
         assert done.json["verify"]["passed"] > 50
     finally:
-        assert installed("down", shop, "--yes").code == 0
+        assert run_installed("down", shop, "--yes").code == 0

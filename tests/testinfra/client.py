@@ -1,4 +1,4 @@
-"""Requests to the cluster as a client, without a proxy."""
+"""Send requests to the cluster as a client does, without a proxy."""
 
 import base64
 import json
@@ -17,12 +17,12 @@ from cluster_cli.contract.connection import SSH_PORT
 from cluster_cli.nodes.collect import Program, collect
 
 SOURCE = Path(client_on_node.__file__).read_text()
-PATIENCE = 4.0  # seconds within which a healthy cluster answers
-AT_ONCE = 0.01  # seconds to wait if only the TLS handshake matters
+RESPONSE_TIMEOUT = 4.0  # seconds within which a healthy cluster responds
+HANDSHAKE_WAIT = 0.01  # seconds to wait if only the TLS handshake matters
 
 
 @dataclass(frozen=True)
-class Answer:
+class HttpResponse:
     """An HTTP response. `server` is the node that its X-Served-By header names, or "" without that header."""
 
     status: int
@@ -34,14 +34,14 @@ class Answer:
         return str(self.headers.get("X-Served-By", ""))
 
 
-def reaches(node: Any) -> bool:
+def is_reachable(node: Any) -> bool:
     """Return whether this machine can reach a node's own address. SSH might use a different route."""
     direct = node.vars["ansible_host"] == node.address and "ProxyJump" not in node.vars["ansible_ssh_common_args"]
-    return direct or any(answers(node.address, port) for port in {SSH_PORT, node.vars["ansible_port"]})
+    return direct or any(port_responds(node.address, port) for port in {SSH_PORT, node.vars["ansible_port"]})
 
 
 @cache
-def answers(address: str, port: int) -> bool:
+def port_responds(address: str, port: int) -> bool:
     """Return whether a port responds to this machine at all. A refused connection counts as a response."""
     try:
         socket.create_connection((address, port), timeout=1).close()
@@ -67,12 +67,12 @@ def send(node: Any, request: Request) -> Response:
 
     The request is sent from this machine, or from the node itself if this machine cannot reach the node.
     """
-    if reaches(node):
+    if is_reachable(node):
         return client_on_node.send(request)
-    found = collect(node, {"response": Program(SOURCE, (json.dumps(asdict(request)),))})["response"]
-    if found.rc != 0:
-        raise OSError(f"{request.address}:{request.port}, asked from {node.name}: {found.stderr.strip()[-500:]}")
-    return Response(**json.loads(found.stdout))
+    outcome = collect(node, {"response": Program(SOURCE, (json.dumps(asdict(request)),))})["response"]
+    if outcome.rc != 0:
+        raise OSError(f"{request.address}:{request.port}, tried from {node.name}: {outcome.stderr.strip()[-500:]}")
+    return Response(**json.loads(outcome.stdout))
 
 
 def get(
@@ -84,19 +84,19 @@ def get(
     *,
     proxied: bool = False,
     **headers: str,
-) -> Answer:
+) -> HttpResponse:
     """Request a page over a new connection."""
-    secure = asdict(tls_settings) if tls_settings else {}
-    response = send(node, Request(address, port, path, headers, proxied=proxied, **secure))
+    tls_fields = asdict(tls_settings) if tls_settings else {}
+    response = send(node, Request(address, port, path, headers, proxied=proxied, **tls_fields))
     message = Message()
     for name, value in response.headers:
         message[name] = value
-    return Answer(response.status, message, response.body)
+    return HttpResponse(response.status, message, response.body)
 
 
-def certificate(node: Any, address: str, port: int, tls_settings: Tls, *, proxied: bool = False) -> bytes:
-    """Return the certificate that a client gets, after checking it."""
-    request = Request(address, port, seconds=AT_ONCE, proxied=proxied, **asdict(tls_settings))
+def fetch_certificate(node: Any, address: str, port: int, tls_settings: Tls, *, proxied: bool = False) -> bytes:
+    """Verify the server's certificate, and return it."""
+    request = Request(address, port, seconds=HANDSHAKE_WAIT, proxied=proxied, **asdict(tls_settings))
     return base64.b64decode(send(node, request).certificate)
 
 
@@ -104,10 +104,10 @@ def stays_open(
     node: Any, address: str, port: int, tls_settings: Tls | None, seconds: float, *, proxied: bool = False
 ) -> bool:
     """Return whether a connection stays open. A load balancer without a server closes it at once."""
-    secure = asdict(tls_settings) if tls_settings else {}
-    return send(node, Request(address, port, seconds=seconds, proxied=proxied, **secure)).is_open
+    tls_fields = asdict(tls_settings) if tls_settings else {}
+    return send(node, Request(address, port, seconds=seconds, proxied=proxied, **tls_fields)).is_open
 
 
 def application_fault(status: int) -> str:
-    """Return what is wrong with an application, from the HTTP status that its proxy returned."""
+    """Describe an application's problem, based on the HTTP status that its proxy returned."""
     return "does not answer: install or start it" if status in (502, 503, 504) else f"answers with status {status}"

@@ -9,7 +9,7 @@ import sys
 from dataclasses import asdict, dataclass, field
 from functools import cache
 
-SECONDS = 3.0
+TIMEOUT = 3.0
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ class Request:
     port: int
     path: str = ""
     headers: dict[str, str] = field(default_factory=dict)
-    seconds: float = SECONDS
+    seconds: float = TIMEOUT
     chain: str = ""
     name: str = ""
     proxied: bool = False
@@ -51,8 +51,8 @@ class Response:
 
 
 @cache
-def trusting(chain: str) -> ssl.SSLContext:
-    """Return the settings of a client that trusts only this chain."""
+def context_trusting(chain: str) -> ssl.SSLContext:
+    """Return a client TLS context that trusts only this chain."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cadata=chain)
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
@@ -62,28 +62,28 @@ def trusting(chain: str) -> ssl.SSLContext:
 
 def connect(request: Request) -> socket.socket:
     """Return a new connection. TLS certificates are checked."""
-    connection = socket.create_connection((request.address, request.port), timeout=SECONDS)
+    connection = socket.create_connection((request.address, request.port), timeout=TIMEOUT)
     if request.proxied:
         (source, source_port), (target, target_port) = connection.getsockname(), connection.getpeername()
         connection.sendall(f"PROXY TCP4 {source} {target} {source_port} {target_port}\r\n".encode())
     if not request.chain:
         return connection
-    return trusting(request.chain).wrap_socket(connection, server_hostname=request.name or request.address)
+    return context_trusting(request.chain).wrap_socket(connection, server_hostname=request.name or request.address)
 
 
 def send(request: Request) -> Response:
     """Return the response to a request. Raises OSError if there is none."""
     with connect(request) as connection:
-        found = connection.getpeercert(binary_form=True) if isinstance(connection, ssl.SSLSocket) else None
-        certificate = base64.b64encode(found or b"").decode()
+        der = connection.getpeercert(binary_form=True) if isinstance(connection, ssl.SSLSocket) else None
+        certificate = base64.b64encode(der or b"").decode()
         if not request.path:
             return Response(certificate, stays_open(connection, request.seconds))
         client = http.client.HTTPConnection(request.address, request.port)
         client.sock = connection
         client.request("GET", request.path, headers={"Connection": "close", **request.headers})
-        answer = client.getresponse()
-        body = answer.read().decode(errors="replace")
-        return Response(certificate, True, answer.status, answer.getheaders(), body)
+        response = client.getresponse()
+        body = response.read().decode(errors="replace")
+        return Response(certificate, True, response.status, response.getheaders(), body)
 
 
 def stays_open(connection: socket.socket, seconds: float) -> bool:

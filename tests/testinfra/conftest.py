@@ -27,21 +27,23 @@ from testinfra.host import Host as TestinfraHost
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes.collect import LOST, collect_all
+from cluster_cli.nodes.collect import UNREACHABLE_CODE, collect_all
 from cluster_cli.nodes.ssh import argv
 from cluster_cli.render.applications import application_backends
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.frontends import WRITE
-from cluster_cli.services.database.status import FENCES, fenced
+from cluster_cli.services.database.status import FENCE_FILES, fenced_message
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.fields import host_port
 from cluster_cli.topology.site_pairs import first_site
 
 HERE = Path(__file__).parent
-AT_ONCE = 16
+MAX_WORKERS = 16
 Call = tuple[Callable[[Host], object], str]  # a function, and the name of a node
-FENCE = "fence/mark"  # the name of a question that each database node gets if a test uses the fixture `fences`
+FENCE_QUESTION = (
+    "fence/mark"  # name of the question that runs on each database node if a test uses the fixture `fences`
+)
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -63,9 +65,9 @@ def role_of(path: Path) -> str:
 
 def nodes_of(config: pytest.Config, role: str) -> list[Host]:
     """Return the nodes that have a role and are selected for verification."""
-    only = config.cluster_nodes  # type: ignore[attr-defined]
+    selected = config.cluster_nodes  # type: ignore[attr-defined]
     hosts = config.cluster_workspace.inventory.group(role)  # type: ignore[attr-defined]
-    return [host for host in hosts if only is None or host.name in only]
+    return [host for host in hosts if selected is None or host.name in selected]
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -86,9 +88,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     """Skip tests of the whole cluster if only some nodes are verified."""
     if config.cluster_nodes is None:  # type: ignore[attr-defined]
         return
-    left_out = [item for item in items if "node" not in item.fixturenames]  # type: ignore[attr-defined]
-    items[:] = [item for item in items if item not in left_out]
-    config.hook.pytest_deselected(items=left_out)
+    deselected = [item for item in items if "node" not in item.fixturenames]  # type: ignore[attr-defined]
+    items[:] = [item for item in items if item not in deselected]
+    config.hook.pytest_deselected(items=deselected)
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
@@ -97,23 +99,27 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     questions: dict[tuple[str, str, str], Call] = {}
     for module in {item.module for item in session.items}:  # type: ignore[attr-defined]
         role = role_of(Path(module.__file__))
-        everywhere = session.config.cluster_nodes is None  # type: ignore[attr-defined]
-        unused = () if everywhere else getattr(module, "NEED_ALL_NODES", ())
+        all_nodes = session.config.cluster_nodes is None  # type: ignore[attr-defined]
+        skipped = () if all_nodes else getattr(module, "NEED_ALL_NODES", ())
         for host in nodes_of(session.config, role):
-            collected = [row for row in getattr(module, "COLLECT", {}).items() if row[0] not in unused]
-            asked = {f"{role}/{name}": each(host) if callable(each) else each for name, each in collected}
-            questions_by_node.setdefault(host.name, {}).update(asked)
+            collected = [row for row in getattr(module, "COLLECT", {}).items() if row[0] not in skipped]
+            host_questions = {
+                f"{role}/{name}": entry(host) if callable(entry) else entry for name, entry in collected
+            }
+            questions_by_node.setdefault(host.name, {}).update(host_questions)
             for name, question in getattr(module, "ASK", {}).items():
                 questions[role, host.name, name] = question, host.name
     if any("fences" in item.fixturenames for item in session.items):  # type: ignore[attr-defined]
         for name, command in fence_commands(session.config).items():
-            questions_by_node.setdefault(name, {})[FENCE] = command
+            questions_by_node.setdefault(name, {})[FENCE_QUESTION] = command
     inventory = session.config.cluster_workspace.inventory  # type: ignore[attr-defined]
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    with ThreadPoolExecutor(MAX_WORKERS) as pool:
         calls = {call: pool.submit(call[0], inventory.host(call[1])) for call in set(questions.values())}
-        found = collect_all((inventory.host(name), commands(asked)) for name, asked in questions_by_node.items())
+        results = collect_all(
+            (inventory.host(name), commands(host_questions)) for name, host_questions in questions_by_node.items()
+        )
         session.config.cluster_observed = {  # type: ignore[attr-defined]
-            name: outcomes(questions_by_node[name], rows) for name, rows in found.items()
+            name: outcomes(questions_by_node[name], rows) for name, rows in results.items()
         }
         session.config.cluster_asked = {  # type: ignore[attr-defined]
             name: calls[call].result() for name, call in questions.items()
@@ -123,7 +129,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 def fence_commands(config: pytest.Config) -> dict[str, str]:
     """Return for each database node the command that checks whether the database is fenced."""
     databases = config.cluster_workspace.topology.databases.values()  # type: ignore[attr-defined]
-    return {node: f"test -e {FENCES[each.engine]}" for each in databases for node in each.nodes}
+    return {node: f"test -e {FENCE_FILES[database.engine]}" for database in databases for node in database.nodes}
 
 
 @pytest.fixture(scope="session")
@@ -134,31 +140,40 @@ def databases(pytestconfig: pytest.Config) -> Mapping[str, Database]:
 
 @pytest.fixture(scope="session")
 def paired(databases: Mapping[str, Database]) -> set[str]:
-    """Return the databases that form two-site pairs. The tests of the role `sites` check which take writes."""
-    return {site for name, each in databases.items() if each.second_site for site in (name, each.second_site.of)}
+    """Return the databases that form two-site pairs. The tests of the role `sites` check which one is writable."""
+    return {
+        site
+        for name, database in databases.items()
+        if database.second_site
+        for site in (name, database.second_site.of)
+    }
 
 
 @pytest.fixture(scope="session")
 def fences(pytestconfig: pytest.Config, databases: Mapping[str, Database]) -> Mapping[str, tuple[str, ...]]:
     """Return the databases whose writes `cluster db fence` has blocked, each with its fenced nodes."""
-    found = pytestconfig.cluster_observed  # type: ignore[attr-defined]
-    marked = {
-        name: tuple(node for node in each.nodes if FENCE in found.get(node, {}) and found[node][FENCE].rc == 0)
-        for name, each in databases.items()
+    results = pytestconfig.cluster_observed  # type: ignore[attr-defined]
+    fenced_nodes = {
+        name: tuple(
+            node
+            for node in database.nodes
+            if FENCE_QUESTION in results.get(node, {}) and results[node][FENCE_QUESTION].rc == 0
+        )
+        for name, database in databases.items()
     }
-    return {name: nodes for name, nodes in marked.items() if nodes}
+    return {name: nodes for name, nodes in fenced_nodes.items() if nodes}
 
 
 @pytest.fixture(scope="session")
 def shut(pytestconfig: pytest.Config, fences: Mapping[str, object]) -> Mapping[str, str]:
     """Return the frontends and backends that are closed because of a fence, each with a message."""
     topology = pytestconfig.cluster_workspace.topology  # type: ignore[attr-defined]
-    return {f"{first_site(topology, name)}-{WRITE}": fenced(name) for name in fences}
+    return {f"{first_site(topology, name)}-{WRITE}": fenced_message(name) for name in fences}
 
 
 @pytest.fixture(scope="session")
 def applications(pytestconfig: pytest.Config) -> frozenset[str]:
-    """Return the backends that lead to the user's applications. An application might not be installed yet."""
+    """Return the backends that serve the user's applications. An application might not be installed yet."""
     return application_backends(pytestconfig.cluster_workspace.topology)  # type: ignore[attr-defined]
 
 
@@ -173,13 +188,13 @@ def observed_on(request: pytest.FixtureRequest):  # noqa: ANN201
     """Return a function that returns the results of this module's COLLECT on a node."""
     role = role_of(request.path)
 
-    def of(name: str) -> Mapping[str, Outcome]:
-        found = request.config.cluster_observed.get(name, {})  # type: ignore[attr-defined]
-        if found and {each.rc for each in found.values()} == {LOST}:
-            pytest.fail(f"{name} did not answer the checks: {next(iter(found.values())).stderr}", pytrace=False)
-        return {key.split("/", 1)[1]: value for key, value in found.items() if key.startswith(f"{role}/")}
+    def results_on(name: str) -> Mapping[str, Outcome]:
+        results = request.config.cluster_observed.get(name, {})  # type: ignore[attr-defined]
+        if results and {outcome.rc for outcome in results.values()} == {UNREACHABLE_CODE}:
+            pytest.fail(f"{name} did not answer the checks: {next(iter(results.values())).stderr}", pytrace=False)
+        return {key.split("/", 1)[1]: value for key, value in results.items() if key.startswith(f"{role}/")}
 
-    return of
+    return results_on
 
 
 @pytest.fixture
@@ -192,15 +207,19 @@ def observed(node: Host, observed_on) -> Mapping[str, Outcome]:  # noqa: ANN001
 def asked(request: pytest.FixtureRequest, node: Host) -> Mapping[str, object]:
     """Return the results of this module's ASK functions for this node."""
     role = role_of(request.path)
-    found = request.config.cluster_asked  # type: ignore[attr-defined]
-    return {name: answer for (of, on, name), answer in found.items() if (of, on) == (role, node.name)}
+    results = request.config.cluster_asked  # type: ignore[attr-defined]
+    return {
+        name: result
+        for (row_role, row_node, name), result in results.items()
+        if (row_role, row_node) == (role, node.name)
+    }
 
 
 @pytest.fixture
 def host(node: Host) -> TestinfraHost:
     """Return the node as a testinfra host that runs commands as root, with Ansible's SSH settings."""
-    words = argv(node)
-    options = [f"-o {words[i + 1]}" for i, word in enumerate(words) if word == "-o"]
+    args = argv(node)
+    options = [f"-o {args[i + 1]}" for i, arg in enumerate(args) if arg == "-o"]
     return testinfra.get_host(
         f"ssh://{node.vars['ansible_user']}@{host_port(node.vars['ansible_host'], node.vars['ansible_port'])}",
         sudo=node.vars["ansible_become"],

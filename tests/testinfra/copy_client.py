@@ -23,6 +23,6 @@ print(request(False), request(True))
 """
 
 
-def ask(settings: str, path: str) -> Program:
-    """Return a program for COLLECT that sends requests from the node to the server in its settings."""
+def question(settings: str, path: str) -> Program:
+    """Return a program for COLLECT that requests `path` from the server named in the file `settings`."""
     return Program(REQUESTS, (settings, path))

@@ -1,7 +1,7 @@
-"""Tell the database accounts that `cluster` manages from those that the server already had."""
+"""Distinguish the database accounts that `cluster` manages from the accounts that the server already had."""
 
 
-def managed(rows: str, accounts: list[dict[str, object]]) -> list[str]:
+def managed_rows(rows: str, accounts: list[dict[str, object]]) -> list[str]:
     """Return the rows (user, host) of the accounts in the topology, and of the cluster's own accounts."""
     names = {account["name"] for account in accounts}
     return [row for row in rows.splitlines() if row.split("\t")[0] in names or row.startswith("cluster")]

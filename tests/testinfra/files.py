@@ -1,4 +1,7 @@
-"""Questions about the content and the permissions of files. One program answers them for all files of a node."""
+"""Questions for COLLECT (see conftest.py) about the content and the permissions of files.
+
+One program answers them for all files of a node.
+"""
 
 import json
 from collections.abc import Iterable
@@ -21,27 +24,27 @@ class Files:
 
 
 def content(*paths: str) -> Files:
-    """Return the question for the content of files, as from cat(1)."""
+    """Return a question that reads the content of files, like cat(1)."""
     return Files(paths, "content")
 
 
 def access(*paths: str) -> Files:
-    """Return the question for the mode, owner, group and path of files, as from stat(1)."""
+    """Return a question that reads the mode, owner, group and path of files, like stat(1)."""
     return Files(paths, "access")
 
 
 def program(questions: Iterable[Files]) -> Program:
-    """Return the program for the node that answers all questions."""
+    """Return the program that runs on the node and answers all questions."""
     paths: dict[str, list[str]] = {"content": [], "access": []}
     for question in questions:
         paths[question.about] += question.paths
     return Program(SOURCE, (json.dumps(paths),))
 
 
-def outcome(question: Files, answer: Outcome) -> Outcome:
-    """Return the outcome of one question, taken from `answer`, the outcome of the program on the node."""
-    if answer.rc != 0:
-        return answer
-    known = json.loads(answer.stdout)[question.about]
-    missing = [f"{path}: no such file" for path in question.paths if known[path] is None]
-    return Outcome(int(bool(missing)), "".join(known[path] or "" for path in question.paths), "\n".join(missing))
+def outcome(question: Files, result: Outcome) -> Outcome:
+    """Extract the outcome of one question from `result`, which is the outcome of the program on the node."""
+    if result.rc != 0:
+        return result
+    by_path = json.loads(result.stdout)[question.about]
+    missing = [f"{path}: no such file" for path in question.paths if by_path[path] is None]
+    return Outcome(int(bool(missing)), "".join(by_path[path] or "" for path in question.paths), "\n".join(missing))

@@ -10,23 +10,27 @@ from typing import Any
 import client
 import pytest
 import tls
-from client import Answer
+from client import HttpResponse
 from tls import Tls
 
 from cluster_cli.security.secrets.store import Secrets
 
 Report = Callable[[str, object], None]  # pytest's record_property
 NO_SERVER = 503  # haproxy's status if all servers are down; another test reports that case
-LIMIT = 100  # frontends with a rate limit below this many requests are skipped, because the tests could hit it
-HELD = 7.0  # seconds; longer than a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
+MIN_RATE_LIMIT = (
+    100  # frontends with a rate limit below this many requests are skipped, because the tests could hit it
+)
+QUEUE_SECONDS = (
+    7.0  # seconds; longer than a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
+)
 
 
-def patience(backend: dict[str, Any]) -> float:
+def hold_seconds(backend: dict[str, Any]) -> float:
     """Return how many seconds a connection must stay open to show that it has reached a server.
 
     Database backends get a long limit. It is rarely reached, because a database server sends data at once.
     """
-    return HELD if backend.get("one_at_a_time") else 0.5
+    return QUEUE_SECONDS if backend.get("one_at_a_time") else 0.5
 
 
 @dataclass(frozen=True)
@@ -43,7 +47,7 @@ class Endpoint:
 
     @property
     def path(self) -> str:
-        """Return a path that answers if the backend works."""
+        """Return a path that can be requested successfully if the backend works."""
         check = self.backend["check"]
         return str(check["path"]) if check["type"] == "http" else "/"
 
@@ -53,10 +57,10 @@ class Endpoint:
         check = self.backend["check"]
         return int(check["expect"]) if check["type"] == "http" else 200
 
-    def get(self, **headers: str) -> Answer:
+    def get(self, **headers: str) -> HttpResponse:
         """Request `path`."""
         host = self.backend["check"]["host"]
-        named = {"Host": host} if host else {}
+        host_header = {"Host": host} if host else {}
         return client.get(
             self.node,
             self.address,
@@ -64,79 +68,79 @@ class Endpoint:
             self.path,
             self.tls_settings,
             proxied=self.proxied,
-            **named,
+            **host_header,
             **headers,
         )
 
 
 def endpoints(node: Any, engine: str, mode: str) -> Iterator[Endpoint]:
-    """Yield the frontends of a load balancer that have the given mode and lead to a backend."""
+    """Yield the frontends of a load balancer that have the given mode and forward to a backend."""
     backends = {backend["name"]: backend for backend in node.vars[f"{engine}_backends"]}
     for frontend in node.vars[f"{engine}_frontends"]:
         if frontend["mode"] == mode and "backend" in frontend:
-            address, port = place(node, frontend)
-            tls_settings, proxied = tls.of_frontend(node, frontend), frontend.get("accept_proxy", False)
+            address, port = address_and_port(node, frontend)
+            tls_settings, proxied = tls.frontend_settings(node, frontend), frontend.get("accept_proxy", False)
             endpoint = Endpoint(
                 node, frontend["name"], backends[frontend["backend"]], address, port, tls_settings, proxied
             )
-            if can_be_used(frontend, endpoint):
+            if is_testable(frontend, endpoint):
                 yield endpoint
 
 
-def can_be_used(frontend: dict[str, Any], endpoint: Endpoint) -> bool:
+def is_testable(frontend: dict[str, Any], endpoint: Endpoint) -> bool:
     """Return whether these tests can use a frontend.
 
     A frontend is unusable if it is for gRPC or a cache, if it has a low rate limit, or if a route sends the test
     page to another backend.
     """
-    everyone = [path["path"] for host in frontend.get("hosts", ()) if not host["names"] for path in host["paths"]]
-    elsewhere = any(f"{endpoint.path}/".startswith(f"{path.rstrip('/')}/") for path in everyone)
-    limited = frontend.get("limit", {}).get("requests", LIMIT) < LIMIT
+    routed_paths = [
+        path["path"] for host in frontend.get("hosts", ()) if not host["names"] for path in host["paths"]
+    ]
+    is_rerouted = any(f"{endpoint.path}/".startswith(f"{path.rstrip('/')}/") for path in routed_paths)
+    is_limited = frontend.get("limit", {}).get("requests", MIN_RATE_LIMIT) < MIN_RATE_LIMIT
     # the tests of the role redis cover such a frontend
-    of_cache = "option tcp-check" in endpoint.backend.get("config", "")
-    return not (elsewhere or limited or of_cache or endpoint.backend.get("protocol") == "grpc")
+    is_cache = "option tcp-check" in endpoint.backend.get("config", "")
+    return not (is_rerouted or is_limited or is_cache or endpoint.backend.get("protocol") == "grpc")
 
 
-def place(node: Any, frontend: dict[str, Any]) -> tuple[str, int]:
+def address_and_port(node: Any, frontend: dict[str, Any]) -> tuple[str, int]:
     """Return an address and the port of a frontend."""
     address, port = frontend["binds"][0].rsplit(":", 1)
     return node.address if address in ("*", "0.0.0.0") else address, int(port)
 
 
-def active(backend: dict[str, Any]) -> list[dict[str, Any]]:
+def active_servers(backend: dict[str, Any]) -> list[dict[str, Any]]:
     """Return the servers of a backend that get requests if all servers work."""
-    weighty = [server for server in backend["servers"] if server.get("weight", 1) > 0]  # without drained servers
-    return [server for server in weighty if not server.get("backup")] or weighty[:1]
+    weighted = [server for server in backend["servers"] if server.get("weight", 1) > 0]  # without drained servers
+    return [server for server in weighted if not server.get("backup")] or weighted[:1]
 
 
-def servers_seen(endpoint: Endpoint) -> set[str]:
-    """Return the servers that answer. Enough requests are sent to reach every active server twice.
+def responding_servers(endpoint: Endpoint) -> set[str]:
+    """Return the servers that respond. Enough requests are sent to reach every active server twice.
 
     If servers are missing, requests continue for a few seconds, because a server that was down is only used again
     after two successful health checks.
     """
-    expected = len(active(endpoint.backend))
-    turns = 2 * sum(server.get("weight", 1) for server in active(endpoint.backend))
-    patience = time.monotonic() + client.PATIENCE
+    expected = len(active_servers(endpoint.backend))
+    remaining = 2 * sum(server.get("weight", 1) for server in active_servers(endpoint.backend))
+    deadline = time.monotonic() + client.RESPONSE_TIMEOUT
     seen: set[str] = set()
-    while len(seen) < expected and (turns > 0 or time.monotonic() < patience):
-        turns -= 1
-        answer = endpoint.get()
-        assert answer.status == endpoint.status, (
-            f"{endpoint.address}:{endpoint.port}{endpoint.path} answers {answer.status}"
+    while len(seen) < expected and (remaining > 0 or time.monotonic() < deadline):
+        remaining -= 1
+        response = endpoint.get()
+        assert response.status == endpoint.status, (
+            f"{endpoint.address}:{endpoint.port}{endpoint.path} answers {response.status}"
         )
-        seen.add(answer.server)
+        seen.add(response.server)
         if "" in seen:
             break  # the responses do not name their servers
     return seen
 
 
-def http_frontends_reach_their_servers(
-    node: Any, engine: str, applications: Container[str], report: Report
-) -> None:
+def check_http_frontends(node: Any, engine: str, applications: Container[str], report: Report) -> None:
     """Check that every HTTP frontend answers, and that round-robin backends use all their servers.
 
-    `applications` names the backends that lead to the user's applications. Their faults are reported as notes, and
+    `applications` names the backends that serve the user's applications. Their faults are reported as notes, and
     do not fail the test.
     """
     for endpoint in endpoints(node, engine, "http"):
@@ -148,19 +152,19 @@ def http_frontends_reach_their_servers(
         if endpoint.backend["balance"] != "roundrobin" or endpoint.backend["sticky"] == "source":
             assert endpoint.get().status == endpoint.status, endpoint.name
             continue
-        seen = servers_seen(endpoint)
-        silent = sorted({server["name"] for server in active(endpoint.backend)} - seen)
-        enough = seen == {""} or len(seen) == len(active(endpoint.backend))
-        assert enough, f"{endpoint.name}: no answer from {', '.join(silent)}"
+        seen = responding_servers(endpoint)
+        missing = sorted({server["name"] for server in active_servers(endpoint.backend)} - seen)
+        is_complete = seen == {""} or len(seen) == len(active_servers(endpoint.backend))
+        assert is_complete, f"{endpoint.name}: no answer from {', '.join(missing)}"
 
 
-def tcp_frontends_reach_a_server(
+def check_tcp_frontends(
     node: Any, engine: str, applications: Container[str], report: Report, shut: Container[str] = ()
 ) -> None:
     """Check that every TCP frontend reaches a server.
 
     Args:
-        applications: The backends that lead to the user's applications. Some applications close connections at
+        applications: The backends that serve the user's applications. Some applications close connections at
             once, so a closed connection is only reported as a note.
         shut: The backends of fenced databases. Their frontends must not reach a server.
     """
@@ -170,7 +174,7 @@ def tcp_frontends_reach_a_server(
             endpoint.address,
             endpoint.port,
             endpoint.tls_settings,
-            patience(endpoint.backend),
+            hold_seconds(endpoint.backend),
             proxied=endpoint.proxied,
         )
         if endpoint.backend["name"] in shut:
@@ -184,7 +188,7 @@ def tcp_frontends_reach_a_server(
             assert is_open, f"{endpoint.name} closes connections at once: no server is up"
 
 
-def clients_stick(node: Any, engine: str, applications: Container[str]) -> None:
+def check_sticky_sessions(node: Any, engine: str, applications: Container[str]) -> None:
     """Check that clients of sticky backends stay on one server. Skip the test if there are none."""
     sticky = [endpoint for endpoint in endpoints(node, engine, "http") if endpoint.backend["sticky"] != "none"]
     if not sticky:
@@ -196,37 +200,39 @@ def clients_stick(node: Any, engine: str, applications: Container[str]) -> None:
         cookie = first.headers.get("Set-Cookie", "").split(";")[0]
         if endpoint.backend["sticky"] == "cookie":
             assert cookie.startswith(f"{endpoint.backend['cookie']}="), f"{endpoint.name} sets no cookie"
-        again = {endpoint.get(Cookie=cookie).server for _ in range(4)}
-        assert again == {first.server}, f"{endpoint.name} sent one client to {again | {first.server}}"
+        servers = {endpoint.get(Cookie=cookie).server for _ in range(4)}
+        assert servers == {first.server}, f"{endpoint.name} sent one client to {servers | {first.server}}"
 
 
-def redirects_lead_to_tls(node: Any, engine: str) -> None:
+def check_redirects(node: Any, engine: str) -> None:
     """Check that plain HTTP is redirected to the same page over TLS. Skip the test if no frontend does that."""
     redirects = [row for row in node.vars[f"{engine}_frontends"] if "redirect_port" in row]
     if not redirects:
         pytest.skip("no frontend of this node redirects")
     for row in redirects:
-        answer = client.get(node, *place(node, row), "/a/page?x=1", Host="shop.example.com")
+        response = client.get(node, *address_and_port(node, row), "/a/page?x=1", Host="shop.example.com")
         port = "" if row["redirect_port"] == 443 else f":{row['redirect_port']}"
-        assert answer.status == 308, row["name"]
-        assert answer.headers["Location"] == f"https://shop.example.com{port}/a/page?x=1"
+        assert response.status == 308, row["name"]
+        assert response.headers["Location"] == f"https://shop.example.com{port}/a/page?x=1"
 
 
-def statistics(node: Any, engine: str, path: str) -> tuple[int, int]:
-    """Return the statistics page's HTTP status without the password, and with it. 0 means no answer."""
+def statistics_statuses(node: Any, engine: str, path: str) -> tuple[int, int]:
+    """Return the statistics page's HTTP status without the password, and with it. 0 means no response."""
     secrets = Secrets.open(Path(node.vars["cluster_secrets"]), node.vars["cluster_name"])
-    known = base64.b64encode(f"stats:{secrets.get('stats_password')}".encode()).decode()
+    credentials = base64.b64encode(f"stats:{secrets.get('stats_password')}".encode()).decode()
     stats = node.vars[f"{engine}_stats"]
     address = node.address if stats["address"] in ("*", "0.0.0.0") else stats["address"]
     try:
-        without = client.get(node, address, stats["port"], path).status
-        return without, client.get(node, address, stats["port"], path, Authorization=f"Basic {known}").status
+        anonymous = client.get(node, address, stats["port"], path).status
+        return anonymous, client.get(
+            node, address, stats["port"], path, Authorization=f"Basic {credentials}"
+        ).status
     except OSError:
         return 0, 0
 
 
-def statistics_need_the_password(answers: tuple[int, int]) -> None:
-    """Check the answers of `statistics`. Skip the test if this machine has no access."""
-    if answers in ((0, 0), (403, 403)):
+def check_statistics_password(statuses: tuple[int, int]) -> None:
+    """Check the HTTP statuses that `statistics` returned. Skip the test if this machine has no access."""
+    if statuses in ((0, 0), (403, 403)):
         pytest.skip("this machine is not allowed to read the statistics")
-    assert answers == (401, 200)
+    assert statuses == (401, 200)

@@ -20,22 +20,22 @@ except OSError as error:
     print("silent" if isinstance(getattr(error, "reason", error), TimeoutError) else "refused")
 """
 # Like CLIENT, and then prints the page at each path, requested with the node's certificate.
-ASKING = f"""{CLIENT}
+FETCH_PAGES = f"""{CLIENT}
 for path in sys.argv[3:]:
     print(get(path, True))
 """
 
 
-def ask(prefix: str, *paths: str):  # noqa: ANN201
-    """Return a function for COLLECT: the node requests pages from its own service, at its network address.
+def question(prefix: str, *paths: str):  # noqa: ANN201
+    """Return a function for COLLECT that makes a node request pages from its own service, at its network address.
 
     `prefix` is the name of the role. The variables PREFIX_address and PREFIX_port locate the service.
     """
-    return lambda node: Program(ASKING, arguments(node, prefix, *paths))
+    return lambda node: Program(FETCH_PAGES, arguments(node, prefix, *paths))
 
 
 def arguments(node, prefix: str, *paths: str) -> tuple[str, ...]:  # noqa: ANN001
-    """Return the address and port of a role's program, and the paths to ask for."""
+    """Return the address and port of a role's program, and the paths to request."""
     return node.vars[f"{prefix}_address"], str(node.vars[f"{prefix}_port"]), *paths
 
 

@@ -1,4 +1,4 @@
-"""Combine the questions that all test modules have for a node (see conftest.py) into few commands."""
+"""Combine the questions that all test modules have for a node (see conftest.py) into a few commands."""
 
 from collections.abc import Mapping
 
@@ -9,7 +9,7 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.nodes.collect import Command
 
 Question = Command | units.Units | files.Files
-TOGETHER = {"units": units, "files": files}  # one program answers all questions of a kind
+BATCHED_KINDS = {"units": units, "files": files}  # one program answers all questions of a kind
 
 
 def kind_of(question: Question) -> str:
@@ -19,16 +19,18 @@ def kind_of(question: Question) -> str:
 
 def commands(questions: Mapping[str, Question]) -> dict[str, Command]:
     """Return the commands that answer all questions about a node."""
-    found = {name: each for name, each in questions.items() if not kind_of(each)}
-    for kind, module in TOGETHER.items():
-        if same := [each for each in questions.values() if kind_of(each) == kind]:
-            found[kind] = module.program(same)
-    return found
+    by_name = {name: question for name, question in questions.items() if not kind_of(question)}
+    for kind, module in BATCHED_KINDS.items():
+        if batch := [question for question in questions.values() if kind_of(question) == kind]:
+            by_name[kind] = module.program(batch)
+    return by_name
 
 
-def outcomes(questions: Mapping[str, Question], found: Mapping[str, Outcome]) -> dict[str, Outcome]:
-    """Return the outcome of each question, taken from `found`, the outcomes of the commands."""
+def outcomes(questions: Mapping[str, Question], results: Mapping[str, Outcome]) -> dict[str, Outcome]:
+    """Extract the outcome of each question from `results`, which holds the outcomes of the commands."""
     return {
-        name: TOGETHER[kind].outcome(each, found[kind]) if (kind := kind_of(each)) else found[name]
-        for name, each in questions.items()
+        name: BATCHED_KINDS[kind].outcome(question, results[kind])
+        if (kind := kind_of(question))
+        else results[name]
+        for name, question in questions.items()
     }

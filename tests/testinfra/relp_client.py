@@ -12,7 +12,7 @@ from cryptography.x509.oid import NameOID
 from cluster_cli.nodes.collect import Program
 
 
-def certificate() -> str:
+def self_signed_certificate() -> str:
     """Return a self-signed certificate with its key (PEM)."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "unknown")])
@@ -25,7 +25,7 @@ def certificate() -> str:
 
 # Opens a RELP session with each target in a configuration of rsyslog: with the node's certificate, with a
 # self-signed one, and without one.
-CALL = """
+CLIENT = """
 import base64, re, ssl, socket, tempfile
 def call(address, port, *chain):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -51,11 +51,13 @@ for address, port in sorted(places):
 """
 
 
-def ask(config: str, folder: str) -> Program:
-    """Return a question for COLLECT.
+def question(config: str, folder: str) -> Program:
+    """Return a program for COLLECT that opens RELP sessions with each target of rsyslog.
 
     Args:
         config: The rsyslog configuration file that names the targets.
         folder: The directory with the node's certificate and key.
     """
-    return Program(CALL % (config, base64.b64encode(certificate().encode()).decode(), folder, folder))
+    return Program(
+        CLIENT % (config, base64.b64encode(self_signed_certificate().encode()).decode(), folder, folder)
+    )

@@ -7,33 +7,35 @@ from units import Units
 from cluster_cli.base.outcome import Outcome
 
 
-def ask(service: str) -> Units:
-    """Return the question for COLLECT: systemd's rating, then the accounts of the service's worker processes."""
+def question(service: str) -> Units:
+    """Return a question for COLLECT that prints systemd's rating, and then the accounts of the workers."""
     return Units((service,), "sandbox")
 
 
-def exposure(outcome: Outcome) -> float:
+def parse_exposure(outcome: Outcome) -> float:
     """Return systemd's exposure rating, from 0 (fully sandboxed) to 10 (not sandboxed)."""
-    found = re.search(r"exposure level for \S+: ([\d.]+)", outcome.stdout)
-    assert found, (
+    match = re.search(r"exposure level for \S+: ([\d.]+)", outcome.stdout)
+    assert match, (
         f"`systemd-analyze security` does not rate the service: {outcome.stderr.strip() or outcome.stdout}"
     )
-    return float(found[1])
+    return float(match[1])
 
 
-def workers(outcome: Outcome) -> set[str]:
+def worker_accounts(outcome: Outcome) -> set[str]:
     """Return the accounts of the worker processes."""
     return set(outcome.stdout.splitlines()[1:])
 
 
-def is_limited(outcome: Outcome, most: float) -> None:
+def check_exposure(outcome: Outcome, maximum: float) -> None:
     """Fail if the exposure of a service is too high."""
-    found = exposure(outcome)
-    rated = f"`systemd-analyze security` rates its exposure {found} of 10"
-    assert found <= most, f"{rated}, expected at most {most}: is its sandbox.conf in use?"
+    score = parse_exposure(outcome)
+    summary = f"`systemd-analyze security` rates its exposure {score} of 10"
+    assert score <= maximum, f"{summary}, expected at most {maximum}: is its sandbox.conf in use?"
 
 
-def runs_as(outcome: Outcome, account: str) -> None:
+def check_account(outcome: Outcome, account: str) -> None:
     """Fail if the worker processes run as another account."""
-    found = workers(outcome)
-    assert found == {account}, f"its workers run as {', '.join(sorted(found)) or 'no account'}, expected {account}"
+    accounts = worker_accounts(outcome)
+    assert accounts == {account}, (
+        f"its workers run as {', '.join(sorted(accounts)) or 'no account'}, expected {account}"
+    )

@@ -14,9 +14,15 @@ from cluster_cli.security.access.ssh_authority import SshAuthority, Terms, new_k
 from cluster_cli.security.secrets.store import Secrets
 
 CERTIFICATE = "ssh-ed25519-cert-v01@openssh.com"
-NODES = "cluster-nodes"  # the principal in the certificates of nodes
-LIMITS = "exec sh -lc 'umask; ulimit -Hc; echo $TMOUT'"
-FRESH = ("ControlPath=none", "ControlMaster=no", "BatchMode=yes", "ConnectTimeout=10", "IdentityAgent=none")
+NODE_PRINCIPAL = "cluster-nodes"  # the principal in the certificates of nodes
+SHOW_LIMITS = "exec sh -lc 'umask; ulimit -Hc; echo $TMOUT'"
+NEW_CONNECTION = (
+    "ControlPath=none",
+    "ControlMaster=no",
+    "BatchMode=yes",
+    "ConnectTimeout=10",
+    "IdentityAgent=none",
+)
 # Makes ssh offer only certificates and no plain keys, because the server allows only three attempts
 # (MaxAuthTries). The debug log of ssh shows whether the server accepts a certificate.
 CERTIFICATES_ONLY = f"PubkeyAcceptedAlgorithms={CERTIFICATE}"
@@ -75,28 +81,30 @@ def log_in(
     node: Any, user: str, certificates: Sequence[UserCertificate], *options: str, command: str = "echo in"
 ) -> Login:
     """Run a command on the node over a new connection. `options` are ssh options that override the defaults."""
-    others = {key: value for key, value in node.vars.items() if key != "ansible_ssh_private_key_file"}
-    host = type(node)(node.name, node.address, node.groups, others)
+    host_vars = {key: value for key, value in node.vars.items() if key != "ansible_ssh_private_key_file"}
+    host = type(node)(node.name, node.address, node.groups, host_vars)
     with TemporaryDirectory() as folder:
         files = [
             file
-            for number, each in enumerate(certificates)
-            for file in make(node, each, Path(folder) / str(number))
+            for number, certificate in enumerate(certificates)
+            for file in create_identity(node, certificate, Path(folder) / str(number))
         ]
         words = argv(
             host,
-            *(*options, *FRESH, *files, "IdentitiesOnly=yes", f"User={user}", "LogLevel=DEBUG2"),
+            *(*options, *NEW_CONNECTION, *files, "IdentitiesOnly=yes", f"User={user}", "LogLevel=DEBUG2"),
         )
         result = subprocess.run([*words, command], capture_output=True, text=True, timeout=60, check=False)
     offered, accepted = (len(re.findall(f"{words}: .*-CERT", result.stderr)) for words in (OFFERED, ACCEPTED))
     errors = "\n".join(line for line in result.stderr.splitlines() if not line.startswith("debug"))
-    methods, names = (listed(result.stderr, words) for words in (METHODS, HOST_NAME))
+    methods, names = (names_in_log(result.stderr, words) for words in (METHODS, HOST_NAME))
     return Login(result.returncode, result.stdout, errors, offered, accepted, methods, names)
 
 
-def listed(messages: str, words: str) -> frozenset[str]:
-    """Return the names in all messages of ssh(1) that begin with these words."""
-    return frozenset(name for found in re.findall(f"{words}: (.*)", messages) for name in found.strip().split(","))
+def names_in_log(messages: str, prefix: str) -> frozenset[str]:
+    """Return the comma-separated names in all messages of ssh(1) that begin with `prefix`."""
+    return frozenset(
+        name for match in re.findall(f"{prefix}: (.*)", messages) for name in match.strip().split(",")
+    )
 
 
 def log_in_to_node(node: Any) -> Login:
@@ -106,13 +114,13 @@ def log_in_to_node(node: Any) -> Login:
     first one that the server accepts. The output is the umask, and the limits of core dumps and idle time.
     """
     certificates = [
-        UserCertificate(NODES, source="192.0.2.1"),
+        UserCertificate(NODE_PRINCIPAL, source="192.0.2.1"),
         UserCertificate("another-principal"),
-        UserCertificate(NODES),
+        UserCertificate(NODE_PRINCIPAL),
     ]
     with TemporaryDirectory() as folder:
         trusted = Path(folder) / "known_hosts"
-        trusted.write_text(f"@cert-authority * {authority_of(node).public('host')}\n")
+        trusted.write_text(f"@cert-authority * {authority_of(node).public_key('host')}\n")
         options = (
             f"UserKnownHostsFile={trusted}",
             "GlobalKnownHostsFile=/dev/null",
@@ -120,10 +128,10 @@ def log_in_to_node(node: Any) -> Login:
             f"HostKeyAlgorithms={CERTIFICATE}",
             f"HostKeyAlias={node.name}",
         )
-        return log_in(node, node.vars["ssh_trust_user"], certificates, *options, command=LIMITS)
+        return log_in(node, node.vars["ssh_trust_user"], certificates, *options, command=SHOW_LIMITS)
 
 
-def make(node: Any, certificate: UserCertificate, path: Path) -> tuple[str, str]:
+def create_identity(node: Any, certificate: UserCertificate, path: Path) -> tuple[str, str]:
     """Create a key and its certificate, and return them as options of ssh."""
     private, public = new_keypair("verification")
     addresses = frozenset({certificate.source} - {""})

@@ -11,9 +11,9 @@ from cluster_cli.contract.secret_names import TLS_ISSUING
 from cluster_cli.security.certificates.authority import Authority
 from cluster_cli.security.certificates.external import acme_certificate, certificate_from_files
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import describe, read_chain, to_text
+from cluster_cli.services.certificates.reading import describe, read_chain, to_pem
 
-FOLDER = "/etc/cluster/certificates"
+CERT_DIR = "/etc/cluster/certificates"
 
 
 @dataclass(frozen=True)
@@ -29,44 +29,44 @@ class Tls:
     name: str = ""
 
 
-def of_frontend(node: Any, frontend: dict[str, Any]) -> Tls | None:
+def frontend_settings(node: Any, frontend: dict[str, Any]) -> Tls | None:
     """Return the TLS settings for a frontend, None for plain text."""
     if "tls" not in frontend:
         return None
     declared = certificate_of(node, frontend)
-    given = given_chain(node, declared) if declared["source"] != "authority" else ""
-    if not given:
+    chain = external_chain(node, declared) if declared["source"] != "authority" else ""
+    if not chain:
         return Tls(root_certificate(node.vars["cluster_secrets"], node.vars["cluster_name"]))
-    names = describe(read_chain(given)[0]).names
-    return Tls(given, next(iter(sorted(names)), "").replace("*", "www"))
+    names = describe(read_chain(chain)[0]).names
+    return Tls(chain, next(iter(sorted(names)), "").replace("*", "www"))
 
 
 def certificate_of(node: Any, frontend: dict[str, Any]) -> dict[str, Any]:
     """Return the declaration of a frontend's certificate."""
-    found = [
-        row for row in node.vars["certificates_wanted"] if f"{FOLDER}/{row['name']}" in frontend["tls"].values()
+    matches = [
+        row for row in node.vars["certificates_wanted"] if f"{CERT_DIR}/{row['name']}" in frontend["tls"].values()
     ]
-    return dict(found[0])
+    return dict(matches[0])
 
 
-def given_chain(node: Any, declared: dict[str, Any]) -> str:
+def external_chain(node: Any, declared: dict[str, Any]) -> str:
     """Return the chain of a certificate that the user or an ACME server supplied; empty if there is none yet."""
     if declared["source"] == "files":
         return certificate_from_files(
             Path(declared["certificate"]), Path(declared["key"]), node.vars["cluster_name"]
         ).chain
     secrets = Secrets.open(Path(node.vars["cluster_secrets"]), node.vars["cluster_name"])
-    found = acme_certificate(secrets, declared["name"])
-    return found.chain if found else ""
+    certificate = acme_certificate(secrets, declared["name"])
+    return certificate.chain if certificate else ""
 
 
 @cache
 def root_certificate(secrets: str, cluster: str) -> str:
     """Return the cluster's root certificate from the secrets on the control machine."""
-    kept = Secrets.open(Path(secrets), cluster).get(TLS_ISSUING)
-    return to_text([Authority.read(kept, TLS_ISSUING).root])
+    stored = Secrets.open(Path(secrets), cluster).get(TLS_ISSUING)
+    return to_pem([Authority.read(stored, TLS_ISSUING).root])
 
 
-def from_bytes(found: bytes) -> Certificate:
-    """Return a certificate from its binary form."""
-    return load_der_x509_certificate(found)
+def parse_der(der: bytes) -> Certificate:
+    """Parse a certificate in DER format."""
+    return load_der_x509_certificate(der)

@@ -1,4 +1,7 @@
-"""Questions about the state of systemd units, answered for all units of a node together."""
+"""Questions for COLLECT (see conftest.py) about systemd units.
+
+One program answers them for all units of a node.
+"""
 
 import json
 from collections.abc import Iterable, Mapping
@@ -9,9 +12,9 @@ from typing import Literal
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.nodes import systemd
 from cluster_cli.nodes.collect import Program
-from cluster_cli.nodes.sessions import importing
+from cluster_cli.nodes.sessions import bundle_module
 
-SOURCE = importing(systemd, (Path(__file__).parent / "units_on_node.py").read_text())
+SOURCE = bundle_module(systemd, (Path(__file__).parent / "units_on_node.py").read_text())
 
 
 @dataclass(frozen=True)
@@ -20,9 +23,9 @@ class Units:
 
     Attributes:
         names: The names of the units.
-        about: What is asked. "state" gives a line for each unit that says whether it runs, and then one for each
-            that says whether it starts at boot. "sandbox" gives the rating of `systemd-analyze security`, and then
-            the users of the worker processes. "account" gives the user of the main process.
+        about: The kind of question. "state" prints whether each unit runs, and then whether each unit starts at
+            boot, one value per line. "sandbox" prints the rating of `systemd-analyze security`, and then the users
+            of the worker processes. "account" prints the user of the main process.
     """
 
     names: tuple[str, ...]
@@ -30,31 +33,31 @@ class Units:
 
 
 def state(*names: str) -> Units:
-    """Return the question whether units run (`systemctl is-active`) and start at boot (`systemctl is-enabled`)."""
+    """Return a question that checks units like `systemctl is-active` and `systemctl is-enabled`."""
     return Units(names, "state")
 
 
 def account(name: str) -> Units:
-    """Return the question for the account of a service's main process."""
+    """Return a question that reads the account of a service's main process."""
     return Units((name,), "account")
 
 
 def program(questions: Iterable[Units]) -> Program:
-    """Return the program for the node that answers all questions."""
-    found = list(questions)
+    """Return the program that runs on the node and answers all questions."""
+    all_questions = list(questions)
     names = {
-        about: sorted({name for each in found if each.about == about for name in each.names})
+        about: sorted({name for question in all_questions if question.about == about for name in question.names})
         for about in ("state", "sandbox", "account")
     }
     return Program(SOURCE, (json.dumps(names),))
 
 
-def outcome(question: Units, answer: Outcome) -> Outcome:
-    """Return the outcome of one question, taken from `answer`, the outcome of the program on the node."""
-    if answer.rc != 0:
-        return answer
-    known: Mapping[str, Mapping[str, list[str]]] = json.loads(answer.stdout)
-    rows = [known[question.about][name] for name in question.names]
+def outcome(question: Units, result: Outcome) -> Outcome:
+    """Extract the outcome of one question from `result`, which is the outcome of the program on the node."""
+    if result.rc != 0:
+        return result
+    by_kind: Mapping[str, Mapping[str, list[str]]] = json.loads(result.stdout)
+    rows = [by_kind[question.about][name] for name in question.names]
     if question.about == "state":
         return Outcome(0, "".join(f"{value}\n" for column in zip(*rows, strict=True) for value in column), "")
     return Outcome(0, "".join(f"{line}\n" for row in rows for line in row), "")

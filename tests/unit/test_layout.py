@@ -13,7 +13,7 @@ from tests.paths import ROOT
 
 HERE = Path(__file__).parent
 SUBNET = re.compile(r"\b10\.89\.\d+\.0/24\b|\b10\.89\.\d+\.\d+/2[56]\b")
-PARTS = (
+REQUIRED_FILES = (
     "roles/{role}/README.md",
     "roles/{role}/defaults/main.yml",
     "roles/{role}/meta/main.yml",
@@ -29,15 +29,15 @@ TESTED_IN_SCENARIO = {  # roles that another role's scenario tests, which saves 
     "spare": "replication",  # a spare node has hardly any software
     "standby": "backup",  # it uses the same nodes
 }
-TRIED_END_TO_END = {"sites": "tests/e2e/test_sites.py"}  # only `cluster up` makes the first copy of the data
+TESTED_END_TO_END = {"sites": "tests/e2e/test_sites.py"}  # only `cluster up` makes the first copy of the data
 
 
-@pytest.mark.parametrize("part", PARTS)
+@pytest.mark.parametrize("part", REQUIRED_FILES)
 @pytest.mark.parametrize("role", ROLES)
-def test_every_role_has_its_parts(role: str, part: str) -> None:
+def test_every_role_has_the_required_files(role: str, part: str) -> None:
     path = ROOT / part.format(role=TESTED_IN_SCENARIO.get(role, role) if part.startswith("molecule") else role)
-    if part.startswith("molecule") and role in TRIED_END_TO_END:
-        path = ROOT / TRIED_END_TO_END[role]
+    if part.startswith("molecule") and role in TESTED_END_TO_END:
+        path = ROOT / TESTED_END_TO_END[role]
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"
     assert path.stat().st_size, f"{path.relative_to(ROOT)} is empty"
 
@@ -48,12 +48,12 @@ def test_every_role_belongs_to_a_stage() -> None:
 
 @pytest.mark.parametrize(("role", "scenario"), TESTED_IN_SCENARIO.items())
 def test_a_role_without_its_own_scenario_is_tested_in_another_scenario(role: str, scenario: str) -> None:
-    for name, words in (
+    for name, expected in (
         ("prepare", f"role: {role}"),
         ("side_effect", f"drift_role: {role}"),
         ("molecule", f"test_{role}.py"),
     ):
-        assert words in (ROOT / "molecule" / scenario / f"{name}.yml").read_text(encoding="utf-8"), name
+        assert expected in (ROOT / "molecule" / scenario / f"{name}.yml").read_text(encoding="utf-8"), name
 
 
 @pytest.mark.parametrize("scenario", ["default", "database", "traffic"])
@@ -77,9 +77,9 @@ def test_roles_have_no_handlers() -> None:
 
 def lab_subnets() -> list[tuple[IPv4Network, str]]:
     """Return the subnets of all labs in the repository, and the files that name them."""
-    texts = [*ROOT.glob("inventories/*/topology.yml"), *ROOT.glob("molecule/*/topology.yml")]
-    texts += [*ROOT.glob("tests/*/*.py"), *ROOT.glob("tests/e2e/support/*.*")]
-    files = {path: path.read_text() for path in texts if path.parent != HERE}
+    paths = [*ROOT.glob("inventories/*/topology.yml"), *ROOT.glob("molecule/*/topology.yml")]
+    paths += [*ROOT.glob("tests/*/*.py"), *ROOT.glob("tests/e2e/support/*.*")]
+    files = {path: path.read_text() for path in paths if path.parent != HERE}
     return [
         (IPv4Network(subnet), str(path.relative_to(ROOT)))
         for path, text in sorted(files.items())
@@ -89,12 +89,12 @@ def lab_subnets() -> list[tuple[IPv4Network, str]]:
 
 def test_subnets_of_labs_do_not_overlap() -> None:
     """A killed lab leaves its network behind, which would block the next lab with the same subnet."""
-    found = lab_subnets()
-    named = {path for _, path in found}
-    assert named >= {str(path.relative_to(ROOT)) for path in ROOT.glob("molecule/*/topology.yml")}
+    subnets = lab_subnets()
+    files = {path for _, path in subnets}
+    assert files >= {str(path.relative_to(ROOT)) for path in ROOT.glob("molecule/*/topology.yml")}
     overlapping = [
-        f"{subnet} of {path} and {other} of {there}"
-        for (subnet, path), (other, there) in combinations(found, 2)
-        if path != there and subnet.overlaps(other)
+        f"{subnet} of {path} and {other} of {other_path}"
+        for (subnet, path), (other, other_path) in combinations(subnets, 2)
+        if path != other_path and subnet.overlaps(other)
     ]
     assert not overlapping

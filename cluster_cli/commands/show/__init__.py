@@ -1,1 +1,1 @@
-"""The output of commands."""
+"""Format and print the output of the commands."""

@@ -1,4 +1,4 @@
-"""Operators and their SSH certificates, as tables and as a JSON document."""
+"""Format operators and their SSH certificates as tables, or as a JSON document."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime
@@ -14,7 +14,7 @@ STYLES = {"good": "green", "revoked": "red", "expired": "dim"}
 
 
 def access_document(access: Access, grants: Sequence[Grant], now: datetime | None = None) -> dict[str, Any]:
-    """Return the document of `access list -o json`."""
+    """Return the JSON document that `cluster access list -o json` prints."""
     now = now or datetime.now(UTC)
     operators = {
         name: {"role": operator.role, "keys": len(operator.keys)} for name, operator in access.operators.items()
@@ -42,16 +42,16 @@ def access_document(access: Access, grants: Sequence[Grant], now: datetime | Non
 
 
 def access_tables(document: Mapping[str, Any]) -> Iterator[Columns]:
-    """Yield a table of operators, then one of certificates, oldest first."""
+    """Yield a table of operators, and then a table of certificates with the oldest certificate first."""
     operators = [(name, row["role"], str(row["keys"])) for name, row in document["operators"].items()]
     yield Columns([("operator", "role", "keys in the topology"), *operators])
     if document["certificates"]:
-        header = ("certificate", "until", "state", "role, given by")
+        header = ("certificate", "valid until", "state", "role, granted by")
         yield Columns([header, *map(certificate_row, document["certificates"])])
 
 
 def certificate_row(row: Mapping[str, Any]) -> tuple[Cell, ...]:
-    """Return the row of a certificate."""
+    """Return the table row for a certificate."""
     state = Text(row["state"], style=STYLES[row["state"]])
     if row["state"] == "good" and not row["known"]:
         state = Text("operator removed", style="dim")

@@ -1,4 +1,4 @@
-"""The result of `cluster adopt`."""
+"""Print the result of `cluster adopt`."""
 
 import shlex
 from collections.abc import Iterable
@@ -6,25 +6,25 @@ from pathlib import Path
 
 import click
 
-from cluster_cli.operations.adopt.adopt import Adopted
-from cluster_cli.operations.adopt.source import Left
+from cluster_cli.operations.adopt.adopt import AdoptResult
+from cluster_cli.operations.adopt.source import ReviewNote
 
 
-def same_lines(left: Iterable[Left]) -> dict[tuple[str, int, str, str], list[str]]:
+def group_by_line(unsupported: Iterable[ReviewNote]) -> dict[tuple[str, int, str, str], list[str]]:
     """Map each configuration line that the topology cannot express to the machines that have this line."""
-    found: dict[tuple[str, int, str, str], list[str]] = {}
-    for row in left:
-        nodes = found.setdefault((row.source.file, row.source.line, row.text, row.why), [])
+    nodes_by_line: dict[tuple[str, int, str, str], list[str]] = {}
+    for row in unsupported:
+        nodes = nodes_by_line.setdefault((row.source.file, row.source.line, row.text, row.why), [])
         if row.source.node not in nodes:
             nodes.append(row.source.node)
-    return found
+    return nodes_by_line
 
 
-def show_adopted(adopted: Adopted, path: Path) -> None:
-    """Print the lines that the topology does not express, and what to do next."""
-    for (file, line, text, why), nodes in same_lines(adopted.left).items():
-        where = f"{file}:{line}" if line else file
-        click.echo(f"{', '.join(nodes)}:{where}: {text}\n    {why}")
+def show_adopted(adopted: AdoptResult, path: Path) -> None:
+    """Print the configuration lines that the topology does not express, and what to do next."""
+    for (file, line, text, reason), nodes in group_by_line(adopted.notes).items():
+        location = f"{file}:{line}" if line else file
+        click.echo(f"{', '.join(nodes)}:{location}: {text}\n    {reason}")
     click.echo(f"written: {path}")
     for problem in adopted.problems:
         click.echo(f"{path}:{problem.partition(':')[2]}", err=True)

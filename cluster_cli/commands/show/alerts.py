@@ -1,4 +1,4 @@
-"""Alerts as text for the terminal."""
+"""Format alerts as text for the terminal."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -11,19 +11,19 @@ STYLES = {"critical": "bold red", "warning": "yellow"}
 
 
 def alerts_text(document: Document) -> Group:
-    """Return a line for each monitoring node that does not answer, then three lines for each alert."""
-    silent = [
+    """Return a line for each monitoring node that does not respond, then three lines for each alert."""
+    unreachable = [
         Text(f"{node} does not answer: {row['why']}", style="red")
         for node, row in document["watchers"].items()
         if row["why"]
     ]
     if not document["alerts"]:
-        return Group(*silent, Text("no alerts are firing", style="green"))
-    return Group(*silent, *(line for row in document["alerts"] for line in lines(row)))
+        return Group(*unreachable, Text("no alerts are firing", style="green"))
+    return Group(*unreachable, *(line for row in document["alerts"] for line in alert_lines(row)))
 
 
-def lines(row: Mapping[str, Any]) -> Iterator[Text]:
-    """Yield the lines of an alert: name, severity and time; summary; runbook."""
+def alert_lines(row: Mapping[str, Any]) -> Iterator[Text]:
+    """Yield a line with an alert's name, severity and start time, followed by its summary and its runbook."""
     firing = row["state"] == "firing"
     description = row["severity"] if firing else f"{row['severity']}, {row['state']}"
     since = row["since"][:19].replace("T", " ")
@@ -34,8 +34,8 @@ def lines(row: Mapping[str, Any]) -> Iterator[Text]:
 
 
 def status_lines(rows: list[dict[str, Any]]) -> Iterator[Text]:
-    """Yield a line for each firing alert, for `status`."""
+    """Yield the line that `cluster status` prints for each firing alert."""
     for row in rows:
         if row["state"] == "firing":
-            words = f"{row['summary']} (since {row['since'][11:19]})"
-            yield Text.assemble("alert ", (row["name"], STYLES.get(row["severity"], "")), f": {words}")
+            text = f"{row['summary']} (since {row['since'][11:19]})"
+            yield Text.assemble("alert ", (row["name"], STYLES.get(row["severity"], "")), f": {text}")

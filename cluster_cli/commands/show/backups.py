@@ -1,4 +1,4 @@
-"""The output of `cluster backups`, and the lines on backups in `cluster status`."""
+"""Format the output of `cluster backups`, and the lines about backups in `cluster status`."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime
@@ -7,24 +7,24 @@ from typing import Any
 from rich.console import Group
 from rich.text import Text
 
-from cluster_cli.base.counts import size
+from cluster_cli.base.counts import format_size
 from cluster_cli.base.durations import short_duration
-from cluster_cli.commands.show.columns import Cell, Columns, titles
+from cluster_cli.commands.show.columns import Cell, Columns, header_row
 from cluster_cli.operations.backups.nodes import Selection
-from cluster_cli.services.backup.status import KINDS, OF_FILES
+from cluster_cli.services.backup.status import DATABASE_KINDS, FILE_KINDS
 
 Document = Mapping[str, Any]
 HEADER = ("id (time in UTC)", "node", "size", "stored", "duration", "tested")
 LABELS = {"copies": "backup", "binlogs": "binary logs", "proof": "restore test", "files": "backup"}
 
 
-def document(
-    cluster: str, answers: Mapping[str, Document], names: Selection, backup_nodes: Mapping[str, Sequence[str]]
+def backups_document(
+    cluster: str, replies: Mapping[str, Document], selection: Selection, backup_nodes: Mapping[str, Sequence[str]]
 ) -> dict[str, Any]:
-    """Return the document of `cluster backups -o json` (docs/reference/backups.md).
+    """Return the JSON document that `cluster backups -o json` prints (see docs/reference/backups.md).
 
     Args:
-        answers: The answer of each backup node, by the node's name.
+        replies: Each backup node's reply, by node name.
         backup_nodes: For each database, the nodes that make its backups.
     """
     return {
@@ -36,12 +36,14 @@ def document(
                 "store": entry.get("store"),
                 "unfinished": entry.get("unfinished", 0),
                 "databases": {
-                    name: database_backups(entry, name) for name in names.databases if node in backup_nodes[name]
+                    name: database_backups(entry, name)
+                    for name in selection.databases
+                    if node in backup_nodes[name]
                 },
-                "files": {name: file_backups(entry, name) for name in names.sets},
-                **({"own": own_file_backups(entry)} if names.own else {}),
+                "files": {name: file_backups(entry, name) for name in selection.sets},
+                **({"own": own_file_backups(entry)} if selection.own_files else {}),
             }
-            for node, entry in answers.items()
+            for node, entry in replies.items()
         },
     }
 
@@ -51,34 +53,36 @@ def database_backups(entry: Document, name: str) -> dict[str, Any]:
     test = (entry.get("databases", {}).get(name, {}).get("proof", {})) or {}
     passed = test.get("good") or {}
     tested = set(passed.get("chain", ()))
-    rows = [each for each in entry["backups"] if each["database"] == name]
+    rows = [backup for backup in entry["backups"] if backup["database"] == name]
     return {
-        "backups": [{**each, "time": moment(each["at"]), "proven": each["id"] in tested} for each in rows],
+        "backups": [
+            {**backup, "time": format_time(backup["at"]), "proven": backup["id"] in tested} for backup in rows
+        ],
         "proof": {"good": passed or None, "failed": (test.get("bad") or {}).get("why")},
     }
 
 
 def file_backups(entry: Document, name: str) -> list[dict[str, Any]]:
     """Return a node's backups of a file set or a service, oldest first."""
-    rows = [each for each in entry["backups"] if each["kind"] == "files" and each["files"] == name]
+    rows = [backup for backup in entry["backups"] if backup["kind"] == "files" and backup["files"] == name]
     fields = ("id", "kind", "node", "bytes", "stored", "seconds", "digest", "proven")
-    return [{**{field: each[field] for field in fields}, "time": moment(each["at"])} for each in rows]
+    return [{**{field: backup[field] for field in fields}, "time": format_time(backup["at"])} for backup in rows]
 
 
 def own_file_backups(entry: Document) -> list[dict[str, Any]]:
     """Return a node's backups of the topology and the secrets, oldest first."""
-    rows = [each for each in entry["backups"] if each["kind"] == "cluster"]
-    names = ("id", "kind", "bytes", "stored", "digest")
-    return [{**{name: each[name] for name in names}, "time": moment(each["at"])} for each in rows]
+    rows = [backup for backup in entry["backups"] if backup["kind"] == "cluster"]
+    fields = ("id", "kind", "bytes", "stored", "digest")
+    return [{**{field: backup[field] for field in fields}, "time": format_time(backup["at"])} for backup in rows]
 
 
-def moment(at: float) -> str:
+def format_time(timestamp: float) -> str:
     """Return a Unix time as date and time in UTC."""
-    return datetime.fromtimestamp(at, UTC).isoformat(timespec="seconds")
+    return datetime.fromtimestamp(timestamp, UTC).isoformat(timespec="seconds")
 
 
-def tables(document: Document) -> Group:
-    """Return a table for each node and database. The backups of binary logs are summarized in one line."""
+def backup_tables(document: Document) -> Group:
+    """Return a table for each node and database. The binary log backups are summarised in one line."""
     return Group(*(part for node, entry in document["nodes"].items() for part in node_tables(node, entry)))
 
 
@@ -102,33 +106,33 @@ def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:
 def files_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup of files or of a service.
 
-    Only backups of services have a restore test, so the column "tested" is omitted if no backup passed one.
+    Only service backups have a restore test. If no backup passed a restore test, the column "tested" is omitted.
     """
     width = None if any(backup["proven"] for backup in backups) else -1
-    return Columns([row[:width] for row in (titles(*HEADER), *map(backup_row, backups))])
+    return Columns([row[:width] for row in (header_row(*HEADER), *map(backup_row, backups))])
 
 
 def backup_row(backup: Document) -> tuple[Cell, ...]:
-    """Return the table row of a backup."""
+    """Return the table row for a backup."""
     tested = Text("yes", style="green") if backup["proven"] else ""
-    sizes = size(backup["bytes"]), size(backup["stored"])
+    sizes = format_size(backup["bytes"]), format_size(backup["stored"])
     return backup["id"], backup["node"], *sizes, f"{backup['seconds']:.1f} s", tested
 
 
 def own_files_line(node: str, rows: list[Document]) -> Text:
-    """Return a line on the backups of the cluster's own files: the topology and the secrets."""
+    """Return a line that summarises a node's backups of the topology and the secrets."""
     if not rows:
         return Text(f"{node} has no backup of the topology and secrets; create one: cluster up", style="yellow")
-    return Text(f"topology and secrets on {node}: {len(rows)} versions, the latest {rows[-1]['id']}")
+    return Text(f"topology and secrets on {node}: {len(rows)} versions, the latest is {rows[-1]['id']}")
 
 
 def database_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup.
 
-    It also has a row for each time the database was restored, because binary logs from after a restore cannot be
-    applied to a backup from before it.
+    The table also has a row for each restore of the database. This row marks a boundary: binary logs that were
+    written after a restore cannot be applied to a backup that was made before that restore.
     """
-    rows = [titles(*HEADER)]
+    rows = [header_row(*HEADER)]
     for backup in backups:
         if backup["kind"] == "restored":
             rows.append((Text(f"{backup['time'][:19]}  {backup['position']}", style="yellow"),))
@@ -138,35 +142,40 @@ def database_table(backups: list[Document]) -> Columns:
 
 
 def binlog_line(backups: list[Document]) -> Iterator[str]:
-    """Yield a line on the backups of binary logs: their number, total size and last position."""
+    """Yield a line with the number, the total size and the last position of the binary log backups."""
     binlogs = [backup for backup in backups if backup["kind"] == "binlogs"]
     if binlogs:
-        stored = size(sum(backup["stored"] for backup in binlogs))
+        stored = format_size(sum(backup["stored"] for backup in binlogs))
         last = binlogs[-1]
         yield f"  binary logs: {len(binlogs)} backups, {stored}, up to {last['position']} ({last['time'][:19]})"
 
 
 def restore_test_line(test: Document) -> Text:
-    """Return a line on the last restore test."""
+    """Return a line with the result of the last restore test."""
     if test["failed"]:
         return Text(f"  the last restore test failed: {test['failed']}", style="bold red")
     if not test["good"]:
         return Text("  no restore test yet", style="yellow")
     passed = test["good"]
-    text = f"  restore test passed {moment(passed['at'])[:19]}: {passed['rows']} rows of {passed['tables']} tables"
-    return Text(f"{text} at {passed['position']}, took {passed['seconds']:.1f} s", style="green")
+    text = f"  restore test passed {format_time(passed['at'])[:19]}: {passed['rows']} rows"
+    return Text(
+        f"{text} in {passed['tables']} tables at {passed['position']}, took {passed['seconds']:.1f} s",
+        style="green",
+    )
 
 
 def status_lines(rows: Mapping[str, Any]) -> Iterator[Text]:
-    """Yield the age of the last backups, for `cluster status`."""
+    """Yield the lines of `cluster status` that show how old the latest backups are."""
     for database, nodes in rows.items():
         for node, states in nodes.items():
             if "own" in states:
                 age = states["own"]["age_seconds"]
-                kept = "no backup" if age is None else f"backed up at the last change, {short_duration(age)} ago"
-                yield Text(f"topology and secrets on {node}: {kept}")
+                summary = (
+                    "no backup" if age is None else f"backed up at the last change, {short_duration(age)} ago"
+                )
+                yield Text(f"topology and secrets on {node}: {summary}")
                 continue
-            kinds = [kind for kind in (*KINDS, *OF_FILES) if kind in states]
+            kinds = [kind for kind in (*DATABASE_KINDS, *FILE_KINDS) if kind in states]
             ages = [(kind, states[kind]["age_seconds"], states[kind]["failed"]) for kind in kinds]
             parts = [
                 f"{LABELS[kind]} {'never' if age is None else short_duration(age) + ' ago'}"

@@ -1,4 +1,4 @@
-"""The output of `cluster certs`."""
+"""Format the output of `cluster certs`."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -9,17 +9,17 @@ from rich.text import Text
 from cluster_cli.commands.show.columns import Columns
 
 
-def table(document: Mapping[str, Any]) -> Group:
-    """Return a line for each certificate, then the issuers, then what needs attention."""
+def certificates_table(document: Mapping[str, Any]) -> Group:
+    """Return a table with a row for each certificate, followed by the issuers and any problems."""
     certificates = ((node, name, row) for node, rows in document["nodes"].items() for name, row in rows.items())
-    rows = [(node, name, *cells(row)) for node, name, row in certificates]
-    header = tuple(Text(name, style="bold") for name in ("node", "certificate", "expires", "days left", "for"))
+    rows = [(node, name, *certificate_cells(row)) for node, name, row in certificates]
+    header = tuple(Text(name, style="bold") for name in ("node", "certificate", "expires", "days left", "names"))
     return Group(
         *([Columns([header, *rows], right=(3,))] if rows else []), *issuer_line(document), *problem_lines(document)
     )
 
 
-def cells(row: Mapping[str, Any]) -> tuple[str | Text, ...]:
+def certificate_cells(row: Mapping[str, Any]) -> tuple[str | Text, ...]:
     """Return the expiry date, the days left and the names of a certificate."""
     if row["expires"] is None:
         return "", "", Text("missing", style="bold red")

@@ -1,4 +1,4 @@
-"""Aligned columns. Text is never cut; long text wraps in the last column."""
+"""Lay out text in aligned columns. Text is never truncated: long text wraps in the last column."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -7,7 +7,7 @@ from rich.console import Console, ConsoleOptions, RenderResult
 from rich.text import Text
 
 GAP = 2
-NARROW = 24  # if the last column has less room than this, it starts on a new line
+MIN_WRAP_WIDTH = 24  # if fewer columns remain, a last cell that does not fit starts on a new line
 INDENT = 4
 Cell = str | Text
 
@@ -26,13 +26,13 @@ class Columns:
     def __rich_console__(self, console: Console, options: ConsoleOptions) -> RenderResult:
         """Yield one Text per line."""
         rows = [[Text(cell) if isinstance(cell, str) else cell for cell in row] for row in self.rows]
-        widths = [max(row[i].cell_len for row in rows if len(row) > i + 1) for i in range(longest_row(rows) - 1)]
+        widths = [max(row[i].cell_len for row in rows if len(row) > i + 1) for i in range(column_count(rows) - 1)]
         for row in rows:
-            line = self._aligned(row[:-1], widths)
-            yield from wrapped(line, row[-1], console, options.max_width)
+            line = self._align_cells(row[:-1], widths)
+            yield from wrap_last_cell(line, row[-1], console, options.max_width)
 
-    def _aligned(self, cells: Sequence[Text], widths: Sequence[int]) -> Text:
-        """Return all cells but the last, each as wide as its column."""
+    def _align_cells(self, cells: Sequence[Text], widths: Sequence[int]) -> Text:
+        """Return the cells as one line, each padded to the width of its column."""
         line = Text()
         for i, cell in enumerate(cells):
             space = " " * (widths[i] - cell.cell_len)
@@ -40,28 +40,28 @@ class Columns:
         return line
 
 
-def titles(*names: str) -> tuple[Cell, ...]:
-    """Return the first row of a table."""
+def header_row(*names: str) -> tuple[Cell, ...]:
+    """Return a table's header row, in bold."""
     return tuple(Text(name, style="bold") for name in names)
 
 
-def longest_row(rows: Sequence[Sequence[Text]]) -> int:
-    """Return the number of cells of the longest row."""
+def column_count(rows: Sequence[Sequence[Text]]) -> int:
+    """Return the number of cells in the longest row."""
     return max((len(row) for row in rows), default=1)
 
 
-def wrapped(line: Text, last: Text, console: Console, width: int) -> Iterator[Text]:
+def wrap_last_cell(line: Text, last_cell: Text, console: Console, width: int) -> Iterator[Text]:
     """Yield the line with its last cell appended. If the cell wraps, further lines are indented to its column."""
     indent = line.cell_len
-    if width - indent < min(NARROW, last.cell_len):
-        yield stripped(line)
+    if width - indent < min(MIN_WRAP_WIDTH, last_cell.cell_len):
+        yield strip_trailing_spaces(line)
         line, indent = Text(" " * INDENT), INDENT
-    for part in last.wrap(console, max(width - indent, 1)) or [Text()]:
-        yield stripped(line.append_text(part))
+    for part in last_cell.wrap(console, max(width - indent, 1)) or [Text()]:
+        yield strip_trailing_spaces(line.append_text(part))
         line = Text(" " * indent)
 
 
-def stripped(line: Text) -> Text:
+def strip_trailing_spaces(line: Text) -> Text:
     """Return the line without spaces at its end."""
     line.rstrip()
     return line

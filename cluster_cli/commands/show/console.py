@@ -1,19 +1,19 @@
-"""Print to a terminal, a pipe or a log."""
+"""Print output to a terminal, a pipe or a log file."""
 
 import os
 
 from rich.console import Console, RenderableType
 
-UNLIMITED = 10_000  # columns
+UNLIMITED_WIDTH = 10_000  # columns
 
 
-class Output(Console):
+class OutputConsole(Console):
     """A console for standard output or standard error. Without a terminal, lines are not wrapped."""
 
     def __init__(self, *, stderr: bool = False) -> None:
         super().__init__(stderr=stderr, highlight=False)
         if not self.is_terminal and "COLUMNS" not in os.environ:
-            self.width = UNLIMITED
+            self.width = UNLIMITED_WIDTH
 
     def on_broken_pipe(self) -> None:
         """Raise BrokenPipeError for closed_pipe.py to handle. By default, rich would exit with code 1."""
@@ -22,6 +22,6 @@ class Output(Console):
 
 def show(*parts: RenderableType, stderr: bool = False) -> None:
     """Print text, or anything else that rich can render."""
-    console = Output(stderr=stderr)
+    console = OutputConsole(stderr=stderr)
     for part in parts:
         console.print(part)

@@ -1,4 +1,4 @@
-"""The output of `cluster forecast`."""
+"""Format the output of `cluster forecast`."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -6,10 +6,10 @@ from typing import Any
 from rich.console import Group, RenderableType
 from rich.text import Text
 
-from cluster_cli.base.counts import size
+from cluster_cli.base.counts import format_size
 from cluster_cli.base.durations import short_duration
 from cluster_cli.commands.show.columns import Columns
-from cluster_cli.operations.forecast.findings import ALARMING, FULL, RUNS_OUT, SHORT, STEADY, UNCLEAR
+from cluster_cli.operations.forecast.findings import ALARMING_STATES, FULL, RUNS_OUT, SHORT, STEADY, UNCLEAR
 
 Document = Mapping[str, Any]
 
@@ -17,20 +17,20 @@ Document = Mapping[str, Any]
 def forecast_text(document: Document) -> Group:
     """Return the resources that will run out, followed by a summary of the remaining resources."""
     rows = document["resources"]
-    silent = [
+    unreachable = [
         Text(f"{node} does not answer: {row['why']}", style="red")
         for node, row in document["watchers"].items()
         if row["why"]
     ]
-    alarming = [line for row in rows if row["state"] in ALARMING for line in alarming_lines(row)]
-    return Group(*silent, *alarming, *other_lines(document))
+    alarming = [line for row in rows if row["state"] in ALARMING_STATES for line in alarming_lines(row)]
+    return Group(*unreachable, *alarming, *summary_lines(document))
 
 
 def alarming_lines(row: Document) -> Iterator[RenderableType]:
-    """Yield the lines on a resource that is at its limit, or will be: its usage, the time, and the advice."""
+    """For a resource that has reached or will reach its limit, yield its usage, when it runs out, and advice."""
     style = "bold red" if row["state"] == FULL else "yellow"
-    used = f"{amount(row, row['used'])} of {amount(row, row['limit'])} used"
-    growth = f", +{amount(row, row['per_day'])} per day" if row["per_day"] else ""
+    used = f"{format_amount(row, row['used'])} of {format_amount(row, row['limit'])} used"
+    growth = f", +{format_amount(row, row['per_day'])} per day" if row["per_day"] else ""
     yield Text.assemble((f"{row['node']} {resource_name(row)}", style), f": {used}{growth}")
     yield Columns([("", "runs out", run_out_time(row)), ("", "advice", row["advice"])])
 
@@ -39,26 +39,27 @@ def run_out_time(row: Document) -> str:
     """Return when a resource is expected to run out, with the prediction interval."""
     if row["state"] != RUNS_OUT:
         return "now"
-    expected, earliest, latest = (moment(row["runs_out"][key]) for key in ("expected", "earliest", "latest"))
+    expected, earliest, latest = (format_time(row["runs_out"][key]) for key in ("expected", "earliest", "latest"))
     return f"{expected} (90 %: {earliest} to {latest}, UTC)"
 
 
-def other_lines(document: Document) -> Iterator[Text]:
-    """Yield a line for each resource with an unclear forecast, then count those that are steady or too new."""
+def summary_lines(document: Document) -> Iterator[Text]:
+    """Yield a line for each unclear forecast. Then count the resources that are steady or lack enough history."""
     rows, period = document["resources"], short_duration(document["within_seconds"])
     for row in rows:
         if row["state"] == UNCLEAR:
-            chance = f"{100 * row['chance']:.0f} % probable"
+            probability = f"{100 * row['chance']:.0f} % probable"
             yield Text(
-                f"{row['node']} {resource_name(row)} may run out within {period} ({chance}), "
+                f"{row['node']} {resource_name(row)} may run out within {period} ({probability}), "
                 "but the history is too irregular to say when"
             )
-    short = [row for row in rows if row["state"] == SHORT]
-    if short:
-        had = max(row["history_seconds"] for row in short)
+    too_short = [row for row in rows if row["state"] == SHORT]
+    if too_short:
+        longest_history = max(row["history_seconds"] for row in too_short)
         yield Text(
-            f"{resource_count(len(short))} without forecast: less than {short_duration(had)} of history is "
-            f"available, and {short_duration(document['needed_seconds'])} are needed",
+            f"{resource_count(len(too_short))} without forecast: "
+            f"less than {short_duration(longest_history)} of history is available, "
+            f"and {short_duration(document['needed_seconds'])} are needed",
             style="yellow",
         )
     steady = sum(row["state"] == STEADY for row in rows)
@@ -78,11 +79,11 @@ def resource_name(row: Document) -> str:
     return f"{row['resource']} {row['what']}".strip()
 
 
-def amount(row: Document, value: float) -> str:
-    """Return a value with its unit. Only bytes need one."""
-    return size(value) if row["unit"] == "bytes" else f"{value:.0f}"
+def format_amount(row: Document, value: float) -> str:
+    """Return a value as text. Only a number of bytes is shown with a unit."""
+    return format_size(value) if row["unit"] == "bytes" else f"{value:.0f}"
 
 
-def moment(iso: str | None) -> str:
-    """Return the date and time to the minute, or "later" if `iso` is None."""
-    return iso[:16].replace("T", " ") if iso else "later"
+def format_time(iso_time: str | None) -> str:
+    """Return the date and time to the minute, or "later" if `iso_time` is None."""
+    return iso_time[:16].replace("T", " ") if iso_time else "later"

@@ -1,4 +1,4 @@
-"""The output of `cluster history`."""
+"""Format the output of `cluster history`."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -7,7 +7,7 @@ from rich.text import Text
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import Exit
-from cluster_cli.base.run_results import result, tone
+from cluster_cli.base.run_results import result_label, result_tone
 from cluster_cli.commands.show.columns import Cell, Columns
 from cluster_cli.runs.history.timing import duration_text
 
@@ -15,20 +15,22 @@ STYLES = {"ok": "green", "warn": "yellow", "bad": "red"}
 
 
 def history_table(rows: Sequence[Mapping[str, Any]]) -> Columns:
-    """Return one line for each past run; a failed one says what failed."""
+    """Return a table with a row for each past run. The row of a failed run says what failed."""
     header = tuple(Text(name, style="bold") for name in ("run", "took", "result"))
     return Columns([header, *map(run_row, rows)], right=(1,))
 
 
 def run_row(row: Mapping[str, Any]) -> tuple[Cell, ...]:
-    """Return the name of a run, its duration, and its result with the user who started it."""
-    words = result(row["code"])
-    ending = Text(words, style=STYLES[tone(words)]).append("".join(f", {text}" for text in details(row)))
-    took = "" if row["seconds"] is None else duration_text(row["seconds"])
-    return str(row["run"]), took, ending.append(f"  {row['who']}", style="dim")
+    """Return a run's name, its duration, its result, and the user who started the run."""
+    label = result_label(row["code"])
+    outcome = Text(label, style=STYLES[result_tone(label)]).append(
+        "".join(f", {text}" for text in run_details(row))
+    )
+    duration = "" if row["seconds"] is None else duration_text(row["seconds"])
+    return str(row["run"]), duration, outcome.append(f"  {row['who']}", style="dim")
 
 
-def details(row: Mapping[str, Any]) -> Iterator[str]:
+def run_details(row: Mapping[str, Any]) -> Iterator[str]:
     """Yield the number of changes, and what failed."""
     if row["changed"]:
         yield (

@@ -1,4 +1,4 @@
-"""Ask for a passphrase."""
+"""Read a passphrase from a file, or ask the user for it."""
 
 from pathlib import Path
 
@@ -6,31 +6,31 @@ import click
 
 from cluster_cli.base.errors import ClusterError, Exit
 
-SHORTEST_PASSPHRASE = 12
+MIN_PASSPHRASE_LENGTH = 12
 
 
-def passphrase(file: Path | None, *, confirm: bool) -> str:
-    """Return a passphrase: the first line of a file, or what the user types.
+def read_passphrase(file: Path | None, *, confirm: bool) -> str:
+    """Return the first line of `file` as the passphrase. If `file` is None, ask the user for the passphrase.
 
-    With `confirm`, the passphrase is a new one: the user types it twice, and ClusterError (exit 2) is raised if it
-    is too short.
+    Set `confirm` for a new passphrase. The prompt then asks for it twice, and a passphrase that is too short
+    raises ClusterError (exit 2).
     """
     if file:
-        text = first_line(file)
+        text = read_first_line(file)
     else:
         text = click.prompt("passphrase for the file", hide_input=True, confirmation_prompt=confirm, err=True)
-    if confirm and len(text) < SHORTEST_PASSPHRASE:
+    if confirm and len(text) < MIN_PASSPHRASE_LENGTH:
         raise ClusterError(
             "the passphrase is too short",
-            why=f"it has {len(text)} characters, which an attacker with the file could guess",
-            hint=f"use at least {SHORTEST_PASSPHRASE} characters",
+            why=f"it has only {len(text)} characters, so an attacker with the encrypted file could guess it",
+            hint=f"use at least {MIN_PASSPHRASE_LENGTH} characters",
             code=Exit.USAGE,
         )
     return str(text)
 
 
-def first_line(file: Path) -> str:
-    """Return the first line of a file, without a byte order mark. Raises ClusterError if it is not UTF-8."""
+def read_first_line(file: Path) -> str:
+    """Return the first line of a file, without a byte order mark. Raises ClusterError if the file is not UTF-8."""
     try:
         return file.read_text(encoding="utf-8-sig").partition("\n")[0]
     except UnicodeDecodeError:

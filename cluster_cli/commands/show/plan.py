@@ -1,4 +1,4 @@
-"""The output of `cluster plan`: a summary by effect, then each change with its diff."""
+"""Print the output of `cluster plan`: a summary grouped by effect, followed by each change with its diff."""
 
 from collections.abc import Iterator, Sequence
 
@@ -8,14 +8,14 @@ from rich.text import Text
 
 from cluster_cli.base.counts import count
 from cluster_cli.commands.show.columns import Cell, Columns
-from cluster_cli.commands.show.console import Output, show
+from cluster_cli.commands.show.console import OutputConsole, show
 from cluster_cli.operations.plan import CREATE, REMOVE, Change
 from cluster_cli.runs.progress import Detail
-from cluster_cli.runs.progress.text import name_some
+from cluster_cli.runs.progress.text import abbreviate_names
 
-MOST_NODES = 5  # the maximum number of nodes that one line names
+MAX_NODES_SHOWN = 5
 COLOURS = {"+": "green", "-": "red"}
-# Effects on nodes and services, the most important for users first.
+# The summary lists the effects on nodes and services in this order, with the most important effect first.
 STYLES = {
     "remove": "bold red",
     "create": "green",
@@ -27,19 +27,21 @@ STYLES = {
 
 
 def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None) -> None:
-    """Print the summary. Add the changes if the user asked for them, if they fit, or if the output is a file.
+    """Print the summary, and usually the changes.
+
+    On a terminal, the changes are printed only if the user asked for them, or if they fit on the screen.
 
     Args:
         detail: "quiet" prints only the summary; "verbose" always prints the changes.
     """
-    console = Output()
+    console = OutputConsole()
     console.print(summary(changes))
     if detail == "quiet":
         return
     lines = list(change_lines(changes))
     if (
         diff or detail == "verbose" or not console.is_terminal or len(lines) < console.height // 2
-    ):  # the summary needs the other half of the screen
+    ):  # the changes get half of the screen, because the summary needs the other half
         show(*lines)
     else:
         click.echo(f"to see the diff of each change: cluster plan {cluster} --diff", err=True)
@@ -51,19 +53,19 @@ def summary(changes: Sequence[Change]) -> Group:
     """Return the number of changes, then one line for each effect, with the affected nodes."""
     if not changes:
         return Group(Text("nothing would change"))
-    return Group(Text(change_count(changes), style="bold"), Columns(list(effect_rows(changes))), Text())
+    return Group(Text(format_change_count(changes), style="bold"), Columns(list(effect_rows(changes))), Text())
 
 
-def change_count(changes: Sequence[Change]) -> str:
+def format_change_count(changes: Sequence[Change]) -> str:
     """Return the number of changes as text. New and removed nodes are counted as nodes, not as changes."""
     nodes_by_action = {
         action: [change.node for change in changes if change.action == action] for action in (CREATE, REMOVE)
     }
     changed = [change.node for change in changes if change.action not in nodes_by_action]
     parts = [f"{count(len(changed), 'change')} on {count(len(set(changed)), 'node')}"] if changed else []
-    whose = "its" if len(nodes_by_action[CREATE]) == 1 else "their"
+    pronoun = "its" if len(nodes_by_action[CREATE]) == 1 else "their"
     parts += (
-        [f"{count(len(nodes_by_action[CREATE]), 'new node')} with all {whose} services"]
+        [f"{count(len(nodes_by_action[CREATE]), 'new node')} with all {pronoun} services"]
         if nodes_by_action[CREATE]
         else []
     )
@@ -75,15 +77,15 @@ def effect_rows(changes: Sequence[Change]) -> Iterator[tuple[Cell, ...]]:
     """Yield a row for each effect, such as a restart, with the nodes and the affected service or task."""
     nodes: dict[tuple[str, str], list[str]] = {}
     for change in changes:
-        verb, _, what = change.action.partition(" ")
-        key = (verb, what) if verb else ("change", f"{change.stage}: {change.task}")
+        verb, _, subject = change.action.partition(" ")
+        key = (verb, subject) if verb else ("change", f"{change.stage}: {change.task}")
         nodes.setdefault(key, []).append(change.node)
-    for (verb, what), names in sorted(nodes.items(), key=lambda row: rank(row[0][0])):
-        node_names = name_some(tuple(sorted(set(names))), MOST_NODES)
-        yield Text(f"  {verb}", style=STYLES.get(verb, "")), node_names, what
+    for (verb, subject), names in sorted(nodes.items(), key=lambda row: effect_rank(row[0][0])):
+        node_names = abbreviate_names(tuple(sorted(set(names))), MAX_NODES_SHOWN)
+        yield Text(f"  {verb}", style=STYLES.get(verb, "")), node_names, subject
 
 
-def rank(verb: str) -> int:
+def effect_rank(verb: str) -> int:
     """Return the position of an effect in the summary."""
     return list(STYLES).index(verb) if verb in STYLES else len(STYLES)
 

@@ -1,4 +1,4 @@
-"""Ask before deleting lab nodes: those no longer in the topology, and stopped ones that cannot start again."""
+"""Ask before deleting lab nodes that were removed from the topology, or that are stopped and cannot restart."""
 
 import sys
 from collections.abc import Callable
@@ -25,15 +25,15 @@ def nodes_to_remove(workspace: Workspace, cluster: str, *, agreed: bool, may_ask
     if not names or agreed:
         return names
     click.echo(f"nodes that are no longer in the topology: {', '.join(names)}", err=True)
-    question = f"Remove {count(len(names), 'node')} with all data?"
+    question = f"Remove {count(len(names), 'node')}, including all data?"
     if may_ask and sys.stdin.isatty() and sys.stderr.isatty() and click.confirm(question, err=True):
         return names
-    click.echo(f"not removed; to remove them: cluster up {cluster} --remove-nodes", err=True)
+    click.echo(f"these nodes were kept; to remove them: cluster up {cluster} --remove-nodes", err=True)
     return []
 
 
-def run_with_deletion(run: Callable[[bool], T], *, agreed: bool, may_ask: bool) -> T:
-    """Call run(agreed). If it would delete stopped nodes without consent, ask on the terminal and call it again.
+def run_with_deletion_prompt(run: Callable[[bool], T], *, agreed: bool, may_ask: bool) -> T:
+    """Call run(agreed). If `run` needs consent to delete stopped nodes, ask on the terminal and call it again.
 
     Raises NodesWithDataError if the user does not consent.
     """
@@ -42,7 +42,9 @@ def run_with_deletion(run: Callable[[bool], T], *, agreed: bool, may_ask: bool) 
     except NodesWithDataError as error:
         if not (may_ask and sys.stdin.isatty() and sys.stderr.isatty()):
             raise
-        click.echo(f"stopped nodes that can only be re-created: {error.where}\n  {error.why}", err=True)
-        if not click.confirm("Delete them with all data, and create new ones?", err=True):
+        click.echo(
+            f"stopped nodes that cannot restart and must be re-created: {error.where}\n  {error.why}", err=True
+        )
+        if not click.confirm("Delete these nodes and all their data, and create new nodes?", err=True):
             raise
         return run(True)

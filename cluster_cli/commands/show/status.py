@@ -1,4 +1,4 @@
-"""The output of `cluster status`: one screen, problems first."""
+"""Format the output of `cluster status` as one screen, with the problems first."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import groupby, zip_longest
@@ -15,21 +15,21 @@ from cluster_cli.operations.status.gather import gather
 from cluster_cli.render.drawing import Health
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
-from cluster_cli.services.database.replication_node import span
-from cluster_cli.services.database.restore_note import ENDED
+from cluster_cli.services.database.replication_node import format_delay
+from cluster_cli.services.database.restore_note import FINISHED_PHASES
 from cluster_cli.services.logs import status as shipping
 
 Document = Mapping[str, Any]
-NODE_WORDS = {"ok": ("ok", "green"), "warn": ("problem", "yellow"), "bad": ("no answer", "bold red")}
+NODE_LABELS = {"ok": ("ok", "green"), "warn": ("problem", "yellow"), "bad": ("no answer", "bold red")}
 
 
-def table(document: Document) -> Group:
+def status_screen(document: Document) -> Group:
     """Return the whole screen."""
     return Group(*summary(document), *tables(document))
 
 
 def summary(document: Document) -> Iterator[RenderableType]:
-    """Yield whether the cluster is healthy, and its problems."""
+    """Yield a line that says whether the cluster is healthy, followed by the cluster's problems."""
     verdict = Text("healthy", style="bold green") if document["healthy"] else Text("not healthy", style="bold red")
     yield Text.assemble((str(document["cluster"]), "bold"), " is ", verdict, f"  {document['at'][11:19]} UTC")
     yield from problem_rows(document)
@@ -37,13 +37,13 @@ def summary(document: Document) -> Iterator[RenderableType]:
         text = f"nodes that are no longer in the topology: {', '.join(names)} (`cluster up` removes them)"
         yield Columns([("", Text(text, style="yellow"))])
     if names := [name for name, row in document["nodes"].items() if row.get("needs_reboot")]:
-        how = "one at a time: `cluster ssh NODE -- sudo reboot`"
-        text = f"to use the installed updates, reboot {', '.join(names)} ({how})"
+        advice = "one at a time: `cluster ssh NODE -- sudo reboot`"
+        text = f"to use the installed updates, reboot {', '.join(names)} ({advice})"
         yield Columns([("", Text(text, style="yellow"))])
 
 
 def problem_rows(document: Document) -> Iterator[Columns]:
-    """Yield the problems, and the command to run next. Consecutive problems that share a command show it once."""
+    """Yield each problem and the command to run next. If consecutive problems share a command, show it once."""
     problems = zip_longest(document["problems"], document.get("next", ()), fillvalue="")
     for command, rows in groupby(problems, key=itemgetter(1)):
         texts = [text for text, _ in rows]
@@ -57,9 +57,11 @@ def tables(document: Document) -> Iterator[RenderableType]:
     yield Text()
     yield Columns(list(node_rows(document)), right=(3, 4))
     yield Text()
-    yield Columns([*vip_rows(document), *backend_rows(document), *database_rows(document), *other_rows(document)])
+    yield Columns(
+        [*vip_rows(document), *backend_rows(document), *database_rows(document), *service_rows(document)]
+    )
     yield from status_lines(document["backups"])
-    yield from map(Text, shipping.lines(document["logs"]))
+    yield from map(Text, shipping.summary_lines(document["logs"]))
     yield from alerts.status_lines(document["alerts"])
     yield from drill_lines(document.get("drills", ()))
 
@@ -76,20 +78,20 @@ def drill_lines(drills: Sequence[Mapping[str, str]]) -> Iterator[Text]:
 
 
 def node_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield a row for each node. Its problems are not repeated here: the summary lists them."""
+    """Yield a row for each node. The row omits the node's problems, because the summary lists them."""
     yield tuple(Text(name, style="bold") for name in ("node", "address", "state", "services", "disk", "clock"))
     for name, row in document["nodes"].items():
-        word, style = NODE_WORDS[colour(name, row, document)]
-        word += ", drained" if row.get("drained") else ""
+        label, style = NODE_LABELS[node_health(name, row, document)]
+        label += ", drained" if row.get("drained") else ""
         if not row["reachable"]:
-            yield name, row["address"], Text(word, style=style)
+            yield name, row["address"], Text(label, style=style)
             continue
         running = sum(state == "active" for state in row["units"].values())
         disk = row.get("disk_percent")
         yield (
             name,
             row["address"],
-            Text(word, style=style),
+            Text(label, style=style),
             f"{running}/{len(row['units'])}",
             "" if disk is None else f"{disk} %",
             clock_offset(document["time"].get(name)),
@@ -97,14 +99,14 @@ def node_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 
 
 def clock_offset(row: Mapping[str, Any] | None) -> str:
-    """Return the offset of a clock."""
+    """Return a node's clock offset as text, or "" if the offset is unknown."""
     if not row or row["stratum"] is None:
         return ""
     return f"{row['offset_seconds'] * 1000:+.2f} ms" if row["synchronised"] else "not synchronised"
 
 
 def vip_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield a row for each virtual IP, with its holder."""
+    """Yield a row for each virtual IP, with the node that holds it."""
     for address, row in document["virtual_ips"].items():
         holders, style = row["holders"], "green" if len(row["holders"]) == 1 else "bold red"
         note = f" (prefers {row['prefer']})" if row["prefer"] and holders and row["prefer"] not in holders else ""
@@ -115,18 +117,20 @@ def backend_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     """Yield a row for each backend, with its servers."""
     for name, balancer in document["load_balancers"].items():
         for key, backend in balancer["backends"].items():
-            yield f"backend {name}/{key}", servers(backend, unavailable_nodes(document))
+            yield f"backend {name}/{key}", format_servers(backend, unavailable_nodes(document))
 
 
-def servers(backend: Mapping[str, Any], stopped: Collection[str]) -> Text:
-    """Return the servers of a backend by state. If one server takes all connections, the others are in reserve.
+def format_servers(backend: Mapping[str, Any], unavailable: Collection[str]) -> Text:
+    """Return a backend's servers, grouped by state.
+
+    If the backend sends all connections to one server, its other servers are shown as "in reserve".
 
     Args:
-        stopped: The nodes that do not answer. Their servers are shown as down, never as in reserve.
+        unavailable: The nodes that do not respond. Their servers are shown as "DOWN", never as "in reserve".
     """
     up = [server for server, row in backend["servers"].items() if row["up"]]
     others = [server for server in backend["servers"] if server not in up]
-    reserve = [server for server in others if backend["one_at_a_time"] and up and server not in stopped]
+    reserve = [server for server in others if backend["one_at_a_time"] and up and server not in unavailable]
     down = [server for server in others if server not in reserve]
     parts = [Text(" ".join(up), style="green")] if up else []
     parts += [Text(f"in reserve: {' '.join(reserve)}")] if reserve else []
@@ -135,10 +139,10 @@ def servers(backend: Mapping[str, Any], stopped: Collection[str]) -> Text:
 
 
 def unavailable_nodes(document: Document) -> set[str]:
-    """Return the nodes that do not answer, or whose database server does not."""
+    """Return the nodes that are unreachable, or whose database server does not respond."""
     databases = document["databases"].values()
-    silent = {node for row in databases for node, state in row["nodes"].items() if state["state"] is None}
-    return silent | {node for node, row in document["nodes"].items() if not row["reachable"]}
+    unresponsive = {node for row in databases for node, state in row["nodes"].items() if state["state"] is None}
+    return unresponsive | {node for node, row in document["nodes"].items() if not row["reachable"]}
 
 
 def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
@@ -148,58 +152,64 @@ def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
         yield f"database {name}", Text(row["guarantee"], style=style)
         addresses = ", ".join(f"{kind} at {address}" for kind, address in row["addresses"].items())
         yield "  over TLS", addresses or "clients connect directly to the nodes"
-        yield "", ", ".join(database_node(row, node) for node in row["nodes"])
+        yield "", ", ".join(describe_database_node(row, node) for node in row["nodes"])
         if row["standby"]:
-            yield "", "standby: " + ", ".join(standby_node(node, other) for node, other in row["standby"].items())
+            yield (
+                "",
+                "standby: "
+                + ", ".join(describe_standby_node(node, other) for node, other in row["standby"].items()),
+            )
         if row["spares"]:
             spares = (
                 other if document["nodes"][other]["reachable"] else f"{other} (DOWN)" for other in row["spares"]
             )
             yield "", f"spares: {', '.join(spares)}"
-        if row["restore"] and row["restore"]["phase"] in ENDED:
+        if row["restore"] and row["restore"]["phase"] in FINISHED_PHASES:
             yield "", Text(f"it {row['restore']['told']}", style="yellow")
 
 
-def other_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
+def service_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     """Yield the rows that the other services contribute through `Service.status`."""
     for part in (part for service in SERVICES for part in service.status):
         yield from part.rows(document.get(part.part, {}))
 
 
-def database_node(row: Mapping[str, Any], name: str) -> str:
-    """Return a node of a database with its state."""
-    words = [name, row["nodes"][name]["state"] or "DOWN"]
+def describe_database_node(row: Mapping[str, Any], name: str) -> str:
+    """Return a database node's name and state as text."""
+    parts = [name, row["nodes"][name]["state"] or "DOWN"]
     replica = row["replicas"].get(name) or {}
     lag, delay = replica.get("lag_seconds"), replica.get("delay_seconds")
-    part = "(fenced)" if row["fenced"] else "(takes writes)"
-    late = f"(delayed by {span(delay)})" if delay else f"({lag} s behind)" if lag else ""
-    words += [part] if name == row["primary"] else [late] if late else []
-    return " ".join(words)
+    primary_note = "(fenced)" if row["fenced"] else "(accepts writes)"
+    lag_note = f"(delayed by {format_delay(delay)})" if delay else f"({lag} s behind)" if lag else ""
+    parts += [primary_note] if name == row["primary"] else [lag_note] if lag_note else []
+    return " ".join(parts)
 
 
-def standby_node(name: str, row: Mapping[str, Any]) -> str:
-    """Return a standby node with its state."""
-    late = f" (delayed by {span(row['delay_seconds'])})" if row["delay_seconds"] else ""
-    return f"{name} {row['state'] or 'DOWN'}{late}"
+def describe_standby_node(name: str, row: Mapping[str, Any]) -> str:
+    """Return a standby node's name and state as text."""
+    delay_note = f" (delayed by {format_delay(row['delay_seconds'])})" if row["delay_seconds"] else ""
+    return f"{name} {row['state'] or 'DOWN'}{delay_note}"
 
 
-def health(workspace: Workspace) -> dict[str, Health]:
-    """Return the colour of each node in a drawing."""
+def gather_health(workspace: Workspace) -> dict[str, Health]:
+    """Gather the status, and return each node's health. The health determines the node's colour in a drawing."""
     document = gather(workspace.topology, workspace.inventory)
-    return {name: colour(name, row, document) for name, row in document["nodes"].items()}
+    return {name: node_health(name, row, document) for name, row in document["nodes"].items()}
 
 
-def colour(name: str, row: Mapping[str, Any], document: Document) -> Health:
+def node_health(name: str, row: Mapping[str, Any], document: Document) -> Health:
     """Return "bad" for an unreachable node, "warn" if it has a problem or is down in a backend, else "ok"."""
     if not row["reachable"]:
         return "bad"
-    named = any(problem.startswith(f"{name}:") for problem in document["problems"])
-    return "warn" if named or name in refused_servers(document) else "ok"
+    has_problem = any(problem.startswith(f"{name}:") for problem in document["problems"])
+    return "warn" if has_problem or name in down_servers(document) else "ok"
 
 
-def refused_servers(document: Document) -> set[str]:
-    """Return the servers that are down in a backend, except those in reserve."""
-    backends = (each for balancer in document["load_balancers"].values() for each in balancer["backends"].values())
+def down_servers(document: Document) -> set[str]:
+    """Return the servers that are down in a backend, except for servers that are in reserve."""
+    backends = (
+        entry for balancer in document["load_balancers"].values() for entry in balancer["backends"].values()
+    )
     return {
         server
         for backend in backends

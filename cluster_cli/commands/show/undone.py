@@ -3,11 +3,11 @@
 import click
 
 from cluster_cli.commands.colour import paint
-from cluster_cli.operations.down import Undone
+from cluster_cli.operations.down import UninstallReport
 
 
-def show_undone(undone: Undone) -> None:
-    """Print what was restored on a node, what was removed, and what is kept, with the reason."""
+def show_undone(undone: UninstallReport) -> None:
+    """Print what was restored on a node, what was removed, and what was kept and why."""
     click.echo(paint(undone.node, bold=True))
     if undone.back:
         click.echo(f"  restored: {', '.join(undone.back)}")

@@ -1,4 +1,4 @@
-"""The results of a verification, as a table."""
+"""Format the results of a verification as a table."""
 
 from collections.abc import Iterator, Sequence
 
@@ -9,7 +9,7 @@ from cluster_cli.commands.show.columns import Cell, Columns
 
 
 def checks_table(results: Sequence[TestEnded]) -> Columns:
-    """Return one line for each node, and one for the checks of the whole cluster."""
+    """Return a table with a row for each node, and a row for the cluster-wide checks."""
     nodes = sorted({row.node for row in results}, key=lambda name: (not name, name))
     header = tuple(Text(name, style="bold") for name in ("node", "checks"))
     return Columns(
@@ -21,15 +21,15 @@ def checks_table(results: Sequence[TestEnded]) -> Columns:
 
 
 def node_result(rows: Sequence[TestEnded]) -> Cell:
-    """Return the number of passed checks of a node, or the failed ones with their roles."""
+    """Return how many of a node's checks passed. If any failed, return their number and their roles instead."""
     failed = [row for row in rows if row.outcome == "failed"]
     if failed:
         roles = ", ".join(dict.fromkeys(row.role for row in failed))
         return Text(f"{len(failed)} of {len(rows)} failed: {roles}", style="red")
-    return Text(", ".join(counts(rows)), style="green")
+    return Text(", ".join(outcome_counts(rows)), style="green")
 
 
-def counts(rows: Sequence[TestEnded]) -> Iterator[str]:
+def outcome_counts(rows: Sequence[TestEnded]) -> Iterator[str]:
     """Yield the numbers of passed and skipped checks."""
     yield f"{sum(row.outcome == 'passed' for row in rows)} passed"
     if skipped := sum(row.outcome == "skipped" for row in rows):

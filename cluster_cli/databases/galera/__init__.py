@@ -1,1 +1,1 @@
-"""Mode galera: a group that continues automatically while a majority of its nodes is available."""
+"""The mode `galera`, in which a group keeps running by itself as long as a majority of its nodes is available."""

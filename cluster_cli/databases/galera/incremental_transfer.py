@@ -1,8 +1,9 @@
 """Decide whether a restored Galera node can join by incremental state transfer (IST).
 
-A joining node reports its last change. It receives only newer changes if another node still has them in its cache
-(gcache), with a reserve: 1/128 of the cached changes, at most a million (Galera's gcs/src/gcs_group.cpp,
-group_find_ist_donor). Otherwise it receives a full copy.
+A joining node reports its last change. If another node still has all newer changes in its cache (gcache), the
+joining node receives just those changes. Otherwise it receives a full copy. Galera also requires a safety margin
+at the old end of the cache: 1/128 of the cached changes, but at most a million (Galera's gcs/src/gcs_group.cpp,
+group_find_ist_donor).
 """
 
 from collections.abc import Mapping
@@ -12,13 +13,13 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases.restored_position import RestoredPosition
 from cluster_cli.services.database.sql import MARIADB_COMMAND
 
-QUESTION = (
+CACHE_QUERY = (
     f"{MARIADB_COMMAND} -BNe \"SHOW STATUS LIKE 'wsrep%'; "
     "SELECT 'fragments', @@GLOBAL.wsrep_trx_fragment_size; SELECT 'history', @@GLOBAL.gtid_binlog_state\""
 )
-# The reserve is twice as large as Galera's own, because the cache keeps dropping old changes while the node
-# starts.
-RESERVE_DIVISOR, MAX_RESERVE = 64, 2 << 20
+# This safety margin is twice as large as Galera's own, because the cache keeps dropping old changes while the
+# node starts.
+MARGIN_DIVISOR, MAX_MARGIN = 64, 2 << 20
 
 
 @dataclass(frozen=True)
@@ -42,7 +43,7 @@ class Cache:
 
 
 def parse_cache(outcome: Outcome | None) -> Cache | None:
-    """Return the cache of a node from the output of QUESTION; None if the node did not answer."""
+    """Return the state of a node's cache from the output of CACHE_QUERY; None if the node did not respond."""
     if outcome is None or outcome.rc != 0:
         return None
     rows = (line.split("\t", 1) for line in outcome.stdout.splitlines() if "\t" in line)
@@ -55,17 +56,17 @@ def parse_cache(outcome: Outcome | None) -> Cache | None:
 
 def required_seqno(caches: Mapping[str, Cache]) -> int | None:
     """Return the lowest sequence number from which a node can join by IST, or None if nothing is cached."""
-    firsts = [cache.first for cache in caches.values() if cache.first]
-    if not firsts:
+    first_seqnos = [cache.first for cache in caches.values() if cache.first]
+    if not first_seqnos:
         return None
-    reserve = min((max(cache.last for cache in caches.values()) - min(firsts)) // RESERVE_DIVISOR, MAX_RESERVE)
-    return min(firsts) + reserve
+    margin = min((max(cache.last for cache in caches.values()) - min(first_seqnos)) // MARGIN_DIVISOR, MAX_MARGIN)
+    return min(first_seqnos) + margin
 
 
-def refusal(restored: RestoredPosition, caches: Mapping[str, Cache]) -> str:
+def refusal_reason(restored: RestoredPosition, caches: Mapping[str, Cache]) -> str:
     """Return why a node with restored data cannot join by IST, or "" if it can.
 
-    `caches` has the cache of each other node.
+    `caches` has the cache state of each of the other nodes.
     """
     groups = {cache.group for cache in caches.values()}
     if restored.group and groups != {restored.group}:
@@ -78,12 +79,14 @@ def refusal(restored: RestoredPosition, caches: Mapping[str, Cache]) -> str:
     if fragmented := [node for node, cache in caches.items() if cache.fragments]:
         names = ", ".join(fragmented)
         return (
-            f"{names} replicates transactions in fragments (wsrep_trx_fragment_size), which the binary log lacks"
+            f"{names} replicates transactions in fragments (wsrep_trx_fragment_size), "
+            "and fragments are not in the binary log"
         )
     oldest = required_seqno(caches)
     if oldest is None or (restored.seqno and restored.seqno < oldest):
         cached = "nothing" if oldest is None else f"only changes after {oldest}"
         return (
-            f"the backup ends at {restored.seqno}, and the caches of the other nodes have {cached} (gcache.size)"
+            f"the backup ends at change {restored.seqno}, "
+            f"but the caches of the other nodes have {cached} (see gcache.size)"
         )
     return ""

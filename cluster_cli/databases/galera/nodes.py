@@ -2,20 +2,20 @@
 
 from typing import Any
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.questions import outcomes
-from cluster_cli.services.database.galera_status import QUESTION, member
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.questions import collect_outcomes
+from cluster_cli.services.database.galera_status import STATE_COMMAND, member
 
 
-def members(live: Live) -> dict[str, dict[str, Any]]:
-    """Return the state of each node, as galera_status.member describes it."""
-    return {node: member(answer) for node, answer in outcomes(live, live.nodes, QUESTION).items()}
+def member_states(live: LiveDatabase) -> dict[str, dict[str, Any]]:
+    """Return the state of each node, in the format that galera_status.py defines."""
+    return {node: member(result) for node, result in collect_outcomes(live, live.nodes, STATE_COMMAND).items()}
 
 
-def evidence(nodes: dict[str, dict[str, Any]]) -> tuple[str, ...]:
+def describe_nodes(nodes: dict[str, dict[str, Any]]) -> tuple[str, ...]:
     """Return one line about the state of each node, for plans and errors."""
     return tuple(
         f"{node}: {row['state'] or 'its server does not answer'}"
-        + (f", at {row['position']}, {row['waiting']} queued" if row["state"] else "")
+        + (f", at position {row['position']}, {row['waiting']} queued" if row["state"] else "")
         for node, row in nodes.items()
     )

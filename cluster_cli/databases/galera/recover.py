@@ -5,33 +5,33 @@ import json
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.galera_plan import (
     NodeState,
     describe_state,
-    plan,
+    plan_bootstrap,
 )
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import Outage
-from cluster_cli.databases.plan import Plan, refused
-from cluster_cli.databases.questions import outcomes
+from cluster_cli.databases.plan import Plan, refusal_error
+from cluster_cli.databases.questions import collect_outcomes
 
-QUESTION = "python3 -I /usr/local/lib/cluster/galera-look"  # cluster_node/galera/state.py
-SECONDS = 60.0  # after a crash, a server reads its log to find its last change
+STATE_COMMAND = "python3 -I /usr/local/lib/cluster/galera-look"  # cluster_node/galera/state.py
+TIMEOUT_SECONDS = 60.0  # long, because after a crash a server must read its log to find its last change
 
 
-def survey(live: Live, without: tuple[str, ...]) -> Outage:
+def survey(live: LiveDatabase, excluded: tuple[str, ...]) -> Outage:
     """Return the state of the nodes that are not excluded."""
-    included = [node for node in live.nodes if node not in without]
-    answers = outcomes(live, included, QUESTION, SECONDS)
-    states = {node: NodeState(**json.loads(answer.stdout)) for node, answer in answers.items() if answer.rc == 0}
-    silent = [node for node in included if node not in states]
+    included = [node for node in live.nodes if node not in excluded]
+    results = collect_outcomes(live, included, STATE_COMMAND, TIMEOUT_SECONDS)
+    states = {node: NodeState(**json.loads(result.stdout)) for node, result in results.items() if result.rc == 0}
+    unresponsive = [node for node in included if node not in states]
     lines = [state_line(node, state) for node, state in states.items()]
-    lines += [no_answer_line(node, answers[node].stderr) for node in silent] + [
-        f"{node}: left out" for node in without
+    lines += [unknown_state_line(node, results[node].stderr) for node in unresponsive] + [
+        f"{node}: left out" for node in excluded
     ]
     running = any(state.status == "Primary" for state in states.values())
     hint = "see: cluster status; to start missing nodes: cluster up" if running else ""
-    return Outage(tuple(lines), states, hint, silent, "repeat this command when it answers")
+    return Outage(tuple(lines), states, hint, unresponsive, "repeat this command when it answers")
 
 
-def no_answer_line(node: str, error: str) -> str:
+def unknown_state_line(node: str, error: str) -> str:
     """Return one line about a node whose state is unknown."""
     return ": ".join([f"{node}: did not answer", *error.strip().splitlines()[-1:]])
 
@@ -39,30 +39,30 @@ def no_answer_line(node: str, error: str) -> str:
 def state_line(node: str, state: NodeState) -> str:
     """Return one line about the state of a node."""
     if state.status:
-        return f"{node}: its server runs, {state.status}"
-    return f"{node}: its server waits for its group" if state.running else describe_state(node, state)
+        return f"{node}: its server is running with status {state.status}"
+    return f"{node}: its server is waiting for its group" if state.running else describe_state(node, state)
 
 
-def choose(live: Live, outage: Outage, without: tuple[str, ...]) -> Plan:
-    """Return the plan with the node to start. Raises ClusterError if the nodes have data of different groups.
+def plan_recovery(live: LiveDatabase, outage: Outage, excluded: tuple[str, ...]) -> Plan:
+    """Return a plan that names the node to start. Raises ClusterError if the nodes' data is from different groups.
 
-    If a server is running and waits for its group, its last change is only known once it has been stopped. The
-    plan then names no node.
+    A running server that is waiting for its group does not reveal its last change until it is stopped. If there is
+    such a server, the plan names no node.
     """
-    decision = plan(outage.states, list(outage.states))
+    decision = plan_bootstrap(outage.states, list(outage.states))
     if decision.refused:
-        raise refused(
+        raise refusal_error(
             "no node can start the group", decision.refused, "move the wrong data aside", outage.evidence
         )
-    first = "" if any(state.running for state in outage.states.values()) else decision.first
-    node = first or "the node with the latest data, which is known when the waiting servers are stopped"
-    lost = f"writes that only {' and '.join(without)} may have are lost for good" if without else ""
-    will = f"start {live.name} on {node}, then let the other nodes join"
-    return Plan(first, will, outage.evidence, lost, {"without": list(without)})
+    first_node = "" if any(state.running for state in outage.states.values()) else decision.first
+    node_text = first_node or "the node with the latest data (determined after stopping the waiting servers)"
+    stake = f"any writes that exist only on {' and '.join(excluded)} will be lost for good" if excluded else ""
+    description = f"start {live.name} on {node_text}, then let the other nodes join"
+    return Plan(first_node, description, outage.evidence, stake, {"without": list(excluded)})
 
 
-def carry_out(live: Live, plan: Plan) -> None:
-    """Apply role galera, as `cluster up` does: one node starts the group, then the others join one by one."""
-    lost = plan.details["without"]
-    live.apply([node for node in live.nodes if node not in lost], {"galera_lost": lost})
-    live.tell("", f"{live.name} takes writes again")
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
+    """Apply the role `galera`, as `cluster up` does. One node starts the group, and the others join one by one."""
+    excluded = plan.details["without"]
+    live.apply([node for node in live.nodes if node not in excluded], {"galera_lost": excluded})
+    live.report("", f"{live.name} accepts writes again")

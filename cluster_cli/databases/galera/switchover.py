@@ -1,40 +1,40 @@
-"""Move the writes of a Galera group to another node, by changing the load balancers."""
+"""Move the writes of a Galera group to another node, by redirecting the load balancers."""
 
-from cluster_cli.databases.balancers import send_writes, writer
-from cluster_cli.databases.galera.nodes import evidence, members
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.balancers import current_writer, redirect_writes
+from cluster_cli.databases.galera.nodes import describe_nodes, member_states
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import Candidates
-from cluster_cli.databases.plan import refused
-from cluster_cli.services.database.galera_status import takes_part
+from cluster_cli.databases.plan import refusal_error
+from cluster_cli.services.database.galera_status import is_healthy_member
 
-# A node with at most this many queued write sets counts as caught up: it applies them in less than a second. While
-# clients write, the queue is never empty.
-NEAR = 500
+# A node with at most this many queued write sets counts as caught up: it applies them in less than a second. The
+# limit is not 0, because the queue is never empty while clients write.
+MAX_QUEUED = 500
 
 
-def candidates(live: Live, _to: str | None) -> Candidates:
-    """Return the nodes that can take the writes. Raises ClusterError if there is no load balancer."""
+def find_candidates(live: LiveDatabase, _to: str | None) -> Candidates:
+    """Return the nodes that can accept writes. Raises ClusterError if there is no load balancer."""
     if not live.database.through:
-        raise refused(
+        raise refusal_error(
             "a switchover is not possible",
             "the database has no load balancer",
             "set `through` in the topology",
         )
-    nodes, now = members(live), writer(live)
-    waiting = {
+    nodes, current = member_states(live), current_writer(live)
+    backlog = {
         node: row["waiting"]
         for node, row in nodes.items()
-        if takes_part(row) and not row["read_only"] and node != now
+        if is_healthy_member(row) and not row["read_only"] and node != current
     }
-    return Candidates(evidence(nodes), now, waiting, "be synced and not read-only")
+    return Candidates(describe_nodes(nodes), current, backlog, "be synced and not read-only")
 
 
-def missing(live: Live, _old: str | None, new: str) -> str:
-    """Return the number of write sets that a node has yet to apply, as text; empty if at most NEAR."""
-    left = members(live)[new]["waiting"]
-    return f"{left} write sets" if left > NEAR else ""
+def describe_backlog(live: LiveDatabase, _old: str | None, new: str) -> str:
+    """Describe how many write sets a node has yet to apply. Return "" if there are at most MAX_QUEUED."""
+    queued = member_states(live)[new]["waiting"]
+    return f"{queued} write sets" if queued > MAX_QUEUED else ""
 
 
-def move(live: Live, old: str | None, new: str) -> None:
-    """Change the load balancers, and close the connections to the previous node."""
-    send_writes(live, new, old)
+def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:
+    """Point the load balancers at the new node, and close the connections to the previous node."""
+    redirect_writes(live, new, old)

@@ -1,1 +1,1 @@
-"""Mode group_replication: a MySQL group that elects its primary by majority."""
+"""The mode `group_replication`, in which a MySQL group elects its primary by majority."""

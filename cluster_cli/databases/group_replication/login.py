@@ -1,44 +1,44 @@
-"""Set the current replication password on a restored node, whose data has an older one."""
+"""Set the current replication password on a restored node, because the restored data has an older password."""
 
 from collections.abc import Iterator, Sequence
 
 from cluster_cli.contract.secret_names import database_account
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.database.sql import quoted, text
+from cluster_cli.services.database.sql import quote_identifier, quote_literal
 from cluster_cli.topology.databases import REPLICATION_ACCOUNT
 from cluster_cli.topology.site_pairs import first_site
 
 CHANNEL = "group_replication_recovery"
 
 
-def set_passwords(live: Live, node: str) -> None:
-    """Set the replication passwords on a server outside its group, so that it can join and accept members.
+def set_passwords(live: LiveDatabase, node: str) -> None:
+    """Set the replication passwords on a server that is not in its group, so that it and other nodes can join.
 
-    Role group_replication sets them in the same way. The statements are not written to the binary log, so the node
-    gets no transactions of its own. The statements are sent over standard input. Raises ClusterError with the
-    server's message.
+    The role `group_replication` sets the passwords in the same way. The statements are not written to the binary
+    log, so they create no transactions that only this node has. They are sent on standard input. If one fails,
+    ClusterError is raised with the server's message.
     """
     paths = live.workspace.paths
     secret = Secrets.open(paths.secrets, paths.name).entry(
         database_account(first_site(live.workspace.topology, live.name), REPLICATION_ACCOUNT)
     )
-    live.ask(node, ";\n".join(statements(REPLICATION_ACCOUNT, tuple(secret.valid.values()))))
+    live.query(node, ";\n".join(password_statements(REPLICATION_ACCOUNT, tuple(secret.accepted_values.values()))))
 
 
-def statements(account: str, passwords: Sequence[str]) -> Iterator[str]:
+def password_statements(account: str, passwords: Sequence[str]) -> Iterator[str]:
     """Yield the SQL statements that set the passwords of the replication user.
 
-    `passwords` has the valid passwords: one, or two during a rotation. The node itself logs in with the first.
+    `passwords` has the valid passwords: one, or two during a rotation. The node itself uses the first to log in.
     """
-    user = f"{quoted(account)}@`%`"
+    user = f"{quote_identifier(account)}@`%`"
     set_password = f"ALTER USER {user} IDENTIFIED WITH caching_sha2_password BY"
     yield "SET GLOBAL super_read_only = OFF"  # read_only stays ON, so applications cannot write
     yield "SET SESSION sql_log_bin = 0"
     yield f"CREATE USER IF NOT EXISTS {user} REQUIRE SSL"
-    yield f"{set_password} {text(passwords[-1])}"
+    yield f"{set_password} {quote_literal(passwords[-1])}"
     yield f"ALTER USER {user} DISCARD OLD PASSWORD"
-    yield from (f"{set_password} {text(password)} RETAIN CURRENT PASSWORD" for password in passwords[:-1])
+    yield from (f"{set_password} {quote_literal(password)} RETAIN CURRENT PASSWORD" for password in passwords[:-1])
     yield "SET GLOBAL super_read_only = ON"
-    source = f"SOURCE_USER = {text(account)}, SOURCE_PASSWORD = {text(passwords[0])}"
+    source = f"SOURCE_USER = {quote_literal(account)}, SOURCE_PASSWORD = {quote_literal(passwords[0])}"
     yield f"CHANGE REPLICATION SOURCE TO {source} FOR CHANNEL '{CHANNEL}'"

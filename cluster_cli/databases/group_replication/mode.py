@@ -6,20 +6,20 @@ from cluster_cli.databases.mode import Mode, Readmission, Recovery, Rejoin, Swit
 NO_DELAY = ("its nodes apply changes immediately", "to restore an earlier state: cluster restore")
 
 GROUP_REPLICATION = Mode(
-    switchover=Switchover(switchover.candidates, switchover.missing, switchover.move),
+    switchover=Switchover(switchover.find_candidates, switchover.describe_backlog, switchover.move_writes),
     writes=Writes(writes.check_block, writes.block, writes.check_allow, writes.allow),
     readmission=Readmission(
         preconditions=readmit.preconditions,
         remaining_changes=readmit.remaining_changes,
-        history=readmit.history,
+        gtid_history=readmit.gtid_history,
         carry_out=readmit.carry_out,
-        start_again=readmit.start_again,
+        start_node=readmit.start_node,
     ),
     rejoin=Rejoin(rejoin.compare, rejoin.carry_out),
-    recovery=Recovery(recover.survey, recover.choose, recover.carry_out),
+    recovery=Recovery(recover.survey, recover.plan_recovery, recover.carry_out),
     missing_commands={
         "failover": (
-            "the group elects a new primary automatically while a majority of its nodes is available",
+            "the group elects a new primary automatically as long as a majority of its nodes is available",
             "see: cluster status; after a total outage: cluster recover",
         ),
         "hold": NO_DELAY,

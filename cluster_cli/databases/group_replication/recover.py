@@ -6,153 +6,165 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases.group_replication.nodes import (
-    evidence,
-    keep_out,
-    let_join,
-    members,
+    describe_nodes,
+    disable_auto_join,
+    enable_auto_join,
+    member_states,
     online_members,
-    wait_joined,
+    wait_until_joined,
 )
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import Outage
-from cluster_cli.databases.plan import Plan, refused
-from cluster_cli.services.database.group_replication_status import is_primary, takes_part
-from cluster_node.mysql.group import DELETE_RELAY_LOG, OFFLINE, RECEIVED
+from cluster_cli.databases.plan import Plan, refusal_error
+from cluster_cli.services.database.group_replication_status import is_healthy_member, is_primary
+from cluster_node.mysql.group import DELETE_RELAY_LOG, OFFLINE, RECEIVED_GTIDS_QUERY
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
-BEGIN_SECONDS, JOIN_SECONDS, MEMBER_SECONDS = 120.0, 180.0, 20.0
+BOOTSTRAP_SECONDS, JOIN_SECONDS, MEMBER_SECONDS = 120.0, 180.0, 20.0
 
 
-def survey(live: Live, without: tuple[str, ...]) -> Outage:
-    """Return the state of all nodes. An excluded node is shown, but does not have to answer."""
-    nodes = members(live)
-    silent = [name for name, row in nodes.items() if row["state"] is None and name not in without]
-    runs = online_members(nodes)
-    hint = "see: cluster status; for a node that is not a member: cluster rejoin NODE" if runs else ""
-    server = f"start it, or only its server: cluster exec -n {silent[0]} 'systemctl start mysql'" if silent else ""
-    return Outage(evidence(nodes), nodes, hint, silent, server)
+def survey(live: LiveDatabase, excluded: tuple[str, ...]) -> Outage:
+    """Return the state of all nodes. An excluded node is shown, but does not have to respond."""
+    nodes = member_states(live)
+    unresponsive = [name for name, row in nodes.items() if row["state"] is None and name not in excluded]
+    online = online_members(nodes)
+    hint = "see: cluster status; for a node that is not a member: cluster rejoin NODE" if online else ""
+    start_hint = (
+        f"start the node, or just MySQL: cluster exec -n {unresponsive[0]} 'systemctl start mysql'"
+        if unresponsive
+        else ""
+    )
+    return Outage(describe_nodes(nodes), nodes, hint, unresponsive, start_hint)
 
 
-def choose(live: Live, outage: Outage, without: tuple[str, ...]) -> Plan:
-    """Return the plan with the node to start. Raises ClusterError if no node has all transactions."""
-    included = {name: row for name, row in outage.states.items() if name not in without}
-    first = complete_node(included)
-    if not first:
-        why = "each node lacks writes that another node has:"
-        hint = "choose the node whose writes are discarded: --without NODE"
-        raise refused("no node has all writes", why, hint, outage.evidence)
-    will = f"start the group of {live.name} on {first}"
+def plan_recovery(live: LiveDatabase, outage: Outage, excluded: tuple[str, ...]) -> Plan:
+    """Return a plan that names the node to start. Raises ClusterError if no node has all transactions."""
+    included = {name: row for name, row in outage.states.items() if name not in excluded}
+    first_node = find_complete_node(included)
+    if not first_node:
+        reason = "each node lacks writes that another node has:"
+        hint = "choose a node whose writes will be discarded: --without NODE"
+        raise refusal_error("no node has all writes", reason, hint, outage.evidence)
+    description = f"start the group of {live.name} on {first_node}"
     return Plan(
-        first, will, outage.evidence, stake(outage.states, included, without), {"included": list(included)}
+        first_node,
+        description,
+        outage.evidence,
+        describe_loss(outage.states, included, excluded),
+        {"included": list(included)},
     )
 
 
-def complete_node(included: Mapping[str, Mapping[str, Any]]) -> str:
+def find_complete_node(included: Mapping[str, Mapping[str, Any]]) -> str:
     """Return the first node that has the transactions of all these nodes; empty if there is none."""
-    everything = union(GtidSet.parse(row["has"]) for row in included.values())
-    return next((name for name, row in included.items() if everything <= GtidSet.parse(row["has"])), "")
+    all_gtids = union(GtidSet.parse(row["has"]) for row in included.values())
+    return next((name for name, row in included.items() if all_gtids <= GtidSet.parse(row["has"])), "")
 
 
-def stake(
-    nodes: Mapping[str, Mapping[str, Any]], included: Mapping[str, Mapping[str, Any]], without: tuple[str, ...]
+def describe_loss(
+    nodes: Mapping[str, Mapping[str, Any]], included: Mapping[str, Mapping[str, Any]], excluded: tuple[str, ...]
 ) -> str:
-    """Return a sentence about the transactions that are lost with the excluded nodes; empty if there are none."""
-    if not without:
+    """Return a sentence about the transactions that only the excluded nodes have; empty if there are none."""
+    if not excluded:
         return ""
-    kept = union(GtidSet.parse(row["has"]) for row in included.values())
-    words = []
-    for name in without:
-        own = GtidSet.parse(nodes[name]["has"]) - kept
+    kept_gtids = union(GtidSet.parse(row["has"]) for row in included.values())
+    losses = []
+    for name in excluded:
+        lost_gtids = GtidSet.parse(nodes[name]["has"]) - kept_gtids
         if nodes[name]["state"] is None:
-            words.append(f"an unknown number of transactions that only {name} has")
-        elif own:
-            words.append(f"{len(own)} transactions that only {name} has ({own})")
-    return f"{' and '.join(words)} may be lost" if words else ""
+            losses.append(f"an unknown number of transactions that only {name} has")
+        elif lost_gtids:
+            losses.append(f"{len(lost_gtids)} transactions that only {name} has ({lost_gtids})")
+    return f"{' and '.join(losses)} may be lost" if losses else ""
 
 
-def carry_out(live: Live, plan: Plan) -> None:
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
     """Start the group, and wait until its nodes have joined."""
-    for node in start(live, plan):
+    for node in start_group(live, plan):
         try:
-            wait_joined(live, node, JOIN_SECONDS)
+            wait_until_joined(live, node, JOIN_SECONDS)
         except ClusterError as error:
-            live.tell("", f"{node} has not joined yet ({error.why}); for details: cluster rejoin {node} --dry-run")
+            live.report(
+                "", f"{node} has not joined yet ({error.why}); for details: cluster rejoin {node} --dry-run"
+            )
 
 
-def start(live: Live, plan: Plan) -> list[str]:
-    """Stop replication on all nodes, start the group on one, and let the others join. Return all these nodes.
+def start_group(live: LiveDatabase, plan: Plan) -> list[str]:
+    """Stop replication on all nodes, start the group on one node, and let the others join.
 
-    The nodes join one at a time, and clients are admitted last. With MySQL 9.7.4, commits during a membership
-    change were observed to block forever.
+    The nodes join one at a time, and clients are admitted last. The reason is that, with MySQL 9.7.4, commits
+    during a membership change were observed to block forever. Return the nodes whose server responded.
     """
-    answering = [name for name, row in members(live).items() if row["state"] is not None]
-    others = [name for name in answering if name != plan.node]
-    live.on_all(answering, lambda node: keep_out(live, node))
+    responding = [name for name, row in member_states(live).items() if row["state"] is not None]
+    others = [name for name in responding if name != plan.node]
+    live.on_all(responding, lambda node: disable_auto_join(live, node))
     try:
-        live.on_all(answering, lambda node: stop_replication(live, node))
-        refuse_changed(members(live), plan)
+        live.on_all(responding, lambda node: stop_replication(live, node))
+        refuse_changed(member_states(live), plan)
     except ClusterError:
-        live.on_all(answering, lambda node: let_join(live, node))
+        live.on_all(responding, lambda node: enable_auto_join(live, node))
         raise
     clear_relay_log(live, plan.node, plan.node)
     bootstrap(live, plan.node)
-    live.tell("", f"{plan.node} started the group of {live.name}")
+    live.report("", f"{plan.node} started the group of {live.name}")
     for node in others:
         clear_relay_log(live, node, plan.node)
-        let_join(live, node)
+        enable_auto_join(live, node)
         wait_for_member(live, node)
-    let_join(live, plan.node)  # this also admits clients
-    return answering
+    enable_auto_join(live, plan.node)  # this also admits clients
+    return responding
 
 
 def refuse_changed(nodes: Mapping[str, Mapping[str, Any]], plan: Plan) -> None:
-    """Raise ClusterError unless all nodes of the plan have stopped, and the chosen one still has all transactions.
+    """Raise ClusterError unless the plan's nodes are all offline and the chosen node still has all transactions.
 
-    The old group may have regained its majority, and taken writes, since the plan was made.
+    The old group may have regained its majority, and accepted writes, since the plan was made.
     """
     included = {name: nodes[name] for name in (plan.node, *plan.details["included"])}
-    if any(row["state"] != OFFLINE for row in included.values()) or complete_node(included) != plan.node:
-        why = "the state of the nodes has changed:"
-        raise refused("the group was not started", why, "run `cluster recover` again", evidence(nodes))
+    if any(row["state"] != OFFLINE for row in included.values()) or find_complete_node(included) != plan.node:
+        reason = "the state of the nodes has changed:"
+        raise refusal_error(
+            "the group was not started", reason, "run `cluster recover` again", describe_nodes(nodes)
+        )
 
 
-def clear_relay_log(live: Live, node: str, first: str) -> None:
-    """Delete the relay log of a node, if the node `first` has applied all transactions in it."""
-    received = transactions(live, node, RECEIVED)
-    if received and received <= transactions(live, first, "SELECT @@GLOBAL.gtid_executed"):
-        live.ask(node, DELETE_RELAY_LOG, BEGIN_SECONDS)
+def clear_relay_log(live: LiveDatabase, node: str, first_node: str) -> None:
+    """Delete the relay log of a node, if `first_node` has applied all transactions in that log."""
+    received = query_gtids(live, node, RECEIVED_GTIDS_QUERY)
+    if received and received <= query_gtids(live, first_node, "SELECT @@GLOBAL.gtid_executed"):
+        live.query(node, DELETE_RELAY_LOG, BOOTSTRAP_SECONDS)
 
 
-def transactions(live: Live, node: str, query: str) -> GtidSet:
-    """Return the GTID set that a query finds on a node. The server prints a large set on several lines."""
-    return GtidSet.parse("".join(row[0] for row in live.ask(node, query)))
+def query_gtids(live: LiveDatabase, node: str, query: str) -> GtidSet:
+    """Return the GTID set that a query returns on a node. A large set spans several lines, so they are joined."""
+    return GtidSet.parse("".join(row[0] for row in live.query(node, query)))
 
 
-def wait_for_member(live: Live, node: str) -> None:
-    """Wait until a node has joined, but only briefly, because a node may need hours to catch up."""
+def wait_for_member(live: LiveDatabase, node: str) -> None:
+    """Wait for a node to join. Give up after a short time, because a node may need hours to catch up."""
     deadline = time.monotonic() + MEMBER_SECONDS
-    while time.monotonic() < deadline and not takes_part(members(live)[node]):
-        live.tell(node, "joining; clients are allowed afterwards")
+    while time.monotonic() < deadline and not is_healthy_member(member_states(live)[node]):
+        live.report(node, "joining; clients will be admitted afterwards")
         time.sleep(1)
 
 
-def stop_replication(live: Live, node: str) -> None:
+def stop_replication(live: LiveDatabase, node: str) -> None:
     """Stop replication on a node, including an attempt to join."""
-    live.ask(node, "STOP GROUP_REPLICATION", BEGIN_SECONDS)
+    live.query(node, "STOP GROUP_REPLICATION", BOOTSTRAP_SECONDS)
 
 
-def bootstrap(live: Live, node: str) -> None:
+def bootstrap(live: LiveDatabase, node: str) -> None:
     """Start the group on a node, and keep clients out. Raises ClusterError with the server's message."""
     try:
-        shut = "SET GLOBAL offline_mode = ON; SET GLOBAL group_replication_bootstrap_group = ON"
-        live.ask(node, f"{shut}; START GROUP_REPLICATION", BEGIN_SECONDS)
+        setup = "SET GLOBAL offline_mode = ON; SET GLOBAL group_replication_bootstrap_group = ON"
+        live.query(node, f"{setup}; START GROUP_REPLICATION", BOOTSTRAP_SECONDS)
     except ClusterError:
-        live.ask(node, "SET GLOBAL offline_mode = OFF")
+        live.query(node, "SET GLOBAL offline_mode = OFF")
         raise
     finally:
-        live.ask(node, "SET GLOBAL group_replication_bootstrap_group = OFF")
-    deadline = time.monotonic() + BEGIN_SECONDS
-    while not is_primary({**members(live)[node], "offline": False}):
+        live.query(node, "SET GLOBAL group_replication_bootstrap_group = OFF")
+    deadline = time.monotonic() + BOOTSTRAP_SECONDS
+    while not is_primary({**member_states(live)[node], "offline": False}):
         if time.monotonic() > deadline:
             raise ClusterError(f"{node} did not become primary", hint="see: cluster status")
         time.sleep(1)

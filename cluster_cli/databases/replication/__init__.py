@@ -1,1 +1,1 @@
-"""Mode replication: a primary, and replicas that an operator can promote."""
+"""Commands for the mode `replication`, which has one primary and replicas that an operator can promote."""

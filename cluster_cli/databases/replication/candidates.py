@@ -5,57 +5,61 @@ from collections.abc import Mapping
 from cluster_cli.base.haproxy import haproxy_servers
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases.balancers import write_backend
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.plan import refused
-from cluster_cli.databases.replication.nodes import NodeStates, evidence, most_followed, writers
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.plan import refusal_error
+from cluster_cli.databases.replication.nodes import NodeStates, describe_nodes, most_common_source, writers
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 
 
-def lost_primary(live: Live, states: NodeStates) -> str:
-    """Return the lost primary. Raises ClusterError if the primary is available or unknown."""
-    writable, followed = writers(states), origin(states, most_followed(states))
-    healthy = [node for node in writable if (state := states[node]) and state.clients and not state.stuck]
-    if healthy or (writable and followed not in (None, *writable)):
+def find_lost_primary(live: LiveDatabase, states: NodeStates) -> str:
+    """Return the lost primary. Raises ClusterError if a primary is available, or if none can be identified."""
+    writable, source = writers(states), root_source(states, most_common_source(states))
+    healthy = [node for node in writable if (state := states[node]) and state.clients and not state.is_stuck]
+    if healthy or (writable and source not in (None, *writable)):
         hint = "to move the writes: cluster switchover; to reconnect the other nodes: cluster up --only database"
-        raise refused(
-            f"{(healthy or writable)[0]} takes writes", "the primary is available:", hint, evidence(states)
+        raise refusal_error(
+            f"{(healthy or writable)[0]} accepts writes", "the primary is available:", hint, describe_nodes(states)
         )
-    primary = followed or next(iter(writable), None)
+    primary = source or next(iter(writable), None)
     if primary is None:
-        why = f"no node of {live.name} follows another:"
+        reason = f"no node of {live.name} replicates from another node:"
         hint = "see: cluster status; to set up a primary: cluster up --only database"
-        raise refused("the last primary is unknown", why, hint, evidence(states))
+        raise refusal_error("the last primary is unknown", reason, hint, describe_nodes(states))
     return primary
 
 
-def origin(states: NodeStates, node: str | None) -> str | None:
-    """Return the node at which a node's replication chain begins. An interrupted failover can leave a chain."""
+def root_source(states: NodeStates, node: str | None) -> str | None:
+    """Return the first source in a node's replication chain. An interrupted failover can leave such a chain."""
     seen = {node}
     while node and (state := states[node]) and state.follows in states and state.follows not in seen:
         seen.add(node := state.follows)
     return node
 
 
-def comparable(states: NodeStates, old: str) -> dict[str, NodeState]:
-    """Return the nodes that run, have data, and follow either nobody or `old`, directly or through a replica."""
+def comparable_nodes(states: NodeStates, old_primary: str) -> dict[str, NodeState]:
+    """Return the nodes whose positions can be compared.
+
+    Such a node is running and has data. It either has no replication source, or it replicates from the old
+    primary, directly or through a replica.
+    """
     return {
         node: state
         for node, state in states.items()
-        if node != old
+        if node != old_primary
         and state
         and state.running
         and not state.blank
-        and (state.follows in (old, "") or origin(states, node) == old)
+        and (state.follows in (old_primary, "") or root_source(states, node) == old_primary)
     }
 
 
-def promotable(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
-    """Return those of the comparable nodes that can replace the old primary.
+def promotable_nodes(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
+    """Return the comparable nodes that can replace the old primary.
 
-    A node that follows no node is an earlier primary that did not rejoin. It can have transactions that were lost
-    when it was replaced, and MariaDB has reused their sequence numbers since. So such a node only qualifies if it
-    has everything that the replicas received.
+    A node without a replication source is a former primary that did not rejoin. It can have transactions that were
+    lost when it was replaced, and MariaDB has since reused their sequence numbers. So such a node qualifies only
+    if it has everything that the replicas received.
     """
     received = [state.latest_position for state in nodes.values() if state.follows]
     return {
@@ -66,33 +70,39 @@ def promotable(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
 
 
 def best_candidate(candidates: Mapping[str, NodeState], order: tuple[str, ...]) -> str:
-    """Return the node that received the most changes; among equals, the one with the fewest changes to apply.
+    """Return the node that received the most changes. In a tie, prefer the node with the fewest changes to apply.
 
-    A delayed node is chosen only if all are delayed. If a delayed node has received more, the chosen node fetches
-    those changes from it later.
+    A delayed node is chosen only if all candidates are delayed. If a delayed node has received more changes than
+    the chosen node, the chosen node later fetches them from the delayed node.
     """
-    latest = positions.furthest(state.latest_position for state in candidates.values())
+    latest = positions.most_advanced(state.latest_position for state in candidates.values())
     nodes = [node for node in order if node in candidates]
     return min(
         nodes_without_delay(candidates, nodes) or nodes,
-        key=lambda node: (positions.distance(latest, candidates[node].latest_position), candidates[node].waiting),
+        key=lambda node: (
+            positions.distance(latest, candidates[node].latest_position),
+            candidates[node].unapplied_count,
+        ),
     )
 
 
-def warnings_if_running(live: Live, states: NodeStates, old: str) -> list[str]:
-    """Return a warning if the old primary is unreachable from here but other nodes still reach it."""
-    if states[old] is not None:
+def warnings_if_running(live: LiveDatabase, states: NodeStates, old_primary: str) -> list[str]:
+    """Return a warning if the old primary is unreachable from this machine, but other nodes still reach it."""
+    if states[old_primary] is not None:
         return []
     backend = write_backend(live)
-    reaching = [
+    reachable_from = [
         balancer
-        for balancer, text in live.ask_balancers("show stat").items()
-        if haproxy_servers(Outcome(0, text, "")).get(backend, {}).get(old)
+        for balancer, text in live.send_to_balancers("show stat").items()
+        if haproxy_servers(Outcome(0, text, "")).get(backend, {}).get(old_primary)
     ]
-    reaching += [node for node, state in states.items() if state and state.follows == old and state.io == "Yes"]
-    if not reaching:
+    reachable_from += [
+        node for node, state in states.items() if state and state.follows == old_primary and state.io == "Yes"
+    ]
+    if not reachable_from:
         return []
     return [
-        f"{old} is unreachable from here, but {', '.join(reaching)} still reach it: it is not stopped, "
-        "cannot acknowledge writes without its replicas, and serves outdated reads"
+        f"{old_primary} is unreachable from here, but {', '.join(reachable_from)} still reach it. "
+        "It will not be stopped: it cannot acknowledge writes without its replicas, "
+        "but it will serve outdated reads"
     ]

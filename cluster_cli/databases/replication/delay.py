@@ -1,25 +1,25 @@
-"""Pause and resume the applying of changes on a delayed replica."""
+"""Make a delayed replica stop or resume applying changes."""
 
 from typing import Any
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.mode import Applying
-from cluster_cli.databases.plan import refuse_unknown, refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.mode import ApplierState
+from cluster_cli.databases.plan import refusal_error, refuse_unknown_nodes
 from cluster_cli.databases.replication import nodes
 
-SECONDS = 1800  # long, because the node checks all received changes before it resumes
+TIMEOUT_SECONDS = 1800  # long, because the node checks all received changes before it resumes
 
 
-def applying(live: Live, node: str) -> Applying:
-    """Return whether a node applies changes. Raises ClusterError if its server does not run."""
-    refuse_unknown(live, node)
+def applier_state(live: LiveDatabase, node: str) -> ApplierState:
+    """Return whether a node is applying changes. Raises ClusterError if its server is not running."""
+    refuse_unknown_nodes(live, node)
     states = nodes.node_states(live)
-    state, lines = states[node], nodes.evidence(states)
+    state, lines = states[node], nodes.describe_nodes(states)
     if state is None or not state.running:
-        raise refused(f"{node} does not answer", "its state is unknown:", f"see: cluster ssh {node}", lines)
-    return Applying(lines, state.held, can_be_held=bool(state.delay))
+        raise refusal_error(f"{node} does not answer", "its state is unknown:", f"see: cluster ssh {node}", lines)
+    return ApplierState(lines, state.held, can_be_held=bool(state.delay))
 
 
-def step(live: Live, node: str, word: str) -> dict[str, Any]:
+def run_step(live: LiveDatabase, node: str, action: str) -> dict[str, Any]:
     """Run `hold` or `release` on the node."""
-    return nodes.step(live, node, word, seconds=SECONDS)
+    return nodes.run_step(live, node, action, seconds=TIMEOUT_SECONDS)

@@ -9,12 +9,12 @@ GTID = re.compile(r"\bGTID (\d+-\d+-\d+)")
 def first_position(text: str) -> tuple[str, str] | None:
     """Return the GTID position at the start of a binary log, and its first transaction.
 
-    `text` has the first lines of the output of mariadb-binlog. The first transaction is only returned if the
-    position is empty, which the log shows as `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT). Returns
-    None if the text is not from a binary log.
+    `text` contains the first lines of mariadb-binlog's output. The first transaction is returned only if the
+    position is empty, which the log shows as `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT). If the
+    text is not from a binary log, the result is None.
     """
-    listed, first = GTID_LIST.search(text), GTID.search(text)
-    if listed is None:
+    list_match, first_match = GTID_LIST.search(text), GTID.search(text)
+    if list_match is None:
         return None
-    listed_gtids = re.findall(r"\d+-\d+-\d+", listed[1])
-    return ",".join(listed_gtids), first[1] if first and not listed_gtids else ""
+    listed_gtids = re.findall(r"\d+-\d+-\d+", list_match[1])
+    return ",".join(listed_gtids), first_match[1] if first_match and not listed_gtids else ""

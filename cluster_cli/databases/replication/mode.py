@@ -1,19 +1,19 @@
-"""How mode replication carries out the commands on a database."""
+"""Map each database command to the functions that implement it for the mode `replication`."""
 
 from cluster_cli.databases.mode import HoldAndRelease, Mode, Readmission, Rejoin, Switchover, Writes
 from cluster_cli.databases.replication import delay, failover, readmit, rejoin, switchover, writes
 
 REPLICATION = Mode(
-    switchover=Switchover(switchover.candidates, switchover.missing, switchover.move),
+    switchover=Switchover(switchover.find_candidates, switchover.describe_backlog, switchover.move_writes),
     writes=Writes(writes.check_block, writes.block, writes.check_allow, writes.allow),
     readmission=Readmission(
         preconditions=readmit.preconditions,
         remaining_changes=readmit.remaining_changes,
-        history=readmit.history,
+        gtid_history=readmit.gtid_history,
         carry_out=readmit.carry_out,
-        start_again=readmit.start_again,
+        start_node=readmit.start_node,
     ),
-    hold=HoldAndRelease(delay.applying, delay.step),
+    hold=HoldAndRelease(delay.applier_state, delay.run_step),
     rejoin=Rejoin(rejoin.compare, rejoin.carry_out),
     failover=failover,
     missing_commands={
@@ -22,5 +22,5 @@ REPLICATION = Mode(
             "if the primary is back: cluster up --only database; if it is lost: cluster failover",
         )
     },
-    after_outage="cluster failover",
+    recovery_command="cluster failover",
 )

@@ -1,54 +1,54 @@
-"""Block and allow writes on the primary of a database in mode replication."""
+"""Block and allow writes on the primary of a database in the mode `replication`."""
 
 from collections.abc import Sequence
 
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import WriteState
-from cluster_cli.databases.plan import refused
+from cluster_cli.databases.plan import refusal_error
 from cluster_cli.databases.replication.nodes import (
     NodeStates,
-    evidence,
+    describe_nodes,
     fenced_primaries,
-    most_followed,
+    most_common_source,
     node_states,
-    step,
+    run_step,
     writers,
 )
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT
 from cluster_node.mysql import positions
 
 
-def check_block(live: Live) -> WriteState:
-    """Return the state of all nodes, and which of them did not answer."""
+def check_block(live: LiveDatabase) -> WriteState:
+    """Return the state of all nodes, and the nodes that did not respond."""
     states = node_states(live)
-    return WriteState(evidence(states), [node for node, state in states.items() if state is None])
+    return WriteState(describe_nodes(states), [node for node, state in states.items() if state is None])
 
 
-def block(live: Live, _nodes: Sequence[str]) -> None:
-    """Make each node that accepts writes read-only. The current state decides which ones, not `_nodes`."""
-    live.on_all(writers(node_states(live)), lambda node: step(live, node, "close"))
+def block(live: LiveDatabase, _nodes: Sequence[str]) -> None:
+    """Make each node that accepts writes read-only. These nodes are looked up afresh, so `_nodes` is ignored."""
+    live.on_all(writers(node_states(live)), lambda node: run_step(live, node, "close"))
 
 
-def check_allow(live: Live) -> WriteState:
-    """Return the node that can take writes: one that already does, or else the one with the most replicas.
+def check_allow(live: LiveDatabase) -> WriteState:
+    """Return the node to make writable: a node that already accepts writes, or else the most common source.
 
-    Raises ClusterError if any node did not answer, or has changes that the chosen node lacks.
+    Raises ClusterError if any node did not respond, or has changes that the chosen node lacks.
     """
     states = node_states(live)
-    primary = next(iter(writers(states)), None) or most_followed(states)
+    primary = next(iter(writers(states)), None) or most_common_source(states)
     state = states.get(primary or "")
-    if primary is None or state is None or not state.follows_nobody or possibly_ahead(states, state.history):
-        what = "no node is known to have all writes"
-        why = "all nodes must answer, and none may have changes that the primary lacks:"
-        hint = "run cluster up --only database, or cluster failover; then run this again"
+    if primary is None or state is None or not state.follows_nobody or nodes_possibly_ahead(states, state.history):
+        message = "no node is known to have all writes"
+        reason = "all nodes must answer, and none may have changes that the primary lacks:"
+        hint = "run `cluster up --only database` or `cluster failover`, then repeat this command"
         if len(fenced_primaries(states)) > 1:
-            hint = f"two nodes took writes; first: {TWO_WRITERS_HINT}"
-        raise refused(what, why, hint, evidence(states))
-    return WriteState(evidence(states), node=primary)
+            hint = f"two nodes accepted writes; first run: {TWO_WRITERS_HINT}"
+        raise refusal_error(message, reason, hint, describe_nodes(states))
+    return WriteState(describe_nodes(states), node=primary)
 
 
-def possibly_ahead(states: NodeStates, history: str) -> list[str]:
-    """Return the nodes that did not answer, or have received changes that are not in this history."""
+def nodes_possibly_ahead(states: NodeStates, history: str) -> list[str]:
+    """Return the nodes that did not respond, or have received changes that are not in this history."""
     return [
         node
         for node, state in states.items()
@@ -56,6 +56,6 @@ def possibly_ahead(states: NodeStates, history: str) -> list[str]:
     ]
 
 
-def allow(live: Live, node: str) -> None:
-    """Let a node take writes as the primary."""
-    step(live, node, "promote")
+def allow(live: LiveDatabase, node: str) -> None:
+    """Let a node accept writes as the primary."""
+    run_step(live, node, "promote")

@@ -3,43 +3,45 @@
 from typing import Any
 
 from cluster_cli.databases.background import run_with_progress
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import Comparison
-from cluster_cli.databases.plan import Plan, refused
-from cluster_cli.databases.standby.nodes import standby_state, step
-from cluster_cli.services.database.standby_status import follows
+from cluster_cli.databases.plan import Plan, refusal_error
+from cluster_cli.databases.standby.nodes import run_step, standby_state
+from cluster_cli.services.database.standby_status import is_replicating
 
 COPY_SECONDS = 86400
-MEGA = 1 << 20
+MEBIBYTE = 1 << 20
 
 
-def compare(live: Live, node: str) -> Comparison:
-    """Return how a standby rejoins, which is always by a new copy. Raises ClusterError if it is on hold."""
+def compare(live: LiveDatabase, node: str) -> Comparison:
+    """Return how a standby rejoins. It always needs a full copy. Raises ClusterError if the standby is held."""
     report, lines = standby_state(live, node)
     if report["held"]:
         hint = f"resume it first: cluster db release {node} {live.name}"
-        raise refused(f"{node} is held", "its data is being kept:", hint, lines)
-    kept = f"the copy of {live.name} on {node}, delayed by {report['delay']} s, is moved aside on the node"
+        raise refusal_error(
+            f"{node} is held", "a new copy would replace the data that the hold preserves:", hint, lines
+        )
+    stake = f"the copy of {live.name} on {node}, delayed by {report['delay']} s, will be moved aside on the node"
     return Comparison(
         lines,
-        joined=f"{node} already follows" if follows(report) else "",
-        follow="",
-        copy=f"copy all data of {live.name} to {node} again, then let it follow",
-        stake=kept if report.get("delay") else "",
+        joined_message=f"{node} already follows the database" if is_replicating(report) else "",
+        keep_description="",
+        copy_description=f"copy all data of {live.name} to {node} again, then resume replication",
+        stake=stake if report.get("delay") else "",
     )
 
 
-def carry_out(live: Live, plan: Plan) -> None:
-    """Copy the data, and report the progress. The service on the node then follows the database."""
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
+    """Copy the data, and report the progress. The node's standby service then resumes replication."""
 
     def copy() -> dict[str, Any]:
-        return step(live, plan.node, "copy", "again", seconds=COPY_SECONDS)
+        return run_step(live, plan.node, "copy", "again", seconds=COPY_SECONDS)
 
     def report() -> None:
-        if row := step(live, plan.node, "progress"):
-            live.tell(plan.node, f"{row['doing']}: {row['bytes'] // MEGA} MB")
+        if row := run_step(live, plan.node, "progress"):
+            live.report(plan.node, f"{row['doing']}: {row['bytes'] // MEBIBYTE} MB")
 
-    answer = run_with_progress(copy, report)
-    aside = f"; its old data is in {answer['aside']}" if answer["aside"] else ""
-    copied = f"{answer['bytes'] // MEGA} MB in {answer['seconds']} s"
-    live.tell("", f"{plan.node} has a copy of {answer['donor']}: {copied}{aside}")
+    result = run_with_progress(copy, report)
+    aside = f"; its old data is in {result['aside']}" if result["aside"] else ""
+    copied = f"{result['bytes'] // MEBIBYTE} MB in {result['seconds']} s"
+    live.report("", f"{plan.node} has a copy of {result['donor']}: {copied}{aside}")

@@ -1,1 +1,1 @@
-"""The lock that a run holds on every node it may change (docs/adr/0049)."""
+"""Manage the lock that a run holds on every node that it may change (docs/adr/0049)."""

@@ -10,40 +10,42 @@ from typing import Any
 
 from cluster_cli.nodes.lock.program import LOCK_FILE
 
-QUESTION = f"cut -d' ' -f1 /proc/uptime; cat {LOCK_FILE} 2>/dev/null || true"  # the uptime is CLOCK_BOOTTIME
+# Prints the uptime and the lock file. The uptime is on the same clock as the times in the file (CLOCK_BOOTTIME).
+LOCK_QUERY = f"cut -d' ' -f1 /proc/uptime; cat {LOCK_FILE} 2>/dev/null || true"
 Row = dict[str, Any]
 
 
-def at_work(answers: Iterable[str]) -> Row | None:
-    """Return the run that holds a node's lock, from the nodes' answers to QUESTION; None if there is none.
+def active_run(outputs: Iterable[str]) -> Row | None:
+    """Return the run that holds a node's lock, or None if there is no such run.
 
-    The result has the `verb`, `who`, `host` and `pid` of the lock's owner, and the `seconds` since it was taken.
+    `outputs` holds each node's output of LOCK_QUERY. The result has the `verb`, `who`, `host` and `pid` of the
+    lock's owner, and the `seconds` since the lock was taken.
     """
-    for answer in answers:
+    for output in outputs:
         with suppress(ValueError, KeyError, TypeError):
-            uptime, _, text = answer.partition("\n")
-            found = json.loads(text)
-            if found["until"] > float(uptime):
-                return row(found["owner"], float(uptime) - found["since"])
+            uptime, _, text = output.partition("\n")
+            lease = json.loads(text)
+            if lease["until"] > float(uptime):
+                return run_entry(lease["owner"], float(uptime) - lease["since"])
     return None
 
 
-def at_work_here(lock: Path) -> Row | None:
-    """Return the local run (this account and machine) that holds the cluster's lock file; None if none does."""
+def active_local_run(lock: Path) -> Row | None:
+    """Return the run from this account and machine that holds the cluster's local lock file, or None."""
     with suppress(OSError, ValueError, KeyError, TypeError):
         owner = json.loads(lock.with_suffix(".owner.json").read_text())
         if owner["host"] == platform.node() and Path("/proc", str(owner["pid"])).exists():
-            return row(owner, (datetime.now(UTC) - datetime.fromisoformat(owner["since"])).total_seconds())
+            return run_entry(owner, (datetime.now(UTC) - datetime.fromisoformat(owner["since"])).total_seconds())
     return None
 
 
-def row(owner: Mapping[str, Any], seconds: float) -> Row:
-    """Return a run as in the status document."""
+def run_entry(owner: Mapping[str, Any], seconds: float) -> Row:
+    """Return a run in the format of the status document."""
     return {**{key: owner[key] for key in ("verb", "who", "host", "pid")}, "seconds": round(seconds)}
 
 
-def sentence(found: Row) -> str:
+def describe_run(run: Row) -> str:
     """Return the active run as a line of text."""
-    began = datetime.now().astimezone() - timedelta(seconds=found["seconds"])
-    by = f"{found['who']}@{found['host']}, process {found['pid']}"
-    return f"`cluster {found['verb']}` has been running since {began:%H:%M:%S} ({by})"
+    start_time = datetime.now().astimezone() - timedelta(seconds=run["seconds"])
+    owner = f"{run['who']}@{run['host']}, process {run['pid']}"
+    return f"`cluster {run['verb']}` has been running since {start_time:%H:%M:%S} ({owner})"

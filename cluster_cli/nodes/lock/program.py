@@ -1,9 +1,9 @@
-"""Manage the lock of a run on a node. This file is sent to the node's Python, followed by a call of `main`.
+"""Manage a run's lock on a node. This file is sent to the node's Python, followed by a call to `main`.
 
-The lock is a lease in a file in /run. All times are seconds since the node booted, including suspension
-(CLOCK_BOOTTIME, clock_gettime(2)). So the clocks of different machines are never compared, and setting the time
-has no effect. The name of an interrupted run stays in the file, so the next run can first stop the processes
-that the interrupted run left behind.
+The lock is a lease in a file in /run. All times are seconds since the node booted, including time spent suspended
+(CLOCK_BOOTTIME, clock_gettime(2)). So the clocks of different machines are never compared, and changing the system
+time does not affect the lock. The name of an interrupted run stays in the file, so the next run can first stop the
+processes that the interrupted run left behind.
 """
 
 import fcntl
@@ -17,84 +17,89 @@ from pathlib import Path
 from typing import Any, TextIO
 
 LOCK_FILE = "/run/cluster-run.json"
-MARK = "CLUSTER_RUN"  # this environment variable holds the run's name in every process that Ansible starts
+# This environment variable holds the run's name in every process that Ansible starts.
+RUN_VARIABLE = "CLUSTER_RUN"
 Row = dict[str, Any]
 
 
 def main(request: Row) -> None:
     """Print the reply to a request on one line."""
-    print("cluster-lock", json.dumps(answer(request)), flush=True)
+    print("cluster-lock", json.dumps(handle_request(request)), flush=True)
 
 
-def answer(request: Row, place: str = LOCK_FILE) -> Row:
+def handle_request(request: Row, path: str = LOCK_FILE) -> Row:
     """Execute a request and return the reply.
 
     The keys of a request:
         action: "take", "renew", "release", "look" (only check the lock), or "end" (stop the processes of a run).
         run: The name of the run.
         control: The ID of the run's control machine and account.
-        owner: Who started the run.
+        owner: The user, machine, process and command that started the run.
         seconds: The duration of the lease. For "end" and "release", how long to wait for the run's processes.
 
     The `state` of the reply is "held" (by this run), "taken" (by another run), "free", "absent" (the lock to
     renew is missing) or "unable" (the lock file cannot be used).
     """
     if request["action"] == "end":
-        end(request["run"], request["seconds"])
+        stop_processes(request["run"], request["seconds"])
         return {"state": "free"}
     try:
-        with open_locked(Path(place)) as file:
-            return ACTIONS[request["action"]](request, file, read(file), time.clock_gettime(time.CLOCK_BOOTTIME))
+        with open_locked(Path(path)) as file:
+            return ACTIONS[request["action"]](
+                request, file, read_lease(file), time.clock_gettime(time.CLOCK_BOOTTIME)
+            )
     except OSError as error:
         return {"state": "unable", "why": str(error)}
 
 
-def take(request: Row, file: TextIO, found: Row, now: float) -> Row:
+def take(request: Row, file: TextIO, lease: Row, now: float) -> Row:
     """Take the lock, unless a run from another machine or account holds it.
 
-    A lock from the same machine and account can be taken over: its run must have ended, because the control
-    machine has a lock of its own that allows only one run at a time. In the reply, `interrupted` names the
-    previous run if it did not end properly, and `remaining` lists its commands that still run on this node.
+    A lock from the same machine and account can be taken over. The run that held it must have ended, because the
+    control machine has a lock of its own that allows only one run at a time.
+
+    In the reply, `interrupted` names the previous run if that run did not end properly. `remaining` lists the
+    commands of that run that are still running on this node.
     """
-    if held_elsewhere(request, found, now):
-        return taken(found, now)
-    write(file, request, now, now)
-    before = found.get("run", "")
-    return {"state": "held", "interrupted": before, "remaining": commands_of(before)}
+    if is_held_elsewhere(request, lease, now):
+        return taken_reply(lease, now)
+    write_lease(file, request, now, now)
+    previous_run = lease.get("run", "")
+    return {"state": "held", "interrupted": previous_run, "remaining": running_commands(previous_run)}
 
 
-def renew(request: Row, file: TextIO, found: Row, now: float) -> Row:
+def renew(request: Row, file: TextIO, lease: Row, now: float) -> Row:
     """Extend the lock.
 
     The lock is missing if the node restarted, or if another run took and released it meanwhile. A missing lock is
     taken again only if the request sets `again`. The caller sets `again` if its lease is still valid,
     because then only a restart can have removed the lock.
     """
-    if found and found["run"] != request["run"]:
-        return taken(found, now)
-    if not found and not request["again"]:
+    if lease and lease["run"] != request["run"]:
+        return taken_reply(lease, now)
+    if not lease and not request["again"]:
         return {"state": "absent"}
-    write(file, request, found.get("since", now), now)
+    write_lease(file, request, lease.get("since", now), now)
     return {"state": "held"}
 
 
-def release(request: Row, file: TextIO, found: Row, now: float) -> Row:
-    """Release the lock. Remaining commands of the run are stopped in the background."""
-    if found.get("run") != request["run"]:
+def release(request: Row, file: TextIO, lease: Row, now: float) -> Row:
+    """Release the lock. The run's remaining commands are stopped in the background."""
+    if lease.get("run") != request["run"]:
         return {"state": "free"}
-    if left := commands_of(request["run"]):
-        write(file, {**request, "seconds": 0}, found["since"], now)
-        in_background(lambda: end(request["run"], request["seconds"]))
+    if remaining := running_commands(request["run"]):
+        write_lease(file, {**request, "seconds": 0}, lease["since"], now)
+        run_in_background(lambda: stop_processes(request["run"], request["seconds"]))
     else:
         Path(file.name).unlink()
-    return {"state": "free", "remaining": left}
+    return {"state": "free", "remaining": remaining}
 
 
-def look(request: Row, file: TextIO, found: Row, now: float) -> Row:
-    """Check whether a run from another machine or account holds the lock, without taking it."""
-    if held_elsewhere(request, found, now):
-        return taken(found, now)
-    if not found:
+def check(request: Row, file: TextIO, lease: Row, now: float) -> Row:
+    """Check whether a run from another machine or account holds the lock. This does not take the lock."""
+    if is_held_elsewhere(request, lease, now):
+        return taken_reply(lease, now)
+    if not lease:
         Path(file.name).unlink()
     return {"state": "free"}
 
@@ -103,90 +108,90 @@ ACTIONS: dict[str, Callable[[Row, TextIO, Row, float], Row]] = {
     "take": take,
     "renew": renew,
     "release": release,
-    "look": look,
+    "look": check,
 }
 
 
-def held_elsewhere(request: Row, found: Row, now: float) -> bool:
+def is_held_elsewhere(request: Row, lease: Row, now: float) -> bool:
     """Return whether a run from another machine or account holds the lock."""
-    return bool(found) and found["until"] > now and found["control"] != request["control"]
+    return bool(lease) and lease["until"] > now and lease["control"] != request["control"]
 
 
-def taken(found: Row, now: float) -> Row:
-    """Return the owner of the lock, its age, and the time until it expires, in seconds."""
-    times = {"age": round(now - found["since"]), "ends_in": round(max(0, found["until"] - now))}
-    return {"state": "taken", "owner": found["owner"], **times}
+def taken_reply(lease: Row, now: float) -> Row:
+    """Return the "taken" reply, with the lock's owner, its age in seconds, and the seconds until it expires."""
+    times = {"age": round(now - lease["since"]), "ends_in": round(max(0, lease["until"] - now))}
+    return {"state": "taken", "owner": lease["owner"], **times}
 
 
-def open_locked(place: Path) -> TextIO:
-    """Open and lock the file. If it was removed meanwhile, open the new one."""
+def open_locked(path: Path) -> TextIO:
+    """Open and lock the file. If the file was removed in the meantime, open the path again."""
     while True:
-        file = place.open("a+")
+        file = path.open("a+")
         fcntl.flock(file, fcntl.LOCK_EX)
         with suppress(FileNotFoundError):
-            if os.path.samestat(os.fstat(file.fileno()), place.stat()):
+            if os.path.samestat(os.fstat(file.fileno()), path.stat()):
                 return file
         file.close()
 
 
-def read(file: TextIO) -> Row:
-    """Return the content of the file; empty if it is invalid."""
+def read_lease(file: TextIO) -> Row:
+    """Return the lease that is stored in the file, or {} if the content is invalid."""
     file.seek(0)
     with suppress(TypeError, ValueError):
-        found = json.load(file)
-        if {"run", "control", "owner", "since", "until"} <= set(found):
-            return dict(found)
+        lease = json.load(file)
+        if {"run", "control", "owner", "since", "until"} <= set(lease):
+            return dict(lease)
     return {}
 
 
-def write(file: TextIO, request: Row, since: float, now: float) -> None:
+def write_lease(file: TextIO, request: Row, since: float, now: float) -> None:
     """Write the lease to the file."""
-    known = {key: request[key] for key in ("run", "control", "owner")}
-    file.truncate(0)  # it is open for appending
-    file.write(json.dumps({**known, "since": since, "until": now + request["seconds"]}))
+    fields = {key: request[key] for key in ("run", "control", "owner")}
+    file.truncate(0)  # the file is in append mode, so no seek is needed
+    file.write(json.dumps({**fields, "since": since, "until": now + request["seconds"]}))
     file.flush()
 
 
-def processes(run: str) -> list[Path]:
-    """Return the /proc directories of the processes that a run started here."""
-    mark = f"\0{MARK}={run}\0".encode()
-    found = []
+def find_processes(run: str) -> list[Path]:
+    """Return the /proc directories of the processes that a run started on this node."""
+    marker = f"\0{RUN_VARIABLE}={run}\0".encode()
+    directories = []
     for entry in Path("/proc").iterdir() if run else ():
         with suppress(OSError):
-            if entry.name.isdecimal() and mark in b"\0" + (entry / "environ").read_bytes() + b"\0":
-                found.append(entry)
-    return found
+            if entry.name.isdecimal() and marker in b"\0" + (entry / "environ").read_bytes() + b"\0":
+                directories.append(entry)
+    return directories
 
 
-def commands_of(run: str) -> list[str]:
-    """Return the command lines of the processes that a run started here."""
-    found = []
-    for entry in processes(run):
+def running_commands(run: str) -> list[str]:
+    """Return the command lines of the processes that a run started on this node."""
+    commands = []
+    for entry in find_processes(run):
         with suppress(OSError):
-            found.append((entry / "cmdline").read_text(errors="replace").replace("\0", " ").strip()[:80])
-    return [command for command in found if command]
+            commands.append((entry / "cmdline").read_text(errors="replace").replace("\0", " ").strip()[:80])
+    return [command for command in commands if command]
 
 
-def end(run: str, seconds: float) -> None:
-    """Wait up to `seconds` for the processes of a run. Then terminate them, and kill them ten seconds later."""
-    for number, patience in ((0, seconds), (signal.SIGTERM, 10), (signal.SIGKILL, 5)):
-        for entry in processes(run):
+def stop_processes(run: str, seconds: float) -> None:
+    """Wait up to `seconds` for a run's processes to exit. Then send SIGTERM, and SIGKILL ten seconds later."""
+    for signal_number, timeout in ((0, seconds), (signal.SIGTERM, 10), (signal.SIGKILL, 5)):
+        for entry in find_processes(run):
             with suppress(ProcessLookupError):
-                os.kill(int(entry.name), number)
-        limit = time.monotonic() + patience
-        while processes(run) and time.monotonic() < limit:
+                os.kill(int(entry.name), signal_number)
+        deadline = time.monotonic() + timeout
+        while find_processes(run) and time.monotonic() < deadline:
             time.sleep(0.2)
 
 
-def in_background(work: Callable[[], None]) -> None:
+def run_in_background(work: Callable[[], None]) -> None:
     """Run a function in a process that continues after the connection is closed."""
     if os.fork():
         return
     os.setsid()
-    nowhere = os.open(os.devnull, os.O_RDWR)
-    for number in (0, 1, 2):
-        os.dup2(nowhere, number)
-    os.closerange(3, 256)  # includes the lock file
+    devnull = os.open(os.devnull, os.O_RDWR)
+    for fd in (0, 1, 2):
+        os.dup2(devnull, fd)
+    os.closerange(3, 256)  # this also closes the lock file
     try:
         work()
     finally:

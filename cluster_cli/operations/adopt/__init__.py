@@ -1,1 +1,1 @@
-"""Write the topology of machines that already run load balancers and databases."""
+"""Write a topology for machines that already run load balancers and databases."""

@@ -7,86 +7,86 @@ from tempfile import NamedTemporaryFile
 from typing import Any
 
 from cluster_cli.contract.connection import NO_PATHS
-from cluster_cli.operations.adopt.machines import Machine, read
-from cluster_cli.operations.adopt.source import Left
-from cluster_cli.operations.adopt.topology import Draft, draft
-from cluster_cli.operations.adopt.yaml_text import text
-from cluster_cli.operations.existing.services import closed_ports, software_of
+from cluster_cli.operations.adopt.machines import Machine, read_machines
+from cluster_cli.operations.adopt.source import ReviewNote
+from cluster_cli.operations.adopt.topology import Draft, draft_topology
+from cluster_cli.operations.adopt.yaml_text import to_yaml
+from cluster_cli.operations.existing.services import closed_ports, configured_units
 from cluster_cli.operations.machine_lists import read as machine_list
 from cluster_cli.operations.machine_lists.machine import ssh_config as ssh_config_of
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import TopologyError, parse
 
 HEADER = """\
-# Written by `cluster adopt` from existing machines. Comments show the configuration line of each value.
-# Check it with `cluster validate`, and see with `cluster plan` what would change.
+# Written by `cluster adopt` from existing machines. Comments show where each value came from.
+# Check this file with `cluster validate`, then run `cluster plan` to see what would change.
 """
 
 
 @dataclass(frozen=True)
-class Adopted:
+class AdoptResult:
     """The result of `cluster adopt`.
 
     Attributes:
         text: The text of the topology file.
-        left: The configuration lines that the user must review, mostly because the topology does not express them.
+        notes: The configuration lines for the user to review, mostly because the topology does not express them.
         problems: The validation errors of the topology.
     """
 
     text: str
-    left: tuple[Left, ...]
+    notes: tuple[ReviewNote, ...]
     problems: tuple[str, ...] = ()
 
 
-def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None) -> Adopted:
-    """Return the topology of these machines."""
-    machines = read(destinations, ssh_config)
-    found = draft(name, machines)
-    left, problems = tuple(sorted(set(found.left))), tuple[str, ...]()
-    found.document["firewall"]["open"] += other_ports(found.document, machines)
+def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None) -> AdoptResult:
+    """Inspect these machines, and return a topology that describes them."""
+    machines = read_machines(destinations, ssh_config)
+    topology_draft = draft_topology(name, machines)
+    notes, problems = tuple(sorted(set(topology_draft.notes))), tuple[str, ...]()
+    topology_draft.document["firewall"]["open"] += unmanaged_ports(topology_draft.document, machines)
     try:
-        parse(topology_text(found))
+        parse(topology_text(topology_draft))
     except TopologyError as error:
         problems = tuple(error.rows)
-    return Adopted(topology_text(found), left, problems)
+    return AdoptResult(topology_text(topology_draft), notes, problems)
 
 
-def adopt_listed(name: str, inventory: Path, wanted: Sequence[str]) -> Adopted:
-    """Return the topology of machines in an Ansible inventory or a Terraform state.
+def adopt_from_inventory(name: str, inventory: Path, selection: Sequence[str]) -> AdoptResult:
+    """Return a topology for the machines in an Ansible inventory or a Terraform state.
 
-    `wanted` selects the machines by their names or by the names of their groups.
+    `selection` selects the machines by their names or by the names of their groups.
     """
-    machines = machine_list.read(inventory, wanted)
+    machines = machine_list.read_machine_list(inventory, selection)
     with NamedTemporaryFile("w", suffix=".ssh", encoding="utf-8") as config:
         config.write(ssh_config_of(machines))
         config.flush()
-        return adopt(name, [each.name for each in machines], Path(config.name))
+        return adopt(name, [machine.name for machine in machines], Path(config.name))
 
 
-def topology_text(found: Draft) -> str:
+def topology_text(topology_draft: Draft) -> str:
     """Return the text of the topology file. The `firewall` section is omitted if it opens no port."""
-    document = {key: value for key, value in found.document.items() if value != {"open": []}}
-    return HEADER + found.comment + text(document)
+    document = {key: value for key, value in topology_draft.document.items() if value != {"open": []}}
+    return HEADER + topology_draft.comment + to_yaml(document)
 
 
-def other_ports(document: Mapping[str, Any], machines: Sequence[Machine]) -> list[dict[str, object]]:
+def unmanaged_ports(document: Mapping[str, Any], machines: Sequence[Machine]) -> list[dict[str, object]]:
     """Return `firewall.open` entries for the ports of unmanaged services, so that the firewall keeps them open.
 
     Only nodes and open ports are parsed, so that errors in other parts of the topology do not matter.
     """
-    nodes = {name: {"address": each["address"]} for name, each in document["nodes"].items()}
+    nodes = {name: {"address": entry["address"]} for name, entry in document["nodes"].items()}
     firewall = {"firewall": document["firewall"]} if document["firewall"]["open"] else {}
     base = {key: document[key] for key in ("name", "provider", "network")}
-    topology = parse(text({**base, "nodes": nodes, **firewall}))
+    topology = parse(to_yaml({**base, "nodes": nodes, **firewall}))
     inventory = render(topology, NO_PATHS)
     balancers = document.get("load_balancers", {}).values()
-    engines = {node: each.get("engine", "haproxy") for each in balancers for node in each["nodes"]}
+    engines = {node: entry.get("engine", "haproxy") for entry in balancers for node in entry["nodes"]}
     ports: dict[tuple[int, str], list[str]] = {}
     for machine in machines:
-        host, software = inventory.host(machine.name), software_of(topology, machine.name)
-        known = {*software, "keepalived", engines.get(machine.name, "")} - {""}
-        others = [each for each in machine.services["sockets"] if each["unit"] not in known]
-        for closed in closed_ports(host, others) if host.vars.get("firewall_enabled") else ():
+        host, software = inventory.host(machine.name), configured_units(topology, machine.name)
+        managed_units = {*software, "keepalived", engines.get(machine.name, "")} - {""}
+        unmanaged_sockets = [entry for entry in machine.services["sockets"] if entry["unit"] not in managed_units]
+        for closed in closed_ports(host, unmanaged_sockets) if host.vars.get("firewall_enabled") else ():
             ports.setdefault((closed.ports[0], closed.protocol), []).append(machine.name)
     return [
         {"port": port, **({"protocol": "udp"} if protocol == "udp" else {}), "nodes": names}

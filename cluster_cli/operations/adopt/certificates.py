@@ -1,9 +1,9 @@
-"""Certificates and keys of load balancers. The topology refers to copies of them on the control machine."""
+"""Choose paths on the control machine for the copies of load balancer certificates and keys."""
 
-from cluster_cli.operations.adopt.source import Left, SourceLine
+from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 
 FOLDER = "certificates"
-USUAL = (
+COMMON_PREFIXES = (
     "/etc/letsencrypt/live/",
     "/etc/haproxy/certs/",
     "/etc/haproxy/",
@@ -12,17 +12,19 @@ USUAL = (
     "/etc/",
     "/",
 )
-RENEWAL = "Copy it again after each renewal, or use `tls: {acme: true}`"
+RENEWAL_ADVICE = "Copy it again after each renewal, or use `tls: {acme: true}`"
 
 
-def local_copy(path: str, source: SourceLine, left: list[Left]) -> str:
+def local_copy_path(path: str, source: SourceLine, notes: list[ReviewNote]) -> str:
     """Return the path for the local copy of a file, relative to the topology file.
 
-    `cluster adopt` does not copy private keys by itself, so an instruction for the user is added to `left`.
+    `cluster adopt` does not copy private keys by itself, so an instruction for the user is added to `notes`.
     Directories stay part of the path, because several websites often have certificates with the same file name.
     """
-    start = next((each for each in USUAL if path.startswith(each)), "")
-    copy = f"{FOLDER}/{path.removeprefix(start)}"
-    why = f"copy it from {source.node} to {copy} beside the topology, readable only for you. {RENEWAL}"
-    left.append(Left(source, path, why))
+    prefix = next((candidate for candidate in COMMON_PREFIXES if path.startswith(candidate)), "")
+    copy = f"{FOLDER}/{path.removeprefix(prefix)}"
+    instruction = (
+        f"copy it from {source.node} to {copy} next to the topology, readable only by you. {RENEWAL_ADVICE}"
+    )
+    notes.append(ReviewNote(source, path, instruction))
     return copy

@@ -4,28 +4,29 @@ import re
 from collections.abc import Iterator, Mapping
 
 DEFINITION = re.compile(r'\s*\$(\w+)\s*=\s*((?:"[^"]*"|[^!#])*)')  # the value ends at a comment
-USE = re.compile(r"\$\{(\w+)\}|\$(\w+)(?!\S)")
-DEEPEST = 10  # levels of parameters within parameters
+REFERENCE = re.compile(r"\$\{(\w+)\}|\$(\w+)(?!\S)")
+MAX_DEPTH = 10  # how deeply parameters can be nested in other parameters
 
 
-def expanded(files: Mapping[str, str]) -> Iterator[tuple[str, list[tuple[int, str]]]]:
+def expand_parameters(files: Mapping[str, str]) -> Iterator[tuple[str, list[tuple[int, str]]]]:
     """Yield each file's path and numbered lines, with known parameters replaced and their definitions removed.
 
-    A parameter has the value of its latest definition. If it has none yet, an included file can define it.
+    A parameter has the value of its most recent definition. If it is used before any definition, a definition from
+    later in the files applies, because that definition may be in an included file.
     """
-    rows = {path: list(statements(text)) for path, text in files.items()}
-    values = {name: text for each in rows.values() for _, name, text in each if name}
-    for path, each in rows.items():
+    by_path = {path: list(parse_statements(text)) for path, text in files.items()}
+    values = {name: text for parsed in by_path.values() for _, name, text in parsed if name}
+    for path, parsed in by_path.items():
         lines: list[tuple[int, str]] = []
-        for number, name, text in each:
+        for number, name, text in parsed:
             if name:
                 values[name] = text
             else:
-                lines += [(number, line) for line in replaced(text, values).splitlines()]
+                lines += [(number, line) for line in substitute(text, values).splitlines()]
         yield path, lines
 
 
-def statements(text: str) -> Iterator[tuple[int, str, str]]:
+def parse_statements(text: str) -> Iterator[tuple[int, str, str]]:
     """Yield (line number, name, value) for each definition, and (line number, "", line) for each other line."""
     lines = enumerate(text.splitlines(), 1)
     for number, line in lines:
@@ -38,8 +39,8 @@ def statements(text: str) -> Iterator[tuple[int, str, str]]:
             yield number, "", line
 
 
-def replaced(text: str, values: Mapping[str, str]) -> str:
+def substitute(text: str, values: Mapping[str, str]) -> str:
     """Return a text in which the known parameters are replaced by their values."""
-    for _ in range(DEEPEST):
-        text = USE.sub(lambda match: values.get(match[1] or match[2], match[0]), text)
+    for _ in range(MAX_DEPTH):
+        text = REFERENCE.sub(lambda match: values.get(match[1] or match[2], match[0]), text)
     return text

@@ -1,11 +1,11 @@
-"""Addresses on which a load balancer listens."""
+"""Convert the addresses on which a load balancer listens to the `address` field of its frontends."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from cluster_cli.operations.adopt.source import CopyError, Left, OmitError, SourceLine
+from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, SourceLine
 
-EVERYWHERE = ("", "*", "0.0.0.0", "::")
+WILDCARD_ADDRESSES = ("", "*", "0.0.0.0", "::")
 
 
 @dataclass(frozen=True)
@@ -15,30 +15,30 @@ class Addresses:
     Attributes:
         node: The name of the machine that runs the load balancer.
         nodes: The node name for each IP address.
-        shared: The virtual IPs.
+        shared: The virtual IPs, which the nodes share.
     """
 
     node: str
     nodes: Mapping[str, str]
     shared: Collection[str]
 
-    def field(self, address: str, source: SourceLine, left: list[Left]) -> dict[str, str]:
+    def field(self, address: str, source: SourceLine, notes: list[ReviewNote]) -> dict[str, str]:
         """Return the field `address` of a frontend, or no field if the frontend listens on all addresses.
 
         Raises CopyError or OmitError if the converted frontend would be reachable from more networks than before.
         """
-        if address in EVERYWHERE:
+        if address in WILDCARD_ADDRESSES:
             return {}
         if address in self.shared:
             return {"address": address}
         if is_local(address):
-            raise CopyError("it only serves its own machine")
+            raise CopyError("it accepts connections only from its own machine")
         if self.shared:
-            raise OmitError(f"it listens on {address}, which the other nodes of the load balancer do not have")
-        if [each for each, name in self.nodes.items() if name == self.node] != [address]:
+            raise OmitError(f"it listens on {address}, which the load balancer's other nodes do not have")
+        if [ip for ip, name in self.nodes.items() if name == self.node] != [address]:
             raise CopyError(f"it listens only on {address}")
-        left.append(
-            Left(source, address, "a frontend listens on a virtual IP or on all addresses; it will use all")
+        notes.append(
+            ReviewNote(source, address, "the frontend will listen on all addresses, as this is not a virtual IP")
         )
         return {}
 

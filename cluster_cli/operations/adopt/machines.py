@@ -1,4 +1,4 @@
-"""Read the state of machines over SSH, in one round trip each. A machine is given as an ssh destination."""
+"""Read the state of machines over SSH, in one round trip per machine. An ssh destination names each machine."""
 
 import json
 import shlex
@@ -13,12 +13,12 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.collect import Program, collect_all
-from cluster_cli.operations.existing.inspection import source
+from cluster_cli.operations.existing.inspection import probe_source
 from cluster_cli.topology.base import DEFAULT_USER
 
-PROGRAMS = Path(__file__).parent / "on_node"
+PROGRAM_DIR = Path(__file__).parent / "on_node"
 KEY_TYPES = ("rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa")
-DEFAULT_KEYS = {f"~/.ssh/id_{kind}" for kind in KEY_TYPES}  # ssh tries them by itself
+DEFAULT_KEYS = {f"~/.ssh/id_{kind}" for kind in KEY_TYPES}  # ssh tries these keys by default
 
 
 @dataclass(frozen=True)
@@ -53,51 +53,56 @@ class Machine:
         return [(device, address) for device, address in rows if isinstance(address, IPv4Interface)]
 
 
-def read(destinations: Sequence[str], ssh_config: Path | None = None) -> list[Machine]:
+def read_machines(destinations: Sequence[str], ssh_config: Path | None = None) -> list[Machine]:
     """Read the machines at these destinations. Raises ClusterError if one of them cannot be read.
 
     If `ssh_config` is given, it is used instead of ~/.ssh/config.
     """
     options = ["-F", str(ssh_config)] if ssh_config else []
-    known = {destination: settings(destination, options) for destination in dict.fromkeys(destinations)}
+    ssh_configs = {
+        destination: resolve_ssh_config(destination, options) for destination in dict.fromkeys(destinations)
+    }
     programs = {
-        "configuration": Program((PROGRAMS / "configuration.py").read_text()),
-        "services": Program(source("services")),
-        "databases": Program(source("databases")),
-        "replication": Program((PROGRAMS / "database.py").read_text()),
+        "configuration": Program((PROGRAM_DIR / "configuration.py").read_text()),
+        "services": Program(probe_source("services")),
+        "databases": Program(probe_source("databases")),
+        "replication": Program((PROGRAM_DIR / "database.py").read_text()),
     }
     # Only this user can read the directory, and its path is short enough for ssh's control sockets.
-    with TemporaryDirectory(prefix="adopt") as sockets:
-        hosts = [host(name, row, options, sockets) for name, row in known.items()]
-        outcomes = collect_all((each, programs) for each in hosts)
-        for each in hosts:
+    with TemporaryDirectory(prefix="adopt") as socket_dir:
+        hosts = [make_host(name, config, options, socket_dir) for name, config in ssh_configs.items()]
+        outcomes = collect_all((machine, programs) for machine in hosts)
+        for machine in hosts:
             subprocess.run(
-                ["ssh", "-O", "exit", "-o", f"ControlPath={sockets}/%C", *options, *target(each)],
+                ["ssh", "-O", "exit", "-o", f"ControlPath={socket_dir}/%C", *options, *ssh_target_args(machine)],
                 capture_output=True,
                 check=False,
             )
-    refuse_failures(outcomes)
+    raise_on_failure(outcomes)
     return [
-        Machine(name, known[name], *(json.loads(found[program].stdout) for program in programs))
-        for name, found in outcomes.items()
+        Machine(name, ssh_configs[name], *(json.loads(results[program].stdout) for program in programs))
+        for name, results in outcomes.items()
     ]
 
 
-def settings(destination: str, options: Sequence[str]) -> dict[str, str]:
+def resolve_ssh_config(destination: str, options: Sequence[str]) -> dict[str, str]:
     """Return the settings that ssh uses for a destination (ssh(1), option -G)."""
-    done = subprocess.run(["ssh", *options, "-G", "--", destination], capture_output=True, text=True, check=False)
-    if done.returncode:
+    process = subprocess.run(
+        ["ssh", *options, "-G", "--", destination], capture_output=True, text=True, check=False
+    )
+    if process.returncode:
         raise ClusterError(
-            f"ssh does not accept the destination {destination}", why=done.stderr.strip(), code=Exit.USAGE
+            f"ssh does not accept the destination {destination}", why=process.stderr.strip(), code=Exit.USAGE
         )
-    rows = (line.partition(" ") for line in done.stdout.splitlines())
-    found: dict[str, str] = {}
+    rows = (line.partition(" ") for line in process.stdout.splitlines())
+    config: dict[str, str] = {}
     for name, _, value in rows:
-        found.setdefault(name, value)  # of several `identityfile` lines, the first is the one that the user chose
-    return found
+        # Keep the first value, because the first `identityfile` is the user's choice.
+        config.setdefault(name, value)
+    return config
 
 
-def alias(destination: str) -> str:
+def host_alias(destination: str) -> str:
     """Return the part of a destination that ssh looks up in its configuration."""
     rest = destination.removeprefix("ssh://").rpartition("@")[2]
     return (
@@ -107,36 +112,36 @@ def alias(destination: str) -> str:
     )
 
 
-def host(destination: str, known: Mapping[str, str], options: Sequence[str], sockets: str) -> Host:
-    """Return a destination as a host for `collect`. The user's own known_hosts applies."""
+def make_host(destination: str, config: Mapping[str, str], options: Sequence[str], socket_dir: str) -> Host:
+    """Return the `Host` that `collect_all` needs for a destination. The user's own known_hosts file is used."""
     variables = {
-        "ansible_host": alias(destination),
-        "ansible_port": known["port"],
-        "ansible_user": known["user"],
-        "ansible_become": known["user"] != "root",
-        "ansible_control_path_dir": sockets,
+        "ansible_host": host_alias(destination),
+        "ansible_port": config["port"],
+        "ansible_user": config["user"],
+        "ansible_become": config["user"] != "root",
+        "ansible_control_path_dir": socket_dir,
         "ansible_ssh_common_args": shlex.join([*options, "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"]),
     }
-    return Host(destination, alias(destination), (), variables)
+    return Host(destination, host_alias(destination), (), variables)
 
 
-def target(found: Host) -> list[str]:
-    """Return the arguments of ssh that name a host."""
-    return ["-p", found.vars["ansible_port"], "-l", found.vars["ansible_user"], found.vars["ansible_host"]]
+def ssh_target_args(machine: Host) -> list[str]:
+    """Return the ssh arguments that select a host: its port, user and name."""
+    return ["-p", machine.vars["ansible_port"], "-l", machine.vars["ansible_user"], machine.vars["ansible_host"]]
 
 
-def refuse_failures(outcomes: Mapping[str, Mapping[str, Any]]) -> None:
+def raise_on_failure(outcomes: Mapping[str, Mapping[str, Any]]) -> None:
     """Raise ClusterError if one of the programs that read a machine failed."""
-    for destination, found in outcomes.items():
-        for program, outcome in found.items():
+    for destination, results in outcomes.items():
+        for program, outcome in results.items():
             if outcome.rc == 0:
                 continue
             lines = outcome.stderr.strip().splitlines() or [f"exit code {outcome.rc}"]
-            unknown = "Host key verification failed" in outcome.stderr
+            is_unknown_key = "Host key verification failed" in outcome.stderr
             hint = (
                 f"check its host key: ssh {destination} true"
-                if unknown
-                else f"this must work: ssh {destination} sudo -n true"
+                if is_unknown_key
+                else f"make sure that this command works: ssh {destination} sudo -n true"
             )
             raise ClusterError(
                 f"nothing was written: the {program} of {destination} cannot be read",
@@ -147,18 +152,19 @@ def refuse_failures(outcomes: Mapping[str, Mapping[str, Any]]) -> None:
 
 
 def ssh_settings(machine: Machine, address: str) -> Iterator[tuple[str, Any]]:
-    """Yield the SSH settings of a node that differ from the defaults. `address` is the node's IP address."""
-    known = machine.ssh
-    if known["user"] != DEFAULT_USER:
-        yield "user", known["user"]
-    if known["user"] == "root":
+    """Yield those of a node's SSH settings that differ from the defaults. `address` is the node's IP address."""
+    config = machine.ssh
+    if config["user"] != DEFAULT_USER:
+        yield "user", config["user"]
+    if config["user"] == "root":
         yield "sudo", False
-    if known["port"] != "22":
-        yield "port", int(known["port"])
-    own = [str(each.ip) for _, each in machine.addresses]  # includes virtual IPs, which can move away
-    if known["hostname"] not in (address, machine.name, *own):
-        yield "host", known["hostname"]
-    if known["identityfile"] not in DEFAULT_KEYS:
-        yield "key", known["identityfile"]
-    if jump := known.get("proxyjump"):
+    if config["port"] != "22":
+        yield "port", int(config["port"])
+    # The list includes virtual IPs. They can move to another node, so `host` must not be one of them.
+    local_ips = [str(interface.ip) for _, interface in machine.addresses]
+    if config["hostname"] not in (address, machine.name, *local_ips):
+        yield "host", config["hostname"]
+    if config["identityfile"] not in DEFAULT_KEYS:
+        yield "key", config["identityfile"]
+    if jump := config.get("proxyjump"):
         yield "jump", jump

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Mapping
 
-LONGEST = 40
+MAX_LENGTH = 40
 
 
 def valid_name(text: str, fallback: str = "main") -> str:
@@ -11,22 +11,22 @@ def valid_name(text: str, fallback: str = "main") -> str:
     name = re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
     if not name:
         return fallback
-    return (name if name[0].isalpha() else f"{fallback}-{name}")[:LONGEST].strip("-")
+    return (name if name[0].isalpha() else f"{fallback}-{name}")[:MAX_LENGTH].strip("-")
 
 
 def unique_names(texts: Iterable[str], fallback: str = "main") -> dict[str, str]:
-    """Return a different valid name for each text."""
+    """Map each text to a valid name that no other text gets."""
     names: dict[str, str] = {}
     for text in dict.fromkeys(texts):
         name = base = valid_name(text, fallback)
         number = 2
         while name in names.values():
-            name, number = f"{base[: LONGEST - 4]}-{number}", number + 1
+            name, number = f"{base[: MAX_LENGTH - 4]}-{number}", number + 1
         names[text] = name
     return names
 
 
-def renamed(text: str, names: Mapping[str, str], before: str) -> str:
+def replace_names(text: str, names: Mapping[str, str], before: str) -> str:
     """Return a line in which section names are replaced by their topology names.
 
     `before` is a regular expression that matches the text in front of a name.

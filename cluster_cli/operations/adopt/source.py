@@ -1,8 +1,8 @@
-"""Values of a new topology. Each value records the configuration lines that it came from.
+"""Track which configuration lines each value of a new topology came from.
 
 Each configuration line must be expressed in the topology, match a setting that the cluster makes anyway, or be
 listed for the user to review. Because every value records its source lines, any line in none of these groups can
-be found. So no directive is lost unnoticed, not even one that this code does not know.
+be found. So no directive is lost silently, even if this code does not know the directive.
 """
 
 from collections.abc import Iterable, Iterator
@@ -29,22 +29,22 @@ class SourceLine:
 
 
 @dataclass(frozen=True)
-class From:
-    """A value of the topology, with its origin.
+class Sourced:
+    """A topology value, together with the configuration lines that it came from.
 
     Attributes:
-        source: The line from which the value comes. It is written as a comment after the value.
-        more: Further lines that the value expresses.
+        source: The line from which the value comes. Its location is written as a comment after the value.
+        other_sources: Further configuration lines that the value represents.
     """
 
     value: Any
     source: SourceLine | str
-    more: tuple[SourceLine, ...] = ()
+    other_sources: tuple[SourceLine, ...] = ()
 
 
 @dataclass(frozen=True, order=True)
-class Left:
-    """A configuration line that is left for the user to review, mostly because the topology does not express it.
+class ReviewNote:
+    """A note on a configuration line that the user must review, usually because the topology does not express it.
 
     Attributes:
         source: The location of the line.
@@ -68,26 +68,26 @@ class OmitError(Exception):
     """A section cannot be part of a topology at all, so it is left out. The message says why."""
 
 
-def plain(value: Any) -> Any:
-    """Return a value with all `From` wrappers removed, at any depth."""
-    if isinstance(value, From):
-        return plain(value.value)
+def strip_sources(value: Any) -> Any:
+    """Return a value with all `Sourced` wrappers removed, at any depth."""
+    if isinstance(value, Sourced):
+        return strip_sources(value.value)
     if isinstance(value, dict):
-        return {key: plain(each) for key, each in value.items()}
-    return [plain(each) for each in value] if isinstance(value, list | tuple) else value
+        return {key: strip_sources(item) for key, item in value.items()}
+    return [strip_sources(item) for item in value] if isinstance(value, list | tuple) else value
 
 
 def source_lines(value: Any) -> Iterator[SourceLine]:
     """Yield the lines from which a value comes."""
-    if isinstance(value, From):
-        yield from (each for each in (value.source, *value.more) if isinstance(each, SourceLine))
+    if isinstance(value, Sourced):
+        yield from (item for item in (value.source, *value.other_sources) if isinstance(item, SourceLine))
         yield from source_lines(value.value)
     elif isinstance(value, dict | list):
-        for each in value.values() if isinstance(value, dict) else value:
-            yield from source_lines(each)
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from source_lines(item)
 
 
-def unexpressed(lines: Iterable[Left], settings: Any, left: Iterable[Left]) -> list[Left]:
-    """Return the lines that are neither in the settings of the topology nor in the list for the user."""
-    known = {*source_lines(settings), *(row.source for row in left)}
-    return [line for line in lines if line.source not in known]
+def unaccounted_lines(lines: Iterable[ReviewNote], settings: Any, notes: Iterable[ReviewNote]) -> list[ReviewNote]:
+    """Return those of `lines` that neither the topology's settings nor the existing review notes account for."""
+    accounted = {*source_lines(settings), *(note.source for note in notes)}
+    return [line for line in lines if line.source not in accounted]

@@ -5,31 +5,33 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from cluster_cli.operations.adopt.source import From, plain
+from cluster_cli.operations.adopt.source import Sourced, strip_sources
 
 WIDTH = 110
 UNQUOTED = re.compile(r"[A-Za-z/~][A-Za-z0-9_./@+-]*|\d+(\.\d+){3}(/\d+)?|\d+(ms|s|m|h|d)")
-WORDS = {"true", "false", "yes", "no", "on", "off", "null", "y", "n", "~"}
+RESERVED_WORDS = {"true", "false", "yes", "no", "on", "off", "null", "y", "n", "~"}
 
 
-def text(document: Mapping[str, Any]) -> str:
+def to_yaml(document: Mapping[str, Any]) -> str:
     """Return a topology as YAML."""
-    return "\n".join(line for key, value in document.items() for line in entry(key, value, "")) + "\n"
+    return "\n".join(line for key, value in document.items() for line in entry_lines(key, value, "")) + "\n"
 
 
-def scalar(value: Any) -> str:
+def format_scalar(value: Any) -> str:
     """Return a number, a boolean or a string in YAML syntax."""
     if not isinstance(value, str):
         return json.dumps(value)
-    is_plain = UNQUOTED.fullmatch(value) and value.lower() not in WORDS
+    is_plain = UNQUOTED.fullmatch(value) and value.lower() not in RESERVED_WORDS
     return value if is_plain else json.dumps(value, ensure_ascii=False)
 
 
-def flow(value: Any) -> str:
+def format_flow(value: Any) -> str:
     """Return a value in YAML's flow style, on one line."""
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{scalar(key)}: {flow(each)}" for key, each in value.items()) + "}"
-    return "[" + ", ".join(map(flow, value)) + "]" if isinstance(value, list | tuple) else scalar(value)
+        return "{" + ", ".join(f"{format_scalar(key)}: {format_flow(child)}" for key, child in value.items()) + "}"
+    return (
+        "[" + ", ".join(map(format_flow, value)) + "]" if isinstance(value, list | tuple) else format_scalar(value)
+    )
 
 
 def has_comment(value: Any) -> bool:
@@ -37,38 +39,41 @@ def has_comment(value: Any) -> bool:
     if isinstance(value, dict):
         return any(map(has_comment, value.values()))
     return (
-        any(map(has_comment, value)) if isinstance(value, list) else isinstance(value, From) or "\n" in str(value)
+        any(map(has_comment, value))
+        if isinstance(value, list)
+        else isinstance(value, Sourced) or "\n" in str(value)
     )
 
 
-def entry(key: str, value: Any, indent: str, dash: str = "") -> Iterator[str]:
+def entry_lines(key: str, value: Any, indent: str, dash: str = "") -> Iterator[str]:
     """Yield the lines of a key with its value. `dash` is "- " for the first key of a list item."""
-    comment = f" # {value.source}" if isinstance(value, From) else ""
-    value = value.value if isinstance(value, From) else value
-    start = f"{indent}{dash}{scalar(key)}:"
-    inner = indent + " " * len(dash) + "  "
-    short = f"{start} {flow(plain(value))}{comment}"
+    comment = f" # {value.source}" if isinstance(value, Sourced) else ""
+    value = value.value if isinstance(value, Sourced) else value
+    start = f"{indent}{dash}{format_scalar(key)}:"
+    child_indent = indent + " " * len(dash) + "  "
+    one_line = f"{start} {format_flow(strip_sources(value))}{comment}"
     if isinstance(value, str) and "\n" in value:
-        size = "2" if value.startswith((" ", "\n")) else ""  # otherwise, the first line sets the indentation
-        yield f"{start} |{size}{'' if value.endswith(chr(10)) else '-'}{comment}"
-        yield from (f"{inner}{line}" if line else "" for line in value.splitlines())
-    elif isinstance(value, str) or (not has_comment(value) and len(short) <= WIDTH):
-        yield short
+        # YAML infers the indentation from the first line, so leading white space needs an explicit indicator.
+        indent_indicator = "2" if value.startswith((" ", "\n")) else ""
+        yield f"{start} |{indent_indicator}{'' if value.endswith(chr(10)) else '-'}{comment}"
+        yield from (f"{child_indent}{line}" if line else "" for line in value.splitlines())
+    elif isinstance(value, str) or (not has_comment(value) and len(one_line) <= WIDTH):
+        yield one_line
     elif isinstance(value, dict):
         yield start + comment
-        for name, each in value.items():
-            yield from entry(name, each, inner)
+        for name, child in value.items():
+            yield from entry_lines(name, child, child_indent)
     else:
         yield start + comment
-        for each in value:
-            yield from item(each, inner)
+        for child in value:
+            yield from item_lines(child, child_indent)
 
 
-def item(value: Any, indent: str) -> Iterator[str]:
-    """Yield the lines of an item of a list."""
+def item_lines(value: Any, indent: str) -> Iterator[str]:
+    """Yield the lines of a list item."""
     if not isinstance(value, dict) or not has_comment(value):
-        comment = f" # {value.source}" if isinstance(value, From) else ""
-        yield f"{indent}- {flow(plain(value))}{comment}"
+        comment = f" # {value.source}" if isinstance(value, Sourced) else ""
+        yield f"{indent}- {format_flow(strip_sources(value))}{comment}"
         return
-    for number, (name, each) in enumerate(value.items()):
-        yield from entry(name, each, indent if number == 0 else indent + "  ", "- " if number == 0 else "")
+    for index, (name, child) in enumerate(value.items()):
+        yield from entry_lines(name, child, indent if index == 0 else indent + "  ", "- " if index == 0 else "")

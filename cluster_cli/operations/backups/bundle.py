@@ -1,4 +1,4 @@
-"""An archive of the cluster's own files. Another control machine can use it to take over.
+"""Pack the cluster's own files into an archive, from which another control machine can take over.
 
 The "own files" are what the control machine needs to manage the cluster: the topology, the files that it refers
 to, the secrets, the vault keys and the known host keys.
@@ -29,14 +29,14 @@ from cluster_cli.topology.site_pairs import all_pairs
 
 FORMAT = 1
 MAX_BYTES = 16 << 20
-ABOUT, FOLDER, SECRETS, KNOWN_HOSTS, VAULT_KEY = (
+METADATA_FILE, FILES_PREFIX, SECRETS, KNOWN_HOSTS, VAULT_KEY = (
     "about.json",
     "cluster/",
     "secrets.yml",
     "known_hosts",
     "vault-key",
 )
-OLD_KEY = f"{VAULT_KEY}.old-"  # followed by a number
+OLD_KEY_PREFIX = f"{VAULT_KEY}.old-"  # followed by a number
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ class Bundle:
         secrets: All secrets as plain text.
         known_hosts: The stored SSH host keys.
         vault_key: The current vault key. It is empty if `cluster` does not manage the key and no file needs it.
-        old_keys: The earlier vault keys, the newest first.
+        old_keys: The earlier vault keys, newest first.
     """
 
     cluster: str
@@ -61,123 +61,137 @@ class Bundle:
     vault_key: bytes = field(default=b"", repr=False)
     old_keys: tuple[bytes, ...] = field(default=(), repr=False)
 
-    def packed(self) -> bytes:
-        """Return the archive. The same files always give the same bytes."""
-        about = {"format": FORMAT, "cluster": self.cluster, "topology": self.topology}
-        entries = {ABOUT: json.dumps(about).encode(), SECRETS: self.secrets, KNOWN_HOSTS: self.known_hosts}
-        entries |= {VAULT_KEY: self.vault_key} | {FOLDER + name: content for name, content in self.files.items()}
-        entries |= {f"{OLD_KEY}{number:03}": key for number, key in enumerate(self.old_keys)}
-        target = io.BytesIO()
-        with tarfile.open(fileobj=target, mode="w", format=tarfile.PAX_FORMAT) as tar:
+    def to_tar(self) -> bytes:
+        """Return the bundle as a tar archive. The same files always give the same bytes."""
+        metadata = {"format": FORMAT, "cluster": self.cluster, "topology": self.topology}
+        entries = {
+            METADATA_FILE: json.dumps(metadata).encode(),
+            SECRETS: self.secrets,
+            KNOWN_HOSTS: self.known_hosts,
+        }
+        entries |= {VAULT_KEY: self.vault_key} | {
+            FILES_PREFIX + name: content for name, content in self.files.items()
+        }
+        entries |= {f"{OLD_KEY_PREFIX}{number:03}": key for number, key in enumerate(self.old_keys)}
+        buffer = io.BytesIO()
+        with tarfile.open(fileobj=buffer, mode="w", format=tarfile.PAX_FORMAT) as tar:
             for name in sorted(entries):
                 info = tarfile.TarInfo(name)
                 info.size, info.mode = len(entries[name]), 0o600
                 tar.addfile(info, io.BytesIO(entries[name]))
-        return target.getvalue()
+        return buffer.getvalue()
 
 
-def digest(packed: bytes) -> str:
+def digest(archive: bytes) -> str:
     """Return the hash that identifies a version of the archive.
 
-    The hash does not help to guess the content, because the archive contains random keys.
+    The hash does not help an attacker to guess the content, because the archive contains random keys.
     """
-    return hashlib.sha256(packed).hexdigest()
+    return hashlib.sha256(archive).hexdigest()
 
 
-def compressed(packed: bytes) -> bytes:
+def compress_archive(archive: bytes) -> bytes:
     """Return the compressed archive."""
-    return gzip.compress(packed, mtime=0)
+    return gzip.compress(archive, mtime=0)
 
 
-def read(compressed: bytes, where: str) -> Bundle:
-    """Return the bundle in an archive. Raises ClusterError if it is invalid or from a newer version."""
+def read_bundle(data: bytes, where: str) -> Bundle:
+    """Return the bundle in an archive. Raises ClusterError if the archive is invalid or has another format."""
     try:
-        with tarfile.open(fileobj=io.BytesIO(gzip.decompress(compressed))) as tar:
+        with tarfile.open(fileobj=io.BytesIO(gzip.decompress(data))) as tar:
             members = {info.name: file.read() for info in tar if (file := tar.extractfile(info))}
-        about = json.loads(members[ABOUT])
-        if about["format"] != FORMAT:
+        metadata = json.loads(members[METADATA_FILE])
+        if metadata["format"] != FORMAT:
             raise ClusterError(
-                "these files were backed up by another version of cluster",
+                "these files were backed up by another version of `cluster`",
                 where=where,
-                why=f"they have format {about['format']}, and this version supports {FORMAT}",
+                why=f"they have format {metadata['format']}, but this version supports format {FORMAT}",
                 hint="use the version that backed them up",
             )
         files = {
-            name.removeprefix(FOLDER): content for name, content in members.items() if name.startswith(FOLDER)
+            name.removeprefix(FILES_PREFIX): content
+            for name, content in members.items()
+            if name.startswith(FILES_PREFIX)
         }
         return Bundle(
-            about["cluster"],
-            about["topology"],
+            metadata["cluster"],
+            metadata["topology"],
             files,
             members[SECRETS],
             members[KNOWN_HOSTS],
             members[VAULT_KEY],
-            tuple(members[name] for name in sorted(members) if name.startswith(OLD_KEY)),
+            tuple(members[name] for name in sorted(members) if name.startswith(OLD_KEY_PREFIX)),
         )
     except (OSError, EOFError, tarfile.TarError, ValueError, KeyError) as error:
-        what, hint = "the cluster's own files cannot be read", "use another copy, such as that of another node"
-        raise ClusterError(what, where=where, why=str(error), hint=hint) from None
+        message, hint = "the cluster's own files cannot be read", "use another copy, for example from another node"
+        raise ClusterError(message, where=where, why=str(error), hint=hint) from None
 
 
-def gather(workspace: Workspace) -> Bundle:
+def collect_bundle(workspace: Workspace) -> Bundle:
     """Return the cluster's files on this machine. Raises ClusterError if they are too large."""
     paths, folder = workspace.paths, workspace.paths.topology.parent
-    named = [path for path in (*files_inside(workspace.topology, paths.topology), paths.grants) if path.is_file()]
-    contents = {os.path.relpath(path, folder): path.read_bytes() for path in [paths.topology, *named]}
-    if (count := sum(map(len, contents.values()))) > MAX_BYTES:
+    referenced = [
+        path for path in (*files_inside(workspace.topology, paths.topology), paths.grants) if path.is_file()
+    ]
+    contents = {os.path.relpath(path, folder): path.read_bytes() for path in [paths.topology, *referenced]}
+    if (total_bytes := sum(map(len, contents.values()))) > MAX_BYTES:
         raise ClusterError(
-            "the files that the topology names are too large for a backup",
+            "the files that the topology refers to are too large for a backup",
             where=str(folder),
-            why=f"they have {count >> 20} MB, and the maximum is {MAX_BYTES >> 20} MB",
-            hint="copy large sites to the nodes in another way, and remove `site` from the topology",
+            why=f"their total size is {total_bytes >> 20} MB, but the maximum is {MAX_BYTES >> 20} MB",
+            hint="copy large websites to the nodes in another way, and remove `site` from the topology",
         )
-    key = VaultKey.of(paths.name)
-    is_needed = key.is_managed or has_encrypted(contents)
+    key = VaultKey.for_cluster(paths.name)
+    needs_key = key.is_managed or has_encrypted_content(contents)
     return Bundle(
         cluster=paths.name,
         topology=paths.topology.name,
         files=contents,
-        secrets=Secrets.open(paths.secrets, paths.name).plain(),
+        secrets=Secrets.open(paths.secrets, paths.name).export_plaintext(),
         known_hosts=paths.known_hosts.read_bytes() if paths.known_hosts.exists() else b"",
-        vault_key=key.existing(paths.secrets) if is_needed and key.path.exists() else b"",
-        old_keys=tuple(old.existing(paths.secrets) for old in key.old) if is_needed else (),
+        vault_key=key.read(paths.secrets) if needs_key and key.path.exists() else b"",
+        old_keys=tuple(old.read(paths.secrets) for old in key.old_keys) if needs_key else (),
     )
 
 
-def has_encrypted(files: Mapping[str, bytes]) -> bool:
+def has_encrypted_content(files: Mapping[str, bytes]) -> bool:
     """Return whether any of the files is encrypted with ansible-vault, or contains an encrypted value."""
     return any(HEADER in content for content in files.values())
 
 
-def named_files(topology: Topology, path: Path) -> Iterator[Path]:
+def referenced_files(topology: Topology, path: Path) -> Iterator[Path]:
     """Yield the files and directories that a topology refers to, except SSH keys. `path` is the topology file."""
     yield from (resolve_path(path, web.site) for web in topology.web.values() if web.site)
-    yield from (resolve_path(path, each.signed_by) for each in topology.system.repositories.values())
+    yield from (resolve_path(path, repository.signed_by) for repository in topology.system.repositories.values())
     yield from (resolve_path(path, name) for _, name in certificate_files(topology))
     yield from (resolve_path(path, pair.settings.hook) for pair in all_pairs(topology) if pair.settings.hook)
     yield from (file for file in playbook_files(topology, path) if not is_large(file))
 
 
 def files_inside(topology: Topology, path: Path) -> Iterator[Path]:
-    """Yield the files that a topology refers to and that are in its directory or in a subdirectory."""
-    for named in named_files(topology, path):
-        if not is_outside(named, path):
-            yield from sorted(file for file in named.rglob("*") if file.is_file()) if named.is_dir() else (named,)
+    """Yield the referenced files that are in the topology's directory or in one of its subdirectories."""
+    for referenced in referenced_files(topology, path):
+        if not is_outside(referenced, path):
+            yield from (
+                sorted(file for file in referenced.rglob("*") if file.is_file())
+                if referenced.is_dir()
+                else (referenced,)
+            )
 
 
 def files_outside(topology: Topology, path: Path) -> list[str]:
-    """Return the files that are outside of the topology's directory, and so not backed up."""
-    return [str(named) for named in named_files(topology, path) if is_outside(named, path)]
+    """Return the referenced files that are outside the topology's directory. They are not backed up."""
+    return [str(referenced) for referenced in referenced_files(topology, path) if is_outside(referenced, path)]
 
 
 def files_not_stored(topology: Topology, path: Path) -> Iterator[tuple[str, str]]:
     """Yield the files that are not backed up, each with the reason."""
-    yield from ((name, "it is outside of the topology's directory") for name in files_outside(topology, path))
+    yield from ((name, "it is outside the topology's directory") for name in files_outside(topology, path))
     yield from ((str(file), "it is larger than 1 MB") for file in playbook_files(topology, path) if is_large(file))
 
 
 def is_outside(path: Path, topology: Path) -> bool:
-    """Return whether a file is outside of the topology's directory."""
+    """Return whether a file is outside the topology's directory."""
     return Path(os.path.relpath(path, topology.parent)).parts[0] == os.pardir
 
 
@@ -190,42 +204,45 @@ def refuse_not_empty(folder: Path) -> None:
 
 
 def install_keys(bundle: Bundle) -> None:
-    """Add the vault keys of a backup to those of this machine, because restored files may need them."""
-    key, keys = VaultKey.of(bundle.cluster), [each for each in (bundle.vault_key, *bundle.old_keys) if each]
-    if not keys or not (key.is_managed or has_encrypted(bundle.files)):
+    """Add a backup's vault keys to this machine's keys, because the restored files may need them."""
+    key, keys = (
+        VaultKey.for_cluster(bundle.cluster),
+        [backup_key for backup_key in (bundle.vault_key, *bundle.old_keys) if backup_key],
+    )
+    if not keys or not (key.is_managed or has_encrypted_content(bundle.files)):
         return
     if key.is_managed and not key.path.exists():
         private_directory(key.path.parent)
         replace(key.path, keys[0] + b"\n")
-    current = key.existing(key.path)
-    for each in reversed(keys):
-        if each != current:
-            key.keep_old(each)
+    current = key.read(key.path)
+    for backup_key in reversed(keys):
+        if backup_key != current:
+            key.store_old_key(backup_key)
 
 
 def restore_bundle(bundle: Bundle, folder: Path) -> Path:
     """Restore the cluster's files to a new directory, completely or not at all. Return the topology file.
 
-    The secrets are encrypted with the vault key of this machine. If this machine has none, the key of the backup
+    The secrets are encrypted with this machine's vault key. If this machine has no vault key, the backup's key
     is used. Raises ClusterError if the directory is not empty.
     """
     refuse_not_empty(folder)
     install_keys(bundle)
-    draft = folder.absolute().parent / f".{folder.name}.coming"
-    shutil.rmtree(draft, ignore_errors=True)  # from an interrupted restore
-    private_directory(draft)
+    staging = folder.absolute().parent / f".{folder.name}.coming"
+    shutil.rmtree(staging, ignore_errors=True)  # an interrupted restore may have left it behind
+    private_directory(staging)
     for name, content in {**bundle.files, KNOWN_HOSTS: bundle.known_hosts}.items():
-        target = draft / name
-        if not target.resolve().is_relative_to(draft.resolve()):
+        target = staging / name
+        if not target.resolve().is_relative_to(staging.resolve()):
             raise ClusterError(
-                "a file would be outside of the directory",
+                "a file would be restored outside of the directory",
                 where=name,
-                why="the archive was not created by cluster",
+                why="the archive was not created by `cluster`",
                 hint="use another copy",
             )
         target.parent.mkdir(parents=True, exist_ok=True)
         replace(target, content)
-    Secrets.open(draft / SECRETS, bundle.cluster).restore(bundle.secrets)
-    draft.replace(folder)
+    Secrets.open(staging / SECRETS, bundle.cluster).restore(bundle.secrets)
+    staging.replace(folder)
     sync_directory(folder.absolute().parent)
     return folder / bundle.topology

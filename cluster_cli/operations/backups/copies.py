@@ -9,19 +9,19 @@ from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import copies_program
 
 SOURCE = Path(copies_program.__file__).read_text()
-SECONDS = 60.0
+TIMEOUT_SECONDS = 60.0
 
 
-def program(action: str, **more: str) -> str:
-    """Return the program that answers a request on a node."""
-    return f"{SOURCE}\nmain(json.loads({json.dumps({'action': action, **more})!r}))\n"
+def request_program(action: str, **fields: str) -> str:
+    """Return the source of copies_program.py, followed by a call of its `main` with this request."""
+    return f"{SOURCE}\nmain(json.loads({json.dumps({'action': action, **fields})!r}))\n"
 
 
-def ask(host: Host, action: str, **more: str) -> ssh.Answer:
-    """Send a request to a node."""
-    return ssh.run(host, "exec python3 -I -", stdin=program(action, **more), timeout=SECONDS)
+def send_request(host: Host, action: str, **fields: str) -> ssh.CommandResult:
+    """Run the program with a request on a node, and return the result."""
+    return ssh.run(host, "exec python3 -I -", stdin=request_program(action, **fields), timeout=TIMEOUT_SECONDS)
 
 
 def remove(hosts: Iterable[Host]) -> None:
-    """Delete the copies on these nodes. A node that does not answer keeps its encrypted copies."""
-    ssh.on_all(hosts, lambda host: ask(host, "remove"))
+    """Delete the copies on these nodes. A node that does not respond keeps its encrypted copies."""
+    ssh.on_all(hosts, lambda host: send_request(host, "remove"))

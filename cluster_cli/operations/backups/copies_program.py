@@ -1,4 +1,4 @@
-"""Keep copies of the cluster's own files (topology, secrets and keys) on a node. They arrive encrypted.
+"""Keep copies of the cluster's own files (topology, secrets and keys) on a node. The copies arrive encrypted.
 
 This file is sent to the node's Python, followed by a call of `main`. A copy is named "ID.DIGEST.vault".
 """
@@ -13,14 +13,14 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path("/var/lib/cluster/own-files")
-BACKUP_PROGRAM = Path("/usr/local/lib/cluster/backup")  # only on backup nodes; it reads their repository
-ENCRYPTED = "$ANSIBLE_VAULT;"
-KEPT = 5  # versions
+BACKUP_PROGRAM = Path("/usr/local/lib/cluster/backup")  # exists only on backup nodes, and reads their repository
+VAULT_HEADER = "$ANSIBLE_VAULT;"
+MAX_COPIES = 5
 Row = dict[str, Any]
 
 
 def main(request: Row, folder: Path = FOLDER) -> None:
-    """Print the answer to a request, or exit with an error.
+    """Print the reply to a request, or exit with an error.
 
     The request has these keys:
         action: "last" describes the newest copy, "store" adds a copy, "give" prints one, and "remove" deletes all.
@@ -36,34 +36,34 @@ def main(request: Row, folder: Path = FOLDER) -> None:
         store(folder, request["digest"], request["sealed"])
     elif request["action"] == "remove":
         shutil.rmtree(folder, ignore_errors=True)
-    found = [path for path in versions(folder) if request.get("chosen", "") in ("", path.name.split(".")[0])]
-    last = found[-1].name.split(".") if found else ["", ""]
-    answer = {"id": last[0], "digest": last[1]}
+    matches = [path for path in versions(folder) if request.get("chosen", "") in ("", path.name.split(".")[0])]
+    last = matches[-1].name.split(".") if matches else ["", ""]
+    reply = {"id": last[0], "digest": last[1]}
     if request["action"] == "give":
-        if not found:
+        if not matches:
             raise SystemExit("error: this node has no such copy of the cluster's own files")
-        answer["sealed"] = found[-1].read_text(encoding="utf-8")
-    print(json.dumps(answer))
+        reply["sealed"] = matches[-1].read_text(encoding="utf-8")
+    print(json.dumps(reply))
 
 
 def versions(folder: Path) -> list[Path]:
-    """Return the copies, the newest last."""
+    """Return the stored copies, from oldest to newest."""
     return sorted(folder.glob("*.vault"))
 
 
-def store(folder: Path, digest: str, sealed: str) -> None:
+def store(folder: Path, digest: str, encrypted: str) -> None:
     """Store a new version, and delete the oldest ones."""
-    if not sealed.startswith(ENCRYPTED):
+    if not encrypted.startswith(VAULT_HEADER):
         raise SystemExit("error: the cluster's own files are not encrypted, so they are not stored")
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     seconds, nanoseconds = divmod(time.time_ns(), 10**9)
     name = f"cluster-{time.strftime('%Y%m%dT%H%M%S', time.gmtime(seconds))}-{nanoseconds:09}"
-    draft = folder / "draft"
-    draft.touch(mode=0o600)
-    with draft.open("w", encoding="utf-8") as file:
-        file.write(sealed)
+    temporary = folder / "draft"
+    temporary.touch(mode=0o600)
+    with temporary.open("w", encoding="utf-8") as file:
+        file.write(encrypted)
         file.flush()
         os.fsync(file.fileno())
-    draft.rename(folder / f"{name}.{digest}.vault")
-    for old in versions(folder)[:-KEPT]:
+    temporary.rename(folder / f"{name}.{digest}.vault")
+    for old in versions(folder)[:-MAX_COPIES]:
         old.unlink()

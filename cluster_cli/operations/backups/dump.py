@@ -9,33 +9,33 @@ from pathlib import Path
 from time import monotonic
 from typing import Any
 
-from cluster_cli.base.counts import size
+from cluster_cli.base.counts import format_size
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.databases import balancers
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.operation import Request, database_name
-from cluster_cli.databases.plan import refuse_unknown, refused
-from cluster_cli.databases.questions import outcomes
+from cluster_cli.databases.plan import refusal_error, refuse_unknown_nodes
+from cluster_cli.databases.questions import collect_outcomes
 from cluster_cli.operations.backups import dump_stream
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.run import Run, recorded
+from cluster_cli.runs.run import Run, record_run
 from cluster_cli.services.database import restore_note as notes
-from cluster_cli.services.database.status import described, question
+from cluster_cli.services.database.status import describe_database, state_command
 from cluster_cli.topology.problems import did_you_mean
 
 STAGE = "dump"
 SUFFIX = ".sql.gz"
 MEGA = 1_000_000
-IGNORED_LAG = 10  # seconds of lag that are ignored in the choice of a replica
-UNKNOWN_CLIENTS = 1_000_000
+IGNORED_LAG_SECONDS = 10  # when a replica is chosen for the dump, this much lag is ignored
+UNKNOWN_CLIENTS = 1_000_000  # assumed if the clients cannot be counted, so that the node is chosen last
 COUNT_CLIENTS = """
 SELECT COUNT(*) FROM information_schema.processlist
 WHERE user NOT IN ('', 'system user', 'event_scheduler', 'root', 'mysql') AND user NOT LIKE 'cluster%'
 """
 # These options dump a consistent snapshot of all InnoDB rows, and its GTID position. To read the position,
-# MySQL blocks writes for a moment.
-PROGRAMS = {
+# MySQL briefly blocks writes.
+DUMP_COMMANDS = {
     "mariadb": (
         "mariadb-dump",
         "--no-defaults",
@@ -108,34 +108,42 @@ class DumpResult:
 
     def __str__(self) -> str:
         """Return the summary for users."""
-        what = ", ".join(self.tables or self.schemas)
+        names = ", ".join(self.tables or self.schemas)
         return (
-            f"{what} of {self.database}, from {self.node} at {self.position or 'an unknown position'}: "
-            f"{size(self.sql_bytes)} of SQL in {self.seconds:.1f} s, {size(self.bytes)} in {self.file}"
+            f"dumped {names} of {self.database} from {self.node} at {self.position or 'an unknown position'}: "
+            f"{format_size(self.sql_bytes)} of SQL in {self.seconds:.1f} s, "
+            f"compressed to {format_size(self.bytes)} in {self.file}"
         )
 
 
 def dump(workspace: Workspace, request: DumpRequest) -> DumpResult:
     """Dump a database on a node, and write it to a file.
 
-    It changes nothing, so it needs no lock and does not delay a failover. Raises ClusterError: exit 2 for invalid
-    names or files, 1 if no node is suitable or the dump fails, 4 if the connection is lost.
+    A dump changes nothing, so it needs no lock and does not delay a failover.
+
+    Raises ClusterError with exit code 2 for an invalid name or file, 1 if no node is suitable or the dump fails,
+    and 4 if the connection is lost.
     """
     name = database_name(
         workspace, Request("dump", request.database, {"node": request.node} if request.node else {})
     )
-    live, target = Live(name, workspace.topology.databases[name], workspace), new_file(request.into, name)
+    live, target = (
+        LiveDatabase(name, workspace.topology.databases[name], workspace),
+        new_dump_path(request.into, name),
+    )
     node = node_to_dump(live, request.node)
-    schemas, tables = selected_tables(schemas_on(live, node), request.schemas, request.tables)
-    words = dump_command(live.database.engine, schemas, tables)
+    schemas, tables = selected_tables(list_tables(live, node), request.schemas, request.tables)
+    command = dump_command(live.database.engine, schemas, tables)
     arguments = {"database": name, "node": node, "schemas": schemas, "tables": tables, "into": str(target)}
-    began = monotonic()
+    start_time = monotonic()
     with (
-        recorded(workspace, "backup-dump", [STAGE], arguments=arguments, plain=request.plain, locked=False) as run,
+        record_run(
+            workspace, "backup-dump", [STAGE], arguments=arguments, plain=request.plain, locked=False
+        ) as run,
         run.stage(STAGE, f"Dump {', '.join(tables or schemas)} from {node}"),
         dump_stream.atomic_file(target) as file,
     ):
-        script = dump_stream.dump_program(words, request.rate * MEGA if request.rate else None)
+        script = dump_stream.dump_program(command, request.rate * MEGA if request.rate else None)
         received = dump_stream.receive(
             dump_stream.remote_python(live.host(node)), script, file, progress_reporter(run, node)
         )
@@ -146,15 +154,15 @@ def dump(workspace: Workspace, request: DumpRequest) -> DumpResult:
         schemas,
         tables,
         str(target),
-        received.packed,
+        received.compressed_size,
         received.size,
-        round(monotonic() - began, 3),
+        round(monotonic() - start_time, 3),
         load_command(target, name, schemas if tables else (), short_path(workspace)),
     )
 
 
-def new_file(into: Path, name: str) -> Path:
-    """Return the path of the dump. Raises ClusterError (exit 2) if it is invalid or exists."""
+def new_dump_path(into: Path, name: str) -> Path:
+    """Return the path of the dump. Raises ClusterError (exit 2) if the path is invalid or already exists."""
     target = into / f"{name}-{datetime.now(UTC):%Y%m%dT%H%M%SZ}{SUFFIX}" if into.is_dir() else into
     if not target.name.endswith(".gz"):
         hint = f"name an existing directory, or a file that ends in {SUFFIX}"
@@ -167,21 +175,23 @@ def new_file(into: Path, name: str) -> Path:
     return target.absolute()
 
 
-def node_to_dump(live: Live, wanted: str | None) -> str:
-    """Return the node to dump. Raises ClusterError if `wanted` is unsuitable, or if no node is suitable."""
-    if wanted:
-        refuse_unknown(live, wanted)
-    answers = outcomes(live, live.nodes, question(live.database))
-    row = described(live.workspace.topology, live.name, answers, balancers.writer(live))
-    if row["restore"] and row["restore"]["phase"] not in notes.ENDED:
-        raise refused("the database is being restored", row["restore"]["told"], "finish the restore first")
-    suitable = suitable_nodes(row, wanted)
+def node_to_dump(live: LiveDatabase, requested: str | None) -> str:
+    """Return the node to dump. Raises ClusterError if `requested` is unsuitable, or if no node is suitable."""
+    if requested:
+        refuse_unknown_nodes(live, requested)
+    replies = collect_outcomes(live, live.nodes, state_command(live.database))
+    status = describe_database(live.workspace.topology, live.name, replies, balancers.current_writer(live))
+    if status["restore"] and status["restore"]["phase"] not in notes.FINISHED_PHASES:
+        raise refusal_error(
+            "the database is being restored", status["restore"]["told"], "finish the restore first"
+        )
+    suitable = suitable_nodes(status, requested)
     if not suitable:
         states = (
-            f"{name}: {state['state'] or 'the server does not answer'}" for name, state in row["nodes"].items()
+            f"{name}: {state['state'] or 'the server does not answer'}" for name, state in status["nodes"].items()
         )
-        raise refused(
-            f"{wanted} cannot be dumped" if wanted else "no node can be dumped",
+        raise refusal_error(
+            f"{requested} cannot be dumped" if requested else "no node can be dumped",
             "; ".join(states),
             "see: cluster status",
         )
@@ -189,39 +199,41 @@ def node_to_dump(live: Live, wanted: str | None) -> str:
     return min(suitable, key=lambda node: connections.get(node, 0))
 
 
-def suitable_nodes(row: Mapping[str, Any], wanted: str | None = None) -> list[str]:
-    """Return the nodes that can be dumped, the one with the least lag first.
+def suitable_nodes(status: Mapping[str, Any], requested: str | None = None) -> list[str]:
+    """Return the nodes that can be dumped, sorted by increasing lag.
 
-    Replicas are preferred. Delayed replicas are skipped, and so are lagging ones if there are others. If no
-    replica is left, the primary is used.
+    Replicas are preferred, but delayed replicas are skipped. Lagging replicas are skipped too, unless all
+    replicas lag; in that case, the one with the least lag is used. If no replica remains, the primary is used.
 
     Args:
-        row: The database's entry in the document of `cluster status`.
-        wanted: The node that the user selected. It only needs a running database server.
+        status: The database's entry in the document of `cluster status`.
+        requested: The node that the user selected. This node is suitable whenever its database server runs.
     """
-    if wanted:
-        return [wanted] if row["nodes"][wanted]["state"] else []
+    if requested:
+        return [requested] if status["nodes"][requested]["state"] else []
     lag = {
         name: replica.get("lag_seconds") or 0
-        for name, replica in row["replicas"].items()
+        for name, replica in status["replicas"].items()
         if replica["running"] and not replica.get("delay_seconds")
     }
-    current = [name for name in sorted(lag, key=lambda name: lag[name]) if lag[name] <= IGNORED_LAG]
-    return current or sorted(lag, key=lambda name: lag[name])[:1] or [row["primary"]] * bool(row["primary"])
+    up_to_date = [name for name in sorted(lag, key=lambda name: lag[name]) if lag[name] <= IGNORED_LAG_SECONDS]
+    return (
+        up_to_date or sorted(lag, key=lambda name: lag[name])[:1] or [status["primary"]] * bool(status["primary"])
+    )
 
 
-def client_count(live: Live, node: str) -> int:
+def client_count(live: LiveDatabase, node: str) -> int:
     """Return the number of application connections on a node."""
     try:
-        return int(live.ask(node, COUNT_CLIENTS)[0][0])
+        return int(live.query(node, COUNT_CLIENTS)[0][0])
     except ClusterError:
         return UNKNOWN_CLIENTS
 
 
-def schemas_on(live: Live, node: str) -> Tables:
+def list_tables(live: LiveDatabase, node: str) -> Tables:
     """Return the schemas on a node, except system schemas, with their tables."""
     tables: dict[str, list[str]] = {}
-    for schema, table in live.ask(node, LIST_TABLES, seconds=60):
+    for schema, table in live.query(node, LIST_TABLES, seconds=60):
         tables.setdefault(schema, []).extend([table] if table else [])
     return tables
 
@@ -231,18 +243,19 @@ def selected_tables(
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the schemas and the tables to dump.
 
-    By default, all schemas are dumped. Tables are given as "SCHEMA.TABLE", and are returned with their schema.
-    Raises ClusterError (exit 2) for names that do not exist, and for tables of several schemas.
+    By default, all schemas are dumped. Tables are given as "SCHEMA.TABLE". If tables are given, the only returned
+    schema is theirs. Raises ClusterError (exit 2) if a name does not exist, or if the tables are in several
+    schemas.
     """
     if schemas and tables:
-        hint = "make one dump of the schemas, and another one of the tables"
+        hint = "make separate dumps for the schemas and for the tables"
         raise ClusterError("--schema and --table cannot be combined", hint=hint, code=Exit.USAGE)
     all_tables = {f"{schema}.{table}" for schema, names in existing.items() for table in names}
-    for what, wanted, names in (("schema", schemas, set(existing)), ("table", tables, all_tables)):
-        for name in wanted:
+    for kind, requested, names in (("schema", schemas, set(existing)), ("table", tables, all_tables)):
+        for name in requested:
             if name not in names:
                 similar = did_you_mean(name, sorted(names))
-                raise ClusterError(f'there is no {what} "{name}"', hint=similar, code=Exit.USAGE)
+                raise ClusterError(f'there is no {kind} "{name}"', hint=similar, code=Exit.USAGE)
     if tables:
         table_schemas = {
             schema
@@ -261,40 +274,50 @@ def selected_tables(
 
 def dump_command(engine: str, schemas: Sequence[str], tables: Sequence[str]) -> list[str]:
     """Return the dump command. It runs as root and uses the server's socket, so it needs no password."""
-    start = [*PROGRAMS[engine], "--default-character-set=utf8mb4"]
+    base = [*DUMP_COMMANDS[engine], "--default-character-set=utf8mb4"]
     if tables:
         return [
-            *start,
+            *base,
             *TABLE_OPTIONS,
             "--",
             *schemas,
             *(table.removeprefix(f"{schemas[0]}.") for table in tables),
         ]
-    return [*start, *SCHEMA_OPTIONS, "--", *schemas]
+    return [*base, *SCHEMA_OPTIONS, "--", *schemas]
 
 
-def load_command(file: Path, name: str, into: Sequence[str], cluster: str) -> str:
+def load_command(file: Path, name: str, schemas: Sequence[str], cluster: str) -> str:
     """Return the command that loads the dump.
 
     Args:
         name: The name of the database.
-        into: For a dump of tables, their schema. Otherwise it is empty.
+        schemas: For a dump of tables, the one schema that contains them. For a dump of schemas, it is empty.
         cluster: The value for `-C`, already quoted for the shell.
     """
     shell = f"cluster db shell {shlex.quote(name)} -C {cluster or '.'}"
-    read = f"zcat {shlex.quote(str(file))}"
-    return f"(echo {shlex.quote(f'USE `{into[0]}`;')}; {read}) | {shell}" if into else f"{read} | {shell}"
+    decompress = f"zcat {shlex.quote(str(file))}"
+    return (
+        f"(echo {shlex.quote(f'USE `{schemas[0]}`;')}; {decompress}) | {shell}"
+        if schemas
+        else f"{decompress} | {shell}"
+    )
 
 
 def progress_reporter(run: Run, node: str, clock: Callable[[], float] = monotonic) -> dump_stream.OnProgress:
-    """Return a function that reports progress: every second at first, less often later."""
-    began = last = clock()
+    """Return a function that reports progress. It reports every second at first, and less often later."""
+    start_time = last = clock()
 
     def report(sql: int, packed: int) -> None:
         nonlocal last
         now = clock()
-        if now - last >= max(1.0, (now - began) / 50):
-            last, speed = now, sql / (now - began)
-            run.emit(Step(STAGE, f"{size(sql)} of SQL, {size(packed)} compressed, {size(speed)}/s", node))
+        if now - last >= max(1.0, (now - start_time) / 50):
+            last, speed = now, sql / (now - start_time)
+            run.emit(
+                Step(
+                    STAGE,
+                    f"{format_size(sql)} of SQL, {format_size(packed)} compressed, {format_size(speed)}/s",
+                    node,
+                )
+            )
 
     return report

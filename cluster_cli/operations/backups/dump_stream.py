@@ -1,4 +1,4 @@
-"""Transfer a dump: the node compresses it, and the control machine checks that it is complete.
+"""Transfer a dump from a node. The node compresses the dump, and the control machine checks that it is complete.
 
 The dump is written to a temporary file, which is renamed only after that check.
 """
@@ -20,8 +20,8 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 # This program runs on the node. mysqldump writes a statement that disables the binary log while the dump is
-# loaded. The program comments it out, because replicas would otherwise not get the data. If the dump fails, the
-# program does not finish the gzip stream, so that the receiver notices the failure.
+# loaded. The program comments that statement out, because replicas would otherwise not get the data. If the dump
+# fails, the program does not finish the gzip stream, so that the receiver notices the failure.
 PROGRAM = r"""
 import json, re, subprocess, sys, time, zlib
 command, rate = json.loads({arguments!r})
@@ -43,12 +43,13 @@ finally:
     process.kill()
 sys.exit(process.returncode)
 """
-CHUNK = 1 << 16
-HEAD, TAIL = 1 << 16, 1 << 16  # bytes kept from the start and the end of the dump, where its GTID position is
+CHUNK_BYTES = 1 << 16
+# This much of the dump's start and end is kept in memory, because the GTID position is in one of the two.
+HEAD_BYTES, TAIL_BYTES = 1 << 16, 1 << 16
 TRAILER = b"-- Dump completed"
 # Matches the line with the GTID position. MariaDB writes it with --gtid (since 10.11 at the end of the dump).
 # MySQL writes it with --set-gtid-purged=COMMENTED, and may spread it over many lines. Table data cannot match,
-# because line ends in data are escaped.
+# because line breaks in the data are escaped.
 POSITION = re.compile(
     rb"^(?:-- )?SET GLOBAL gtid_slave_pos *= *'([^']*)'"
     rb"|^(?:/\* )?SET @@GLOBAL\.GTID_PURGED *=(?:/\*!80000 '\+'\*/)? *'\+?([^']*)'",
@@ -58,38 +59,38 @@ OnProgress = Callable[[int, int], None]
 
 
 @dataclass
-class Received:
+class ReceivedDump:
     """The state of a compressed dump while it is received.
 
     Attributes:
         size: The number of bytes of uncompressed SQL so far.
-        packed: The number of compressed bytes so far.
+        compressed_size: The number of compressed bytes so far.
         head: The first bytes of the SQL.
         tail: The last bytes of the SQL.
     """
 
     size: int = 0
-    packed: int = 0
+    compressed_size: int = 0
     head: bytes = b""
     tail: bytes = b""
-    _unpack: "zlib._Decompress" = field(default_factory=lambda: zlib.decompressobj(31))
+    _decompressor: "zlib._Decompress" = field(default_factory=lambda: zlib.decompressobj(31))
 
     def add(self, chunk: bytes) -> None:
-        """Process the next part of the stream. Raises zlib.error if it is invalid."""
-        text = self._unpack.decompress(chunk)
-        self.packed += len(chunk)
+        """Process the next chunk of the stream. Raises zlib.error if the chunk is invalid."""
+        text = self._decompressor.decompress(chunk)
+        self.compressed_size += len(chunk)
         self.size += len(text)
-        self.head += text[: max(0, HEAD - len(self.head))]
-        self.tail = (self.tail + text)[-TAIL:]
+        self.head += text[: max(0, HEAD_BYTES - len(self.head))]
+        self.tail = (self.tail + text)[-TAIL_BYTES:]
 
     @property
     def is_complete(self) -> bool:
         """Whether the stream ended, and the dump ends with the line that marks it as complete."""
-        return self._unpack.eof and self.tail.rstrip().split(b"\n")[-1].startswith(TRAILER)
+        return self._decompressor.eof and self.tail.rstrip().split(b"\n")[-1].startswith(TRAILER)
 
     @property
     def position(self) -> str:
-        """The GTID position of the dump; empty if it has none."""
+        """The dump's GTID position, or "" if the dump has none."""
         match = POSITION.search(self.head) or POSITION.search(self.tail)
         return "".join((match[1] or match[2] or b"").decode().split()) if match else ""
 
@@ -107,34 +108,34 @@ def dump_program(command: Sequence[str], rate: float | None) -> str:
 def remote_python(host: Host) -> list[str]:
     """Return the command that runs a Python program from standard input on the node.
 
-    It has its own SSH connection, so that it does not block other commands.
+    The command uses its own SSH connection, so that it does not block other commands.
     """
     sudo = "sudo -n " if host.vars["ansible_become"] else ""
     return [*ssh.argv(host, "ControlMaster=no", "ControlPath=none"), f"{sudo}nice -n 19 python3 -I -"]
 
 
-def receive(argv: Sequence[str], script: str, file: IO[bytes], on_progress: OnProgress) -> Received:
+def receive(argv: Sequence[str], script: str, file: IO[bytes], on_progress: OnProgress) -> ReceivedDump:
     """Run a command with `script` on its standard input, and write its output to a file. Return what was received.
 
-    After each chunk, `on_progress` is called with the uncompressed and the compressed bytes so far. Raises
-    ClusterError if the command fails or the dump is incomplete.
+    After each chunk, `on_progress` is called with the numbers of uncompressed and compressed bytes so far.
+    Raises ClusterError if the command fails or the dump is incomplete.
     """
-    received = Received()
+    received = ReceivedDump()
     with (
         tempfile.TemporaryFile() as errors,
-        start(argv, errors) as process,
+        start_process(argv, errors) as process,
     ):
         assert process.stdin
         assert process.stdout
         try:
             process.stdin.write(script.encode())
             process.stdin.close()
-            while chunk := process.stdout.read(CHUNK):
+            while chunk := process.stdout.read(CHUNK_BYTES):
                 file.write(chunk)
                 received.add(chunk)
-                on_progress(received.size, received.packed)
+                on_progress(received.size, received.compressed_size)
             code = process.wait()
-        except BrokenPipeError:  # the program ended early; its messages have the reason
+        except BrokenPipeError:  # the program exited early; its standard error gives the reason
             code = process.wait()
         except zlib.error as error:
             raise incomplete_dump(str(error)) from None
@@ -143,56 +144,63 @@ def receive(argv: Sequence[str], script: str, file: IO[bytes], on_progress: OnPr
         errors.seek(0)
         message = errors.read().decode(errors="replace").strip()
     if code:
-        why = message.split("\n")[-1] or f"exit code {code}"
+        reason = message.split("\n")[-1] or f"exit code {code}"
         if code == 255:  # ssh itself failed
-            raise incomplete_dump(why, code=Exit.UNREACHABLE)
-        raise incomplete_dump(why, "correct the cause, then run the same command again")
+            raise incomplete_dump(reason, code=Exit.UNREACHABLE)
+        raise incomplete_dump(reason, "correct the cause, then run the same command again")
     if not received.is_complete:
         raise incomplete_dump("the line that marks a complete dump is missing")
     return received
 
 
-def start(argv: Sequence[str], errors: IO[bytes]) -> "subprocess.Popen[bytes]":
+def start_process(argv: Sequence[str], errors: IO[bytes]) -> "subprocess.Popen[bytes]":
     """Start a command whose standard error goes to `errors`. Raises ClusterError if it cannot be started."""
     try:
         return subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
     except OSError as error:
-        what, hint = f"{argv[0]} cannot be started on this machine", f"install {argv[0]}, then repeat the command"
-        raise ClusterError(what, why=str(error.strerror), hint=hint) from error
+        message, hint = (
+            f"{argv[0]} cannot be started on this machine",
+            f"install {argv[0]}, then repeat the command",
+        )
+        raise ClusterError(message, why=str(error.strerror), hint=hint) from error
 
 
 def incomplete_dump(
-    why: str, next_step: str = "run the same command again", code: Exit = Exit.FAILED
+    reason: str, next_step: str = "run the same command again", code: Exit = Exit.FAILED
 ) -> ClusterError:
     """Return the error for an incomplete dump."""
-    return ClusterError("the dump is incomplete", why=why, hint=f"it was deleted; {next_step}", code=code)
+    return ClusterError(
+        "the dump is incomplete", why=reason, hint=f"the partial file was deleted; {next_step}", code=code
+    )
 
 
 @contextmanager
 def atomic_file(target: Path) -> Iterator[IO[bytes]]:
-    """Open a temporary file that only the user can read. It is renamed to `target`, or deleted after an error.
+    """Open a temporary file that only the user can read. Rename it to `target` on success, or else delete it.
 
     If the process is killed, the temporary file `.NAME.*.part` remains. Raises ClusterError if the disk is full,
     or if `target` already exists when the file is to be renamed.
     """
     try:
-        number, name = tempfile.mkstemp(dir=target.parent, prefix=f".{target.name}.", suffix=".part")
-        draft = Path(name)
+        descriptor, name = tempfile.mkstemp(dir=target.parent, prefix=f".{target.name}.", suffix=".part")
+        temporary = Path(name)
         try:
-            with os.fdopen(number, "wb") as file:
+            with os.fdopen(descriptor, "wb") as file:
                 yield file
                 file.flush()
                 os.fsync(file.fileno())
             refuse_existing(target)
-            draft.rename(target)
+            temporary.rename(target)
         finally:
-            draft.unlink(missing_ok=True)
+            temporary.unlink(missing_ok=True)
     except OSError as error:
-        hint = "name another file, or free some space"
+        hint = "choose another file, or free some disk space"
         raise ClusterError("the dump cannot be written", where=str(target), why=str(error), hint=hint) from error
 
 
 def refuse_existing(target: Path) -> None:
     """Raise ClusterError (exit 2) if the file exists."""
     if target.exists():
-        raise ClusterError(f"{target} already exists", hint="name another file, or a directory", code=Exit.USAGE)
+        raise ClusterError(
+            f"{target} already exists", hint="choose another file name, or a directory", code=Exit.USAGE
+        )

@@ -1,4 +1,7 @@
-"""`cluster restore --to cluster`, `--undo`, `--delete-previous`: check the state, ask the user, run the stages."""
+"""Restore a database in place: `cluster restore` with `--to cluster`, `--undo` or `--delete-previous`.
+
+Each operation checks the database's state, asks the user to confirm, and then runs its stages.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -12,12 +15,12 @@ from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.databases import exchange
 from cluster_cli.databases.active_site import refuse_passive
-from cluster_cli.databases.exchange import data_states, find_note, step
+from cluster_cli.databases.exchange import data_states, find_note, run_step
 from cluster_cli.databases.fence_file import is_fenced
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import mode_of
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import get_mode
 from cluster_cli.databases.operation import progress_reporter, role_applier
-from cluster_cli.databases.questions import outcomes
+from cluster_cli.databases.questions import collect_outcomes
 from cluster_cli.operations.backups.nodes import backup_nodes, list_backups, selected_databases
 from cluster_cli.operations.backups.restoring import (
     NodeRequest,
@@ -31,16 +34,16 @@ from cluster_cli.operations.backups.restoring import (
 )
 from cluster_cli.operations.backups.stages import DELETE, RESTORE, UNDO, Job, Stage, first_nodes
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import recorded
+from cluster_cli.runs.run import record_run
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
-from cluster_cli.services.database.status import described, question
+from cluster_cli.services.database.status import describe_database, state_command
 
 
 def replace_data(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
     """Restore a running database to a point in time, or continue an interrupted restore.
 
-    Raises ClusterError: exit 2 for invalid names, 4 if a node is unreachable, 1 for other reasons.
+    Raises ClusterError with exit code 2 for an invalid name, 4 if a node is unreachable, and 1 otherwise.
     """
     live = selected_database(workspace, request)
     states = data_states(live)
@@ -52,7 +55,7 @@ def replace_data(workspace: Workspace, request: RestoreRequest, yes: bool) -> Re
         return RestoreResult(
             live.name, note.source, True, {"seed": note.seed, "to": note.to, "at": request.at or ""}
         )
-    confirm_name(live.name, consequence(live, note), yes)
+    confirm_name(live.name, confirmation_warning(live, note), yes)
     return run_stages(workspace, request, live, note, restore_point, RESTORE)
 
 
@@ -64,15 +67,15 @@ def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreRes
     if note is None or note.phase == notes.UNDONE:
         raise ClusterError(
             f"there is no restore of {live.name} to undo",
-            why="its nodes have no record of one" if note is None else "it was already undone",
+            why="its nodes have no record of a restore" if note is None else "the restore was already undone",
             hint="see: cluster status" if note is None else f"cluster restore {live.name} --delete-previous",
             code=Exit.USAGE,
         )
     refuse_missing_data(note, states)
     confirm_name(
         live.name,
-        f"{live.name} returns to its data from before the restore to {note.to}; later writes are moved aside, and "
-        "applications cannot write meanwhile",
+        f"{live.name} will get back the data that it had before it was restored to {note.to}; later writes will "
+        "be moved aside, and applications cannot write during the undo",
         yes,
     )
     return run_stages(workspace, request, live, note, {}, UNDO)
@@ -88,7 +91,7 @@ def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) ->
     if missing and note.phase in (notes.JOINING, notes.OPENING, notes.FILLING, notes.RESTORED):
         raise ClusterError(
             f"{note.database} cannot return to its previous data",
-            why=f"{', '.join(missing)} no longer has it: the node was replaced, or the data was deleted",
+            why=f"{', '.join(missing)} no longer has that data: the node was replaced, or the data was deleted",
             hint=f"nothing was changed; list the backups from before the restore: cluster backups {note.database}",
         )
 
@@ -97,15 +100,15 @@ def delete_previous(workspace: Workspace, request: RestoreRequest, yes: bool) ->
     """Delete the data that was moved aside."""
     live = selected_database(workspace, request)
     note = current_restore(live, data_states(live))
-    if note is None or note.phase not in notes.ENDED:
+    if note is None or note.phase not in notes.FINISHED_PHASES:
         raise ClusterError(
-            f"there is no previous data of {live.name} to delete",
-            why="its nodes have no record of a restore" if note is None else notes.sentence(note),
+            f"{live.name} has no previous data to delete",
+            why="its nodes have no record of a restore" if note is None else notes.describe(note),
             hint="see: cluster status",
             code=Exit.USAGE,
         )
-    kept = "the previous data" if note.phase == notes.RESTORED else "the restored data"
-    confirm_name(live.name, f"{kept} on {', '.join(live.nodes)} is permanently deleted", yes)
+    description = "the previous data" if note.phase == notes.RESTORED else "the restored data"
+    confirm_name(live.name, f"{description} on {', '.join(live.nodes)} will be permanently deleted", yes)
     return run_stages(workspace, request, live, note, {}, DELETE)
 
 
@@ -113,35 +116,37 @@ def has_unfinished_restore(workspace: Workspace, request: RestoreRequest) -> boo
     """Return whether a restore of the whole database, or its undo, was interrupted."""
     live = selected_database(workspace, request)
     note = current_restore(live, data_states(live))
-    return note is not None and note.phase not in notes.ENDED
+    return note is not None and note.phase not in notes.FINISHED_PHASES
 
 
-def current_restore(live: Live, states: dict[str, exchange.DataState]) -> Note | None:
+def current_restore(live: LiveDatabase, states: dict[str, exchange.DataState]) -> Note | None:
     """Return the note that records a restore of the whole database, or None if there is none.
 
     Raises ClusterError if one node was restored separately and still has its previous data.
     """
-    if whole := find_note(states):
-        return whole
-    if note := notes.told(each for state in states.values() if (each := notes.read(state["note"]))):
+    if database_note := find_note(states):
+        return database_note
+    if note := notes.most_important(
+        node_note for state in states.values() if (node_note := notes.from_document(state["note"]))
+    ):
         raise ClusterError(
             f"{note.node} was restored separately",
             where=f"database {live.name}",
-            why=notes.sentence(note),
-            hint="first run one of these commands",
+            why=notes.describe(note),
+            hint="first run one of the commands above",
             code=Exit.USAGE,
         )
     return None
 
 
-def selected_database(workspace: Workspace, request: RestoreRequest) -> Live:
+def selected_database(workspace: Workspace, request: RestoreRequest) -> LiveDatabase:
     """Return the selected database. Raises ClusterError (exit 2) if it does not exist."""
     name = only_database(selected_databases(workspace, request.database))
-    return Live(name, workspace.topology.databases[name], workspace)
+    return LiveDatabase(name, workspace.topology.databases[name], workspace)
 
 
 def new_restore(
-    live: Live, workspace: Workspace, request: RestoreRequest, states: Mapping[str, exchange.DataState]
+    live: LiveDatabase, workspace: Workspace, request: RestoreRequest, states: Mapping[str, exchange.DataState]
 ) -> tuple[Note, NodeRequest]:
     """Return the progress note for a new restore, and the request for the backup node.
 
@@ -153,37 +158,40 @@ def new_restore(
     note = Note(
         live.name,
         notes.RESTORING,
-        seed_of(live),
+        choose_seed_node(live),
         source.name,
         plan["to"],
         request.at or "",
         request.backup or "",
         began=datetime.now(UTC).isoformat(timespec="seconds"),
-        group=str(uuid4()) if mode_of(live).starts_on_two else "",
+        group=str(uuid4()) if get_mode(live).writable_with_two_nodes else "",
     )
     for line in (*plan_lines(plan), *planned_changes(live, states, note, plan["bytes"])):
         click.echo(line, err=True)
     refuse_unreachable(live)
     for node in live.nodes:
-        step(live, node, "room", str(plan["bytes"]))
+        run_step(live, node, "room", str(plan["bytes"]))
     return replace(note, fenced=is_fenced(live)), restore_point
 
 
-def refuse_unreachable(live: Live) -> None:
-    """Raise ClusterError (exit 4) unless all backup nodes answer: each must record that a new history begins."""
+def refuse_unreachable(live: LiveDatabase) -> None:
+    """Raise ClusterError (exit 4) unless all backup nodes respond.
+
+    All of them are needed, because each must record that the restore begins a new history of the database.
+    """
     for node, reply in list_backups(backup_nodes(live.workspace, live.name)).items():
         if reply.get("why"):
-            hint = "make it reachable, or remove it from the topology; nothing was changed"
+            hint = "make the node reachable, or remove it from the topology; nothing was changed"
             raise ClusterError(
                 f"{node} cannot list its backups", why=reply["why"], hint=hint, code=Exit.UNREACHABLE
             )
 
 
 def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
-    """Return the request of the interrupted restore. Raises ClusterError if another one is requested now."""
+    """Return the interrupted restore's request. Raises ClusterError if `request` asks for a different restore."""
     if note.phase not in (notes.RESTORING, notes.JOINING, notes.OPENING, notes.FILLING):
         raise ClusterError(
-            f"{note.database} cannot be restored now", why=notes.sentence(note), hint="see: cluster status"
+            f"{note.database} cannot be restored now", why=notes.describe(note), hint="see: cluster status"
         )
     # `note.at` is the time as the user typed it, in the time zone of the machine that started the restore.
     # `note.to` has the time in UTC, so it is preferred.
@@ -193,65 +201,74 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
     if any(requested[name] and requested[name] != restore_point[name] for name in requested):
         raise ClusterError(
             f"another restore of {note.database} is in progress",
-            why=notes.sentence(note),
-            hint=f"finish it first, or undo it: cluster restore {note.database} --undo",
+            why=notes.describe(note),
+            hint=f"finish that restore first, or undo it: cluster restore {note.database} --undo",
         )
-    click.echo(f"continuing the restore to {note.to} that started {note.began}", err=True)
+    click.echo(f"continuing the restore to {note.to}, which started at {note.began}", err=True)
     return restore_point
 
 
-def seed_of(live: Live) -> str:
+def choose_seed_node(live: LiveDatabase) -> str:
     """Return the node that gets the restored data first: the primary, or else the database's first node."""
-    row = described(live.workspace.topology, live.name, outcomes(live, live.nodes, question(live.database)))
-    return str(row["primary"] or live.nodes[0])
+    status = describe_database(
+        live.workspace.topology, live.name, collect_outcomes(live, live.nodes, state_command(live.database))
+    )
+    return str(status["primary"] or live.nodes[0])
 
 
-def planned_changes(live: Live, states: Mapping[str, exchange.DataState], note: Note, count: int) -> Sequence[str]:
-    """Return lines for the user that say what will be done on each node. `count` is the backup's size in bytes."""
+def planned_changes(
+    live: LiveDatabase, states: Mapping[str, exchange.DataState], note: Note, size_bytes: int
+) -> Sequence[str]:
+    """Return lines that tell the user what will be done on each node."""
     first = first_nodes(live, note)
     others = [node for node in live.nodes if node not in first]
     lines = [f"to: {' and '.join(first)}" + (f"; then copied to {', '.join(others)}" if others else "")]
     for node, state in states.items():
         lines.append(
-            f"{node}: about {count // exchange.MEGA} MB are copied, {state['room'] // exchange.MEGA} MB are free, "
-            f"{state['data'] // exchange.MEGA} MB are moved aside"
+            f"{node}: about {size_bytes // exchange.MEBIBYTE} MB will be copied, "
+            f"{state['room'] // exchange.MEBIBYTE} MB are free, "
+            f"{state['data'] // exchange.MEBIBYTE} MB will be moved aside"
         )
     return lines
 
 
-def consequence(live: Live, note: Note) -> str:
+def confirmation_warning(live: LiveDatabase, note: Note) -> str:
     """Return the warning that the user must confirm before the restore."""
     return (
-        f"{live.name} returns to {note.to}: later writes are removed (the previous data stays on "
-        f"{', '.join(live.nodes)} until you delete it), and applications cannot use it meanwhile"
+        f"{live.name} will be restored to {note.to}: later writes will be removed (the previous data stays on "
+        f"{', '.join(live.nodes)} until you delete it), and applications cannot use the database "
+        "during the restore"
     )
 
 
 def run_stages(
     workspace: Workspace,
     request: RestoreRequest,
-    live: Live,
+    live: LiveDatabase,
     note: Note,
     restore_point: NodeRequest,
     stages: Sequence[Stage],
 ) -> RestoreResult:
-    """Run the stages in order, and record them."""
-    names, began, seconds = [name for name, *_ in stages], monotonic(), {}
+    """Run the stages in order, as one recorded run."""
+    names, start_time, seconds = [name for name, *_ in stages], monotonic(), {}
     arguments = {"database": live.name, "to": note.to, "stages": names}
-    with recorded(workspace, "restore", names, arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", names, arguments=arguments, plain=request.plain) as run:
         if exchange.current_note(live, note) not in (None, note):
             raise ClusterError(
-                "the state of the database changed meanwhile", hint="check it, and try again: cluster status"
+                "the database's state has changed since the command started",
+                hint="check the state before you try again: cluster status",
             )
         source = next(host for host in backup_nodes(workspace) if host.name == note.source)
-        live_in_run = replace(live, tell=progress_reporter(run, "restore"), apply=role_applier(run))
+        live_in_run = replace(live, report=progress_reporter(run, "restore"), apply=role_applier(run))
         job = Job(run, live_in_run, source, note, restore_point, {})
         for name, title, stage in stages:
-            start = monotonic()
+            stage_start = monotonic()
             with run.stage(name, title.format(note.node or live.name)):
                 stage(job)
-            seconds[name] = round(monotonic() - start, 1)
-    total = round(monotonic() - began, 1)
-    click.echo(", ".join(f"{name} {each:.1f} s" for name, each in seconds.items()) + f": {total:.1f} s", err=True)
+            seconds[name] = round(monotonic() - stage_start, 1)
+    total = round(monotonic() - start_time, 1)
+    click.echo(
+        ", ".join(f"{name} {duration:.1f} s" for name, duration in seconds.items()) + f": {total:.1f} s", err=True
+    )
     result = {"to": note.to, "seed": note.seed, "stages": seconds, "seconds": total, **job.results}
     return RestoreResult(live.name, note.source, False, result)

@@ -5,11 +5,11 @@ import tempfile
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.nodes.ssh import Answer, quoted
+from cluster_cli.nodes.ssh import CommandResult, shell_quote
 from cluster_cli.operations.backups import copies
 from cluster_cli.operations.backups.bundle import KNOWN_HOSTS, refuse_not_empty, restore_bundle
-from cluster_cli.operations.backups.nodes import parsed_answer
-from cluster_cli.operations.backups.own_files import decrypted
+from cluster_cli.operations.backups.nodes import parse_reply
+from cluster_cli.operations.backups.own_files import decrypt_bundle
 from cluster_cli.operations.backups.rebuild import install_host_keys
 from cluster_cli.render.workspace import Workspace
 
@@ -20,31 +20,33 @@ def restore_from_node(folder: Path, destination: str, recovery_key: str, ssh_key
     """Restore the topology, secrets, certificate authorities and host keys to a new directory.
 
     `destination` is the ssh destination of a node that has a backup of these files. Raises ClusterError if the
-    node has none, or if the recovery key is wrong.
+    node has no such backup, or if the recovery key is wrong.
     """
     refuse_not_empty(folder)
-    reply = parsed_answer(ask(destination, ssh_key))
+    reply = parse_reply(fetch_own_files(destination, ssh_key))
     if "why" in reply:
         raise ClusterError(
             "the cluster's own files cannot be fetched",
             where=destination,
             why=reply["why"],
-            hint="try another node; the recovery sheet lists those with a copy",
+            hint="try another node; the recovery sheet lists the nodes that have a copy",
         )
-    bundle = decrypted(reply["sealed"].encode(), recovery_key, reply["digest"], f"{reply['id']} on {destination}")
+    bundle = decrypt_bundle(
+        reply["sealed"].encode(), recovery_key, reply["digest"], f"{reply['id']} on {destination}"
+    )
     workspace = Workspace.open(restore_bundle(bundle, folder))
     install_host_keys(workspace, folder / KNOWN_HOSTS)
     return workspace
 
 
-def ask(destination: str, ssh_key: Path | None) -> Answer:
-    """Ask a node for its latest backup of the cluster's own files.
+def fetch_own_files(destination: str, ssh_key: Path | None) -> CommandResult:
+    """Fetch a node's latest backup of the cluster's own files.
 
-    Any host key is accepted. That is safe because the recovery key is not sent, and an answer is only used if the
-    recovery key decrypts it.
+    Any host key is accepted. That is safe because the recovery key is not sent, and the node's reply is used only
+    if the recovery key decrypts it.
     """
     if destination.startswith("-"):
-        raise ClusterError(f'"{destination}" is not a node', hint="write USER@ADDRESS", code=Exit.USAGE)
+        raise ClusterError(f'"{destination}" is not a node', hint="give the node as USER@ADDRESS", code=Exit.USAGE)
     with tempfile.TemporaryDirectory() as home:
         options = [
             *("-o", f"UserKnownHostsFile={home}/known_hosts", "-o", "StrictHostKeyChecking=accept-new"),
@@ -52,12 +54,12 @@ def ask(destination: str, ssh_key: Path | None) -> Answer:
             *("-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR", "-T"),
             *(("-i", str(ssh_key), "-o", "IdentitiesOnly=yes") if ssh_key else ()),
         ]
-        command = "sh -c " + quoted(AS_ROOT.format("python3 -I -"))
-        done = subprocess.run(
+        command = "sh -c " + shell_quote(AS_ROOT.format("python3 -I -"))
+        process = subprocess.run(
             ["ssh", *options, destination, command],
-            input=copies.program("give"),
+            input=copies.request_program("give"),
             capture_output=True,
             text=True,
             check=False,
         )
-    return Answer(destination, done.returncode, done.stdout, done.stderr)
+    return CommandResult(destination, process.returncode, process.stdout, process.stderr)

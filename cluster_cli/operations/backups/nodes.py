@@ -13,13 +13,13 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.topology.backup import OWN_FILES
-from cluster_cli.topology.database_copies import backed_up, backup_nodes_of
+from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.problems import did_you_mean
 
 LIST_SECONDS = 120.0
 POLL_SECONDS, UNREACHABLE_SECONDS = 1.0, 120.0
-LAST_LINES = "journalctl --sync; journalctl -u {} --since @{} -o cat --no-pager | tail -n 20"
-AWAIT_FETCH = (
+JOURNAL_TAIL = "journalctl --sync; journalctl -u {} --since @{} -o cat --no-pager | tail -n 20"
+WAIT_FOR_FETCH = (
     "for i in $(seq 150); do [ $(systemctl show -P ActiveState cluster-backup@binlogs:{}.service) = activating ] "
     "|| exit 0; sleep 0.1; done"
 )
@@ -43,65 +43,65 @@ def backup_nodes(workspace: Workspace, name: str = "") -> tuple[Host, ...]:
 
 
 def selected_databases(workspace: Workspace, database: str | None) -> tuple[str, ...]:
-    """Return the named database, or all that are backed up if `database` is None.
+    """Return the named database. If `database` is None, return all databases that are backed up.
 
     Raises ClusterError (exit 2) if the named database is not backed up.
     """
-    databases = backed_up(workspace.topology)
+    databases = backed_up_databases(workspace.topology)
     if database is None:
         return tuple(databases)
     if database not in databases:
         names = [*databases, *file_sets(workspace.topology), *([OWN_FILES] if workspace.topology.backup else [])]
-        others = (
+        fallback_hint = (
             f"there are backups of {', '.join(names)}" if names else "add the section `backup` to the topology"
         )
-        hint = did_you_mean(database, names) or others
+        hint = did_you_mean(database, names) or fallback_hint
         raise ClusterError(f'there are no backups of "{database}"', hint=hint, code=Exit.USAGE)
     return (database,)
 
 
 @dataclass(frozen=True)
 class Selection:
-    """What a name on the command line selects.
+    """The databases and files that a name on the command line selects.
 
     Attributes:
         databases: The names of the selected databases.
         sets: The names of the selected file sets.
-        own: Whether the cluster's own files (topology, secrets and keys) are selected.
+        own_files: Whether the cluster's own files (topology, secrets and keys) are selected.
     """
 
     databases: tuple[str, ...] = ()
     sets: tuple[str, ...] = ()
-    own: bool = False
+    own_files: bool = False
 
 
-def selection(workspace: Workspace, name: str | None) -> Selection:
+def resolve_selection(workspace: Workspace, name: str | None) -> Selection:
     """Return what a name selects. None selects everything. Raises ClusterError (exit 2) for an unknown name."""
     sets = file_sets(workspace.topology)
     if name is None:
-        return Selection(selected_databases(workspace, None), tuple(sets), own=True)
+        return Selection(selected_databases(workspace, None), tuple(sets), own_files=True)
     if name == OWN_FILES:
-        return Selection(own=True)
+        return Selection(own_files=True)
     return Selection(sets=(name,)) if name in sets else Selection(selected_databases(workspace, name))
 
 
 def list_backups(hosts: tuple[Host, ...]) -> dict[str, dict[str, Any]]:
-    """Return the backups on each node. If a node does not answer, its entry has the reason under `why`."""
-    answers = ssh.on_all(hosts, lambda host: ssh.run(host, f"{BACKUP_PROGRAM} list", timeout=LIST_SECONDS))
-    return {node: parsed_answer(answer) for node, answer in answers.items()}
+    """Return the backups on each node. If a node does not respond, its entry has the reason under `why`."""
+    replies = ssh.on_all(hosts, lambda host: ssh.run(host, f"{BACKUP_PROGRAM} list", timeout=LIST_SECONDS))
+    return {node: parse_reply(reply) for node, reply in replies.items()}
 
 
-def parsed_answer(answer: ssh.Answer) -> dict[str, Any]:
-    """Return the output of the node's program, or why there is none."""
-    if answer.rc != 0:
-        output = answer.err.strip().split("\n")[-1].removeprefix("error: ")
-        return {"why": output or f"exit code {answer.rc}", "backups": []}
-    result: dict[str, Any] = json.loads(answer.out)
+def parse_reply(reply: ssh.CommandResult) -> dict[str, Any]:
+    """Return the parsed output of the node's program. If the program failed, `why` holds the reason."""
+    if reply.rc != 0:
+        output = reply.err.strip().split("\n")[-1].removeprefix("error: ")
+        return {"why": output or f"exit code {reply.rc}", "backups": []}
+    result: dict[str, Any] = json.loads(reply.out)
     return result
 
 
-def run_unit(host: Host, verb: str, database: str, tell: Notify) -> dict[str, Any]:
-    """Run a job on a node with its systemd unit, and wait until it ends.
+def run_unit(host: Host, verb: str, database: str, notify: Notify) -> dict[str, Any]:
+    """Start a job's systemd unit on a node, and wait until the job finishes.
 
     The unit keeps running if the connection is lost, so an unreachable node is retried for two minutes.
 
@@ -109,12 +109,17 @@ def run_unit(host: Host, verb: str, database: str, tell: Notify) -> dict[str, An
         A dictionary with `ok` (whether the job succeeded), `why` (the error) and `result` (the job's JSON output).
     """
     unit = f"cluster-backup@{verb}:{database}.service"
-    began = ssh_run(host, f"date +%s; systemctl reset-failed {unit}; systemctl start --no-block {unit}").split()[0]
-    tell(host.name, f"{verb} of {database}")
+    start_time = ssh_run(
+        host, f"date +%s; systemctl reset-failed {unit}; systemctl start --no-block {unit}"
+    ).split()[0]
+    notify(host.name, f"{verb} of {database}")
     while (state := ssh_run(host, f"systemctl show -P ActiveState {unit}").strip()) in ("activating", "reloading"):
         time.sleep(POLL_SECONDS)
-    output = ssh_run(host, LAST_LINES.format(unit, began)).strip()
-    line = next((each for each in reversed(output.splitlines()) if each.startswith(("{", "error: "))), output)
+    output = ssh_run(host, JOURNAL_TAIL.format(unit, start_time)).strip()
+    line = next(
+        (candidate for candidate in reversed(output.splitlines()) if candidate.startswith(("{", "error: "))),
+        output,
+    )
     if state == "failed" or not line.startswith("{"):
         return {"ok": False, "why": line.removeprefix("error: "), "result": None}
     return {"ok": True, "why": "", "result": json.loads(line)}
@@ -123,9 +128,9 @@ def run_unit(host: Host, verb: str, database: str, tell: Notify) -> dict[str, An
 def fetch_binlogs(host: Host, database: str) -> dict[str, Any]:
     """Copy the latest binary logs to a backup node, and return a result like that of `run_unit`.
 
-    If that job is already running, wait for it first, and then run it again.
+    If the job that copies them is already running, wait for it to finish, and then run it again.
     """
-    ssh_run(host, AWAIT_FETCH.format(database))
+    ssh_run(host, WAIT_FOR_FETCH.format(database))
     return run_unit(host, "binlogs", database, lambda _node, _text: None)
 
 
@@ -133,14 +138,14 @@ def ssh_run(host: Host, command: str, stdin: str = "") -> str:
     """Return the output of a command. Raises ClusterError (exit 4) if the node stays unreachable."""
     deadline = time.monotonic() + UNREACHABLE_SECONDS
     while True:
-        answer = ssh.run(host, command, stdin=stdin, options=("ConnectTimeout=5",))
-        if answer.reached:
-            return answer.out
+        reply = ssh.run(host, command, stdin=stdin, options=("ConnectTimeout=5",))
+        if reply.reached:
+            return reply.out
         if time.monotonic() > deadline:
             raise ClusterError(
                 f"{host.name} no longer answers",
-                why=answer.err.strip().split("\n")[-1],
-                hint="the job continues there; see: cluster backups",
+                why=reply.err.strip().split("\n")[-1],
+                hint="the job continues on that node; see: cluster backups",
                 code=Exit.UNREACHABLE,
             )
         time.sleep(POLL_SECONDS)

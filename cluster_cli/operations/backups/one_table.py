@@ -9,9 +9,9 @@ import click
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.exchange import pipe
-from cluster_cli.databases.live import CLIENTS, Live
-from cluster_cli.databases.shell import writer
+from cluster_cli.databases.exchange import start_piped
+from cluster_cli.databases.live import CLIENTS, LiveDatabase
+from cluster_cli.databases.shell import find_writer
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.nodes import run_unit, selected_databases, ssh_run
 from cluster_cli.operations.backups.restoring import (
@@ -25,31 +25,31 @@ from cluster_cli.operations.backups.restoring import (
     source_node,
 )
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import recorded
-from cluster_cli.services.database.sql import quoted, text
+from cluster_cli.runs.run import record_run
+from cluster_cli.services.database.sql import quote_identifier, quote_literal
 
 MAX_NAME_LENGTH = 64  # maximum length of a name (MariaDB documentation, "Identifier Names")
 QUERY_SECONDS = 24 * 3600.0
-DUMPS = {
+DUMP_PROGRAMS = {
     "mariadb": "mariadb-dump --no-defaults --skip-ssl",
     "mysql": "mysqldump --no-defaults --set-gtid-purged=OFF",
 }
-DUMP = (
+DUMP_COMMAND = (
     "{program} --socket={socket} --skip-opt --create-options --quick --extended-insert "
     "--single-transaction --skip-triggers --hex-blob --no-tablespaces --max-allowed-packet=1G "
     "--default-character-set=utf8mb4 {schema} {table}"
 )
-FOREIGN_KEYS = """SELECT constraint_name FROM information_schema.referential_constraints
+FOREIGN_KEYS_QUERY = """SELECT constraint_name FROM information_schema.referential_constraints
 WHERE constraint_schema = {} AND table_name = {}"""
-TABLE_TYPE = "SELECT table_type FROM information_schema.tables WHERE table_schema = {} AND table_name = {}"
+TABLE_TYPE_QUERY = "SELECT table_type FROM information_schema.tables WHERE table_schema = {} AND table_name = {}"
 Query = Callable[[str], list[str]]
 
 
 def restore_table(workspace: Workspace, request: RestoreRequest, name: str) -> RestoreResult:
     """Restore the database on a backup node, and copy one table from there to a new table of the running database.
 
-    `name` has the format "SCHEMA.TABLE". Raises ClusterError: exit 2 for an invalid name, 1 if the table does not
-    exist.
+    `name` has the format "SCHEMA.TABLE". Raises ClusterError with exit code 2 if the name is invalid, and with
+    exit code 1 if the table does not exist.
     """
     source, database = (
         source_node(workspace, request),
@@ -63,11 +63,11 @@ def restore_table(workspace: Workspace, request: RestoreRequest, name: str) -> R
         click.echo(line, err=True)
     if request.dry:
         return RestoreResult(database, source.name, True, {**plan, "table": f"{schema}.{new_table}"})
-    live = Live(database, workspace.topology.databases[database], workspace)
-    node = writer(live)
+    live = LiveDatabase(database, workspace.topology.databases[database], workspace)
+    node = find_writer(live)
     arguments = {"database": database, "table": name, "at": request.at, "backup": request.backup}
-    with recorded(workspace, "restore", ["restore", "table"], arguments=arguments, plain=request.plain) as run:
-        with run.stage("restore", f"Restore {database} to {plan['to']}, to a separate instance"):
+    with record_run(workspace, "restore", ["restore", "table"], arguments=arguments, plain=request.plain) as run:
+        with run.stage("restore", f"Restore {database} to {plan['to']} in a separate instance"):
             result = restore_to_scratch(run, source, database, restore_point)
         with run.stage("table", f"Copy {name} to {schema}.{new_table} on {node}"):
             servers = Servers(source, live.host(node), live.database.engine, result["socket"])
@@ -99,7 +99,7 @@ class Servers:
 
 
 def split_name(name: str, schemas: Iterable[str]) -> tuple[str, str]:
-    """Split "SCHEMA.TABLE" into its two parts. Raises ClusterError (exit 2) if one is missing.
+    """Split "SCHEMA.TABLE" into its two parts. Raises ClusterError (exit 2) if a part is missing.
 
     `schemas` are the known schema names. They are needed because a schema name may contain dots.
     """
@@ -112,13 +112,13 @@ def split_name(name: str, schemas: Iterable[str]) -> tuple[str, str]:
 
 
 def new_table_name(table: str, purpose: str, now: datetime) -> str:
-    """Return the name of the new table, within the maximum length."""
-    end = f"_{purpose}_{now:%Y%m%d%H%M%S}"
-    return table[: MAX_NAME_LENGTH - len(end)] + end
+    """Return the name of the new table. The original name is shortened if the result would be too long."""
+    suffix = f"_{purpose}_{now:%Y%m%d%H%M%S}"
+    return table[: MAX_NAME_LENGTH - len(suffix)] + suffix
 
 
 def copy_table(servers: Servers, name: tuple[str, str], new_table: str) -> int:
-    """Copy the table under a temporary name, compare the checksums, and rename it. Return the number of rows.
+    """Copy the table under a temporary name, compare the checksums, and rename the copy. Return the row count.
 
     Foreign keys and triggers are left out, because the existing table already uses their names.
     """
@@ -127,42 +127,49 @@ def copy_table(servers: Servers, name: tuple[str, str], new_table: str) -> int:
         sql_client(source, f"{servers.client} --socket={servers.socket}"),
         sql_client(target, servers.client),
     )
-    if on_source(TABLE_TYPE.format(text(schema), text(table))) != ["BASE TABLE"]:
+    if on_source(TABLE_TYPE_QUERY.format(quote_literal(schema), quote_literal(table))) != ["BASE TABLE"]:
         raise ClusterError(
             f"there was no table {schema}.{table} at that time", where=source.name, hint="choose another time"
         )
-    if not on_target(f"SELECT 1 FROM information_schema.schemata WHERE schema_name = {text(schema)}"):
+    if not on_target(f"SELECT 1 FROM information_schema.schemata WHERE schema_name = {quote_literal(schema)}"):
         raise ClusterError(
-            f"schema {schema} no longer exists", where=target.name, hint="create it, or restore the whole database"
+            f"schema {schema} no longer exists",
+            where=target.name,
+            hint="create the schema, or restore the whole database",
         )
-    draft = new_table.replace("_restored_", "_restoring_")[-MAX_NAME_LENGTH:]
-    for key in on_source(FOREIGN_KEYS.format(text(schema), text(table))):
-        on_source(f"ALTER TABLE {quoted(schema)}.{quoted(table)} DROP FOREIGN KEY {quoted(key)}")
-    on_source(f"RENAME TABLE {quoted(schema)}.{quoted(table)} TO {quoted(schema)}.{quoted(draft)}")
-    stream(servers, schema, draft)
+    temporary = "_restoring_".join(new_table.rsplit("_restored_", 1))[-MAX_NAME_LENGTH:]
+    quoted_table = f"{quote_identifier(schema)}.{quote_identifier(table)}"
+    quoted_temporary = f"{quote_identifier(schema)}.{quote_identifier(temporary)}"
+    quoted_new_table = f"{quote_identifier(schema)}.{quote_identifier(new_table)}"
+    for key in on_source(FOREIGN_KEYS_QUERY.format(quote_literal(schema), quote_literal(table))):
+        on_source(f"ALTER TABLE {quoted_table} DROP FOREIGN KEY {quote_identifier(key)}")
+    on_source(f"RENAME TABLE {quoted_table} TO {quoted_temporary}")
+    stream_table(servers, schema, temporary)
     checksums = [
-        ask(f"CHECKSUM TABLE {quoted(schema)}.{quoted(draft)} EXTENDED")[0].split("\t")[1]
-        for ask in (on_source, on_target)
+        query(f"CHECKSUM TABLE {quoted_temporary} EXTENDED")[0].split("\t")[1] for query in (on_source, on_target)
     ]
     if checksums[0] != checksums[1]:
         raise ClusterError(
-            f"the copy {schema}.{draft} differs from the backup",
+            f"the copy {schema}.{temporary} differs from the backup",
             why=f"its checksum is {checksums[1]}, not {checksums[0]}",
-            hint=f"drop the table {schema}.{draft}, then run the same command again",
+            hint=f"drop the table {schema}.{temporary}, then run the same command again",
         )
-    on_target(f"RENAME TABLE {quoted(schema)}.{quoted(draft)} TO {quoted(schema)}.{quoted(new_table)}")
-    return int(on_target(f"SELECT COUNT(*) FROM {quoted(schema)}.{quoted(new_table)}")[0])
+    on_target(f"RENAME TABLE {quoted_temporary} TO {quoted_new_table}")
+    return int(on_target(f"SELECT COUNT(*) FROM {quoted_new_table}")[0])
 
 
-def stream(servers: Servers, schema: str, table: str) -> None:
+def stream_table(servers: Servers, schema: str, table: str) -> None:
     """Copy the definition and rows of a table from server to server, through this machine."""
-    command = DUMP.format(
-        program=DUMPS[servers.engine], socket=servers.socket, schema=ssh.quoted(schema), table=ssh.quoted(table)
+    command = DUMP_COMMAND.format(
+        program=DUMP_PROGRAMS[servers.engine],
+        socket=servers.socket,
+        schema=ssh.shell_quote(schema),
+        table=ssh.shell_quote(table),
     )
-    sender = pipe(servers.source, command, stdin=DEVNULL)
-    receiver = pipe(
+    sender = start_piped(servers.source, command, stdin=DEVNULL)
+    receiver = start_piped(
         servers.target,
-        f"{servers.client} --binary-mode --default-character-set=utf8mb4 {ssh.quoted(schema)}",
+        f"{servers.client} --binary-mode --default-character-set=utf8mb4 {ssh.shell_quote(schema)}",
         sender.stdout,
     )
     assert sender.stdout is not None
@@ -171,23 +178,26 @@ def stream(servers: Servers, schema: str, table: str) -> None:
     assert sender.stderr is not None
     sender_error = sender.stderr.read().decode(errors="replace").strip()
     if sender.wait() != 0 or receiver.returncode != 0:
-        why = (receiver_error.decode(errors="replace").strip() or sender_error).split("\n")[-1]
+        reason = (receiver_error.decode(errors="replace").strip() or sender_error).split("\n")[-1]
         hint = f"drop the incomplete table {schema}.{table}, then run the same command again"
         raise ClusterError(
-            f"{schema}.{table} was not copied completely", where=servers.target.name, why=why, hint=hint
+            f"{schema}.{table} was not copied completely", where=servers.target.name, why=reason, hint=hint
         )
 
 
 def sql_client(host: Host, client: str) -> Query:
-    """Return a function that runs SQL on a server and returns the lines. It raises ClusterError on errors."""
+    """Return a function that runs SQL on a server and returns the output lines.
 
-    def ask(sql: str) -> list[str]:
-        answer = ssh.run(host, client, stdin=sql, timeout=QUERY_SECONDS)
-        if answer.rc != 0:
+    That function raises ClusterError if the statement fails.
+    """
+
+    def query(sql: str) -> list[str]:
+        reply = ssh.run(host, client, stdin=sql, timeout=QUERY_SECONDS)
+        if reply.rc != 0:
             raise ClusterError(
-                f"the statement failed on {host.name}", why=answer.err.strip().split("\n")[-1],
-                code=answer.exit_code,
+                f"the statement failed on {host.name}", why=reply.err.strip().split("\n")[-1],
+                code=reply.exit_code,
             )  # fmt: skip
-        return answer.out.splitlines()
+        return reply.out.splitlines()
 
-    return ask
+    return query

@@ -1,8 +1,8 @@
 """`cluster up --restore-from`: rebuild a cluster from a copy of a backup repository and the recovery sheet.
 
-Whatever already exists is left unchanged: a directory with the topology, a repository on its node, a database with
-tables, and files on nodes. So the same command continues after an interruption, and also works if only the control
-machine was lost.
+The command does not change what already exists: a directory with the topology, a repository on its backup node, a
+database with tables, and files on nodes. So you can run it again after an interruption, and it also works if only
+the control machine was lost.
 """
 
 import subprocess
@@ -19,48 +19,52 @@ from cluster_cli.base.files import replace as write
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import backup_repository
 from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.exchange import data_states, find_note, pipe
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.exchange import data_states, find_note, start_piped
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import filesets, in_place, s3
 from cluster_cli.operations.backups.bundle import KNOWN_HOSTS, restore_bundle
 from cluster_cli.operations.backups.nodes import backup_nodes, list_backups
-from cluster_cli.operations.backups.recovery_sheet import UNKNOWN, Keys
+from cluster_cli.operations.backups.recovery_sheet import UNKNOWN_NODE, Keys
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult, node_request, plan_on_node
 from cluster_cli.operations.backups.store import (
-    PARTS,
+    REPOSITORY_PARTS,
     Source,
     Store,
     fetch_source,
-    location,
-    read,
-    restic,
+    open_repository,
+    repository_location,
     restic_error,
+    run_restic,
 )
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.services.database import restore_note as notes
-from cluster_cli.topology.database_copies import backed_up, backup_nodes_of, databases_backed_up_by
+from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of, databases_backed_up_by
 from cluster_node.mysql import positions
 from cluster_node.mysql.gtid_sets import GtidSet
 
-STAGE, TITLE = "store", "Copy the repository to its node"
-COPIES = ("full", "incremental")
+STAGE, TITLE = "store", "Copy the repository to its backup node"
+DATA_BACKUP_KINDS = ("full", "incremental")
 # A marker file in this directory pauses the backups of a database or file set until it has been restored. See
 # cluster_node/backup/moved_repository.py.
-WAITING = "/var/lib/cluster-backup/waiting"
-TABLES = """SELECT COUNT(*) FROM information_schema.tables
+WAITING_DIR = "/var/lib/cluster-backup/waiting"
+COUNT_TABLES = """SELECT COUNT(*) FROM information_schema.tables
 WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys');"""
-POSITION = {"mariadb": "SELECT @@gtid_binlog_pos;", "mysql": "SELECT REPLACE(@@GLOBAL.gtid_executed, '\\n', '');"}
-INSPECT = (
+POSITION_QUERIES = {
+    "mariadb": "SELECT @@gtid_binlog_pos;",
+    "mysql": "SELECT REPLACE(@@GLOBAL.gtid_executed, '\\n', '');",
+}
+INSPECT_SCRIPT = (
     "test -e {0}/config && echo there; test -e {0}/.coming/whole && echo whole; ls -A {0} 2>/dev/null | head -3"
 )
-RECEIVE = """set -e; mkdir -p -m 700 {0}; rm -rf {0}/.coming; mkdir -m 700 {0}/.coming
+RECEIVE_SCRIPT = """set -e; mkdir -p -m 700 {0}; rm -rf {0}/.coming; mkdir -m 700 {0}/.coming
 tar --extract --no-same-owner --directory={0}/.coming && touch {0}/.coming/whole"""
-# `config` is moved last: without it, the repository does not exist yet.
-INSTALL = """set -e; install -d -m 700 {1}; for name in {2}; do touch {1}/$name; done; mkdir -p -m 700 {0}/locks
+# `config` is moved last, because the directory counts as a repository as soon as that file exists.
+INSTALL_SCRIPT = """\
+set -e; install -d -m 700 {1}; for name in {2}; do touch {1}/$name; done; mkdir -p -m 700 {0}/locks
 for part in snapshots keys index data config; do [ -e {0}/$part ] || mv {0}/.coming/$part {0}/; done
 rm -rf {0}/.coming; sync"""
 # This script is for a repository in a bucket, which need not be copied. A node that already knows the repository's
@@ -70,7 +74,7 @@ install -d -m 700 {0}; for name in {1}; do touch {0}/$name; done; sync"""
 
 
 @dataclass(frozen=True)
-class Rebuilt:
+class RebuiltCluster:
     """A cluster whose topology and secrets have been restored.
 
     Attributes:
@@ -81,25 +85,27 @@ class Rebuilt:
     store: Store
 
 
-def restore_description(target: Path, store: str, keys: Keys, access: s3.Credentials | None = None) -> Rebuilt:
-    """Restore the topology, secrets and certificate authorities to a directory, unless it already has them.
+def restore_own_files(
+    target: Path, store: str, keys: Keys, credentials: s3.Credentials | None = None
+) -> RebuiltCluster:
+    """Restore the topology, secrets and certificate authorities to a directory, unless they are already there.
 
     Raises ClusterError (exit 2) if the directory belongs to another cluster.
 
     Args:
-        target: The directory.
+        target: The directory to restore to.
         store: The location of the backup repository, in a format that `store.fetch_source` accepts.
         keys: The repository keys from the recovery sheet.
-        access: The credentials for a repository in a bucket.
+        credentials: The credentials for a repository in a bucket.
     """
     copy_folder = target.absolute().parent / f".{target.name}.store"
-    repository = read(fetch_source(store, copy_folder, access), keys)
+    repository = open_repository(fetch_source(store, copy_folder, credentials), keys)
     if target.is_dir() and (target / repository.bundle.topology).is_file():
         workspace = Workspace.open(target / repository.bundle.topology)
     else:
         workspace = Workspace.open(restore_bundle(repository.bundle, target))
     install_host_keys(workspace, target / KNOWN_HOSTS)
-    return Rebuilt(workspace, replace(repository, node=repository_owner(workspace, repository.node, keys)))
+    return RebuiltCluster(workspace, replace(repository, node=repository_owner(workspace, repository.node, keys)))
 
 
 def install_host_keys(workspace: Workspace, restored: Path) -> None:
@@ -122,14 +128,14 @@ def repository_owner(workspace: Workspace, node: str, keys: Keys) -> str:
     raise ClusterError(
         "the repository does not belong to a backup node of this cluster",
         where=str(workspace.paths.topology),
-        why="" if node == UNKNOWN else f"according to the sheet, it belongs to {node}",
+        why="" if node == UNKNOWN_NODE else f"according to the recovery sheet, it belongs to {node}",
         hint="choose a new directory",
         code=Exit.USAGE,
     )
 
 
-def install_repository(rebuilt: Rebuilt, run: Run, reachable: Sequence[str]) -> None:
-    """Copy the repository to its backup node, unless the node already has one.
+def install_repository(rebuilt: RebuiltCluster, run: Run, reachable: Sequence[str]) -> None:
+    """Copy the repository to its backup node, unless the node already has a repository.
 
     The backups of each database are then paused until the database has been restored. The repository becomes valid
     only when the copy is complete. Raises ClusterError if the copy fails, or if the target directory contains
@@ -139,8 +145,8 @@ def install_repository(rebuilt: Rebuilt, run: Run, reachable: Sequence[str]) -> 
     if node not in reachable:
         raise ClusterError(
             f"{node} is unreachable",
-            why="the repository must be copied there",
-            hint="start it, then run the same command again",
+            why="the repository must be copied to this node",
+            hint="start the node, then run the same command again",
             code=Exit.UNREACHABLE,
         )
     host = rebuilt.workspace.inventory.host(node)
@@ -149,51 +155,51 @@ def install_repository(rebuilt: Rebuilt, run: Run, reachable: Sequence[str]) -> 
         if host.vars.get("backup_s3"):
             find_in_bucket(rebuilt, run, host, target)
             return
-        reply = ssh.run(host, INSPECT.format(target)).out.split()
-        if reply[:1] == ["there"]:
+        findings = ssh.run(host, INSPECT_SCRIPT.format(target)).out.split()
+        if findings[:1] == ["there"]:
             run.emit(Step(STAGE, f"{target} already contains a repository", node, keep=True))
             return
-        if "whole" not in reply:
-            if set(reply) - {".coming", "lost+found"}:
+        if "whole" not in findings:
+            if set(findings) - {".coming", "lost+found"}:
                 raise ClusterError(
                     f"{target} contains other files",
                     where=node,
                     hint="move them away, and run the same command again",
                 )
-            copy_repository(rebuilt.store.source, host, RECEIVE.format(target))
-        answer = ssh.run(host, INSTALL.format(target, WAITING, names_to_restore(rebuilt)), timeout=600)
-        if answer.rc != 0:
-            raise copy_failed(host, answer.err)
+            copy_repository(rebuilt.store.source, host, RECEIVE_SCRIPT.format(target))
+        result = ssh.run(host, INSTALL_SCRIPT.format(target, WAITING_DIR, names_to_restore(rebuilt)), timeout=600)
+        if result.rc != 0:
+            raise copy_error(host, result.err)
         run.emit(Step(STAGE, f"the repository is in {target}", node, keep=True))
 
 
-def find_in_bucket(rebuilt: Rebuilt, run: Run, host: Host, target: str) -> None:
+def find_in_bucket(rebuilt: RebuiltCluster, run: Run, host: Host, target: str) -> None:
     """Check that the repository is in the node's bucket. On a new node, pause backups until the data is restored.
 
     Raises ClusterError if the repository is missing, because this command never writes to a bucket.
     """
     secrets = Secrets.open(rebuilt.workspace.paths.secrets, rebuilt.workspace.paths.name)
     key = secrets.entry(backup_repository(host.name)).value
-    done = restic(s3.bucket_credentials(rebuilt.workspace)[host.name], key, "cat", "config")
-    if done.returncode != 0:
+    process = run_restic(s3.bucket_credentials(rebuilt.workspace)[host.name], key, "cat", "config")
+    if process.returncode != 0:
         raise ClusterError(
             f"no repository of {host.name} can be read in {target}",
             where=str(rebuilt.workspace.paths.topology),
-            why=restic_error(done),
-            hint=f"copy {location(rebuilt.store.source)} there first, for example with rclone, or change "
-            "`store` in the topology; then run the same command again",
+            why=restic_error(process),
+            hint=f"copy {repository_location(rebuilt.store.source)} there first, for example with rclone, "
+            "or change `store` in the topology; then run the same command again",
         )
-    answer = ssh.run(host, MARK_WAITING.format(WAITING, names_to_restore(rebuilt)))
-    if answer.rc != 0:
-        raise copy_failed(host, answer.err)
-    already_used = answer.out.split() == ["known"]
+    result = ssh.run(host, MARK_WAITING.format(WAITING_DIR, names_to_restore(rebuilt)))
+    if result.rc != 0:
+        raise copy_error(host, result.err)
+    already_used = result.out.split() == ["known"]
     run.emit(
         Step(STAGE, f"the repository is in {target}{' already' if already_used else ''}", host.name, keep=True)
     )
 
 
-def names_to_restore(rebuilt: Rebuilt) -> str:
-    """Return the names of databases and files that wait to be restored from the repository."""
+def names_to_restore(rebuilt: RebuiltCluster) -> str:
+    """Return the names of the databases and file sets to restore from the repository, separated by spaces."""
     return " ".join([*repository_databases(rebuilt), *file_sets(rebuilt.workspace.topology)])
 
 
@@ -203,71 +209,72 @@ def copy_repository(source: Source, host: Host, command: str) -> None:
         raise ClusterError(
             f"the repository is in a bucket, but {host.name} needs it in {host.vars['backup_store']}",
             where=source.repository,
-            hint="copy the bucket to a directory first, for example with rclone, and name that; or set this "
-            "`store` for the node in the topology, and run the same command again",
+            hint="copy the bucket to a directory, for example with rclone, and pass that directory to "
+            "--restore-from; or set the node's `store` in the topology to the bucket, "
+            "and run the same command again",
         )
     sender = subprocess.Popen(
-        ["tar", "--create", "--file=-", "--directory", str(source), *PARTS], stdout=subprocess.PIPE
+        ["tar", "--create", "--file=-", "--directory", str(source), *REPOSITORY_PARTS], stdout=subprocess.PIPE
     )
-    receiver = pipe(host, command, stdin=sender.stdout)
+    receiver = start_piped(host, command, stdin=sender.stdout)
     assert sender.stdout
     sender.stdout.close()
-    _, reply = receiver.communicate()
+    _, stderr = receiver.communicate()
     if sender.wait() != 0 or receiver.returncode != 0:
-        raise copy_failed(host, reply.decode(errors="replace"))
+        raise copy_error(host, stderr.decode(errors="replace"))
 
 
-def copy_failed(host: Host, reply: str) -> ClusterError:
+def copy_error(host: Host, stderr: str) -> ClusterError:
     """Return the error for an incomplete copy of the repository."""
-    why = reply.strip().split("\n")[-1]
+    reason = stderr.strip().split("\n")[-1]
     return ClusterError(
-        "the repository was not copied", where=host.name, why=why, hint="run the same command again"
+        "the repository was not copied", where=host.name, why=reason, hint="run the same command again"
     )
 
 
-def finish_restores(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
+def finish_restores(rebuilt: RebuiltCluster, plain: bool) -> Mapping[str, str]:
     """Finish interrupted restores of whole databases.
 
-    While a restore is unfinished, the database's servers do not start, not even with `up`.
+    While a restore is unfinished, the database's servers do not start, not even with `cluster up`.
     """
     return {
         name: restore_database(rebuilt, name, (), plain)
-        for name in backed_up(rebuilt.workspace.topology)
+        for name in backed_up_databases(rebuilt.workspace.topology)
         if has_unfinished_restore(rebuilt.workspace, name)
     }
 
 
-def repository_databases(rebuilt: Rebuilt) -> tuple[str, ...]:
+def repository_databases(rebuilt: RebuiltCluster) -> tuple[str, ...]:
     """Return the databases that are backed up in this repository."""
     return tuple(databases_backed_up_by(rebuilt.workspace.topology, rebuilt.store.node))
 
 
 def has_unfinished_restore(workspace: Workspace, name: str) -> bool:
-    """Return whether a database has an unfinished restore; False if its nodes do not answer yet."""
+    """Return whether a database has an unfinished restore. Return False if its nodes do not respond yet."""
     try:
-        note = find_note(data_states(Live(name, workspace.topology.databases[name], workspace)))
+        note = find_note(data_states(LiveDatabase(name, workspace.topology.databases[name], workspace)))
     except ClusterError:
         return False
-    return note is not None and note.phase not in notes.ENDED
+    return note is not None and note.phase not in notes.FINISHED_PHASES
 
 
-def restore(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
-    """Restore missing databases and file sets. Return for each of them a text that says what was done.
+def restore(rebuilt: RebuiltCluster, plain: bool) -> Mapping[str, str]:
+    """Restore missing databases and file sets. Return a description of each outcome, by name.
 
-    A failure does not stop the other restores. The first ClusterError is raised at the end, after the results were
-    printed.
+    A failure does not stop the other restores. If any restore failed, the results are printed at the end, and
+    then the first ClusterError is raised.
     """
     workspace, source = rebuilt.workspace, rebuilt.store.node
     reply = list_backups((workspace.inventory.host(source),))[source]
-    if why := reply.get("why"):
+    if reason := reply.get("why"):
         raise ClusterError(
-            f"{source} cannot list its backups", why=why, hint="fix it, and run the same command again"
+            f"{source} cannot list its backups", why=reason, hint="fix the cause, then run the same command again"
         )
     results: dict[str, str] = {}
     errors: list[ClusterError] = []
-    for name in (*backed_up(workspace.topology), *file_sets(workspace.topology)):
+    for name in (*backed_up_databases(workspace.topology), *file_sets(workspace.topology)):
         try:
-            results[name] = restore_any(rebuilt, name, reply["backups"], plain)
+            results[name] = restore_by_name(rebuilt, name, reply["backups"], plain)
         except ClusterError as error:
             errors.append(error)
             results[name] = f"was not restored: {error.what}"
@@ -277,12 +284,12 @@ def restore(rebuilt: Rebuilt, plain: bool) -> Mapping[str, str]:
     return results
 
 
-def restore_any(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
-    """Restore a database or a file set."""
+def restore_by_name(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
+    """Restore a database or a file set, and return a description of the outcome."""
     topology = rebuilt.workspace.topology
     if name in file_sets(topology):
         return restore_file_set(rebuilt, name, rows, plain)
-    if (active := active_site(Live(name, topology.databases[name], rebuilt.workspace)).name) != name:
+    if (active := active_site(LiveDatabase(name, topology.databases[name], rebuilt.workspace)).name) != name:
         resume_backups(rebuilt, name)
         return f"gets its data from {active}"
     if name in repository_databases(rebuilt):
@@ -290,13 +297,13 @@ def restore_any(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], 
     return f"is not in this repository; it is backed up on {', '.join(backup_nodes_of(topology, name))}"
 
 
-def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
+def restore_database(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
     """Restore a database to the latest position in the repository, preferably from a tested backup."""
     workspace, source = rebuilt.workspace, rebuilt.store.node
-    live = Live(name, workspace.topology.databases[name], workspace)
+    live = LiveDatabase(name, workspace.topology.databases[name], workspace)
     note = find_note(data_states(live))
-    unfinished = note is not None and note.phase not in notes.ENDED
-    tables = 0 if unfinished else int(live.ask(in_place.seed_of(live), TABLES)[0][0])
+    unfinished = note is not None and note.phase not in notes.FINISHED_PHASES
+    tables = 0 if unfinished else int(live.query(in_place.choose_seed_node(live), COUNT_TABLES)[0][0])
     if tables and note is None:
         refuse_other_data(live, rows, source)
     if tables or (note and not unfinished):
@@ -307,81 +314,86 @@ def restore_database(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, An
         resume_backups(rebuilt, name)
         return "was never backed up, and is empty"
     assert request
-    done: RestoreResult = in_place.replace_data(workspace, request, yes=True)
-    return f"was restored to {done.result['to']}"
+    outcome: RestoreResult = in_place.replace_data(workspace, request, yes=True)
+    return f"was restored to {outcome.result['to']}"
 
 
-def refuse_other_data(live: Live, rows: Sequence[Mapping[str, Any]], backup_node: str) -> None:
+def refuse_other_data(live: LiveDatabase, rows: Sequence[Mapping[str, Any]], backup_node: str) -> None:
     """Raise ClusterError if a database with tables lacks transactions that its backups have.
 
-    An application can create its tables in the new, empty database before the restore begins.
+    This happens if an application creates its tables in the new, empty database before the restore begins.
     """
-    for _, goal in restore_points(rows, live.name)[:1]:
-        question = POSITION[live.database.engine]
-        reached = "".join(row[0] for row in live.ask(in_place.seed_of(live), question))
-        if not positions.reaches(reached, goal):
+    for _, backup_position in restore_points(rows, live.name)[:1]:
+        query = POSITION_QUERIES[live.database.engine]
+        position = "".join(row[0] for row in live.query(in_place.choose_seed_node(live), query))
+        if not positions.reaches(position, backup_position):
             raise ClusterError(
-                "it already has tables, but not the data of its backups",
+                "the database already has tables, but not the data of its backups",
                 where=f"database {live.name}",
-                why=f"it is at position {reached or 'none'}, and the backups reach {goal}; "
+                why=f"it is at position {position or 'none'}, and the backups reach {backup_position}; "
                 "an application may have created the tables",
                 hint=f"to restore it and set these tables aside: cluster restore {live.name} --to cluster; "
-                f"to keep them and resume its backups: cluster exec -n {backup_node} -- rm {WAITING}/{live.name}",
+                "to keep them and resume its backups: "
+                f"cluster exec -n {backup_node} -- rm {WAITING_DIR}/{live.name}",
             )
 
 
 def best_request(
-    rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool
+    rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool
 ) -> RestoreRequest | None:
     """Return the request for the best restore point that the backup node can reach.
 
-    Returns None if there is no backup. Raises ClusterError if there are backups, but no point can be reached.
+    Returns None if there is no backup. Raises ClusterError if backups exist, but no restore point is reachable.
     """
     refuse_unclear_history(rows, name, rebuilt.store.node)
     source = rebuilt.workspace.inventory.host(rebuilt.store.node)
-    refused: ClusterError | None = None
-    for copy, position in restore_points(rows, name):
-        request = RestoreRequest(name, position, copy, source.name, plain=plain)
+    first_error: ClusterError | None = None
+    for backup_id, position in restore_points(rows, name):
+        request = RestoreRequest(name, position, backup_id, source.name, plain=plain)
         try:
             plan_on_node(source, name, node_request(request))
         except ClusterError as error:
-            refused = refused or error
+            first_error = first_error or error
         else:
             return request
-    if refused:
-        raise refused
+    if first_error:
+        raise first_error
     return None
 
 
 def refuse_unclear_history(rows: Sequence[Mapping[str, Any]], name: str, backup_node: str) -> None:
-    """Raise ClusterError if the wanted data may be in the backups from before the database's last restore.
+    """Raise ClusterError if the right data might be in the backups from before the database's last restore.
 
-    That is the case if there is no newer copy, or if the newer ones are of a new database that began empty.
+    That is the case if no full or incremental backup was made after that restore. It is also the case if the newer
+    backups belong to a new database that began empty.
     """
     backups = [row for row in rows if row["database"] == name]
-    mark = next((row for row in reversed(backups) if row["kind"] == "restored"), None)
-    earlier = [row for row in backups if mark and row["kind"] in COPIES and row["history"] != mark["id"]]
-    if not mark or not earlier:
+    marker = next((row for row in reversed(backups) if row["kind"] == "restored"), None)
+    earlier = [
+        row for row in backups if marker and row["kind"] in DATA_BACKUP_KINDS and row["history"] != marker["id"]
+    ]
+    if not marker or not earlier:
         return
     if not restore_points(rows, name):
-        why = f"no copy was made after {mark['id']} ({mark['position']})"
-    elif mark.get("replaced"):
-        why = f"it was replaced by a new, empty database ({mark['id']}), and both have backups"
+        reason = f"no full or incremental backup was made after {marker['id']} ({marker['position']})"
+    elif marker.get("replaced"):
+        reason = f"the database was replaced by a new, empty one ({marker['id']}), and both have backups"
     else:
         return
     raise ClusterError(
         "it is unclear which backup to restore",
         where=f"database {name} on {backup_node}",
-        why=why,
-        hint=f"choose a point from `cluster backups {name}`, then: cluster restore {name} --to cluster --at POINT",
+        why=reason,
+        hint=f"choose a restore point from `cluster backups {name}`, "
+        f"then run: cluster restore {name} --to cluster --at POINT",
     )
 
 
 def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[str, str]]:
     """Return the possible restore points of a database as pairs (backup id, GTID position), the best first.
 
-    Only backups since the database's last restore count. The latest position is best. For equal positions, a
-    backup that passed a restore test is better, then a newer one.
+    Only backups since the database's last restore count. The latest position is best. If positions are equal,
+    a backup that passed a restore test is preferred. Among the rest, the newer backup is preferred.
     """
     backups = [row for row in rows if row["database"] == name]
     history = next((row["id"] for row in reversed(backups) if row["kind"] == "restored"), "")
@@ -390,7 +402,7 @@ def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[s
     points = [
         (max([row["position"], *logs[-1:]], key=transaction_count), row)
         for row in current
-        if row["kind"] in COPIES
+        if row["kind"] in DATA_BACKUP_KINDS
     ]
     points.sort(key=lambda point: (transaction_count(point[0]), point[1]["proven"], point[1]["at"]), reverse=True)
     return [(row["id"], position) for position, row in points]
@@ -405,7 +417,7 @@ def transaction_count(position: str) -> int:
     return len(GtidSet.parse(position)) if ":" in position else int(position.rsplit("-", 1)[-1] or 0)
 
 
-def restore_file_set(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
+def restore_file_set(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
     """Restore the files of a file set that are missing on the nodes."""
     if not any(row["kind"] == "files" and row["files"] == name for row in rows):
         resume_backups(rebuilt, name)
@@ -416,18 +428,18 @@ def restore_file_set(rebuilt: Rebuilt, name: str, rows: Sequence[Mapping[str, An
     return f"were restored where they were missing; existing files were not changed, see: cluster backups {name}"
 
 
-def resume_backups(rebuilt: Rebuilt, name: str) -> None:
+def resume_backups(rebuilt: RebuiltCluster, name: str) -> None:
     """Resume the backups of a database or file set."""
     host = rebuilt.workspace.inventory.host(rebuilt.store.node)
-    answer = ssh.run(host, f"rm -f {WAITING}/{name}")
-    if answer.rc != 0:
+    result = ssh.run(host, f"rm -f {WAITING_DIR}/{name}")
+    if result.rc != 0:
         hint = "run the same command again"
         raise ClusterError(
-            f"backups of {name} could not be resumed", where=host.name, why=answer.err.strip(), hint=hint
+            f"backups of {name} could not be resumed", where=host.name, why=result.err.strip(), hint=hint
         )
 
 
 def print_results(results: Mapping[str, str]) -> None:
-    """Print what was done, one line each."""
-    for name, words in results.items():
-        click.echo(f"{name} {words}", err=True)
+    """Print one line with the outcome for each database or file set."""
+    for name, description in results.items():
+        click.echo(f"{name} {description}", err=True)

@@ -1,4 +1,7 @@
-"""The recovery sheet: everything needed to restore the data without this machine, and even without this tool."""
+"""Write, parse and check the recovery sheet.
+
+The sheet has everything that is needed to restore the data without this machine, and even without this tool.
+"""
 
 import hashlib
 import os
@@ -8,35 +11,40 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.files import draft
+from cluster_cli.base.files import write_temporary
 from cluster_cli.contract.secret_names import backup_repository
 from cluster_cli.operations.backups.nodes import backup_nodes
-from cluster_cli.operations.backups.own_files import copy_hosts, fetch, recovery_key
+from cluster_cli.operations.backups.own_files import copy_hosts, fetch_bundle, recovery_key
 from cluster_cli.operations.backups.s3 import Credentials, bucket_credentials
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.security.secrets.declared import value_of
+from cluster_cli.security.secrets.declared import get_or_create_secret
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.backup.own_files import FOLDER
-from cluster_cli.topology.database_copies import backed_up
+from cluster_cli.topology.database_copies import backed_up_databases
 
 SHEET = """\
 Recovery sheet of {cluster}, printed {date}.
-With this sheet and a repository, anybody can read all data and passwords: lock it away, apart from the
-repositories.
+Anybody who has this sheet and a repository can read all data and passwords. Lock the sheet away, and keep it
+separate from the repositories.
 
 {nodes}
-The cluster's own files (topology, secrets, authorities), in each repository
+Each repository also contains the cluster's own files (topology, secrets, certificate authorities):
   recovery key   {recovery}
 
-To check it:  tr -d '\\n' < FILE | sha256sum       FILE has a typed key; the output must begin with its check
-              cluster backup keys --check FILE    FILE is a saved sheet; tests its keys on the current backups
+To check a key that you typed into FILE (the output must begin with the key's check value):
 
-To continue on a new machine with cluster and an SSH key, while the nodes still run:
+  tr -d '\\n' < FILE | sha256sum
+
+To test the keys of a sheet that is saved in FILE against the current backups:
+
+  cluster backup keys --check FILE
+
+To manage nodes that still run, from a new machine that has `cluster` and an SSH key:
 
   cluster init NEWFOLDER --from USER@ADDRESS --recovery-sheet FILE
                                                                 ADDRESS is a backup node; FILE is this sheet
 
-To rebuild the cluster from a copy of a repository, on a new machine with cluster and restic:
+To rebuild the cluster from a copy of a repository, on a new machine that has `cluster` and restic:
 
   cluster up NEWFOLDER --restore-from DIRECTORY --recovery-sheet FILE
                                                                 DIRECTORY can also be sftp:USER@HOST:PATH or
@@ -46,49 +54,54 @@ To rebuild the cluster from a copy of a repository, on a new machine with cluste
 {databases}"""
 SHEET_WITHOUT_BACKUPS = """\
 Recovery sheet of {cluster}, printed {date}.
-With it and access to a node, anybody can read all passwords: lock it away.
+Anybody who has this sheet and access to a node can read all passwords. Lock the sheet away.
 
-Nodes with the cluster's own files (topology, secrets, authorities):
+Nodes with the cluster's own files (topology, secrets, certificate authorities):
 {nodes}
   recovery key   {recovery}
 
-To check it:  tr -d '\\n' < FILE | sha256sum       FILE has a typed key; the output must begin with its check
+To check a key that you typed into FILE (the output must begin with the key's check value):
 
-To continue on a new machine with cluster and an SSH key that the nodes accept:
+  tr -d '\\n' < FILE | sha256sum
+
+To manage the nodes from a new machine that has `cluster` and an SSH key that the nodes accept:
 
   cluster init NEWFOLDER --from USER@ADDRESS --recovery-sheet FILE
                                                                 FILE is this sheet; without it, type the key
 
-Without cluster, copy the last file in {folder} from a node as root, then:
+Without the `cluster` command: as root, copy the last file in {folder} from a node to COPY, then run:
 
   ansible-vault decrypt --vault-password-file FILE --output - COPY | tar -xz
-                                                                FILE has the recovery key; cluster/ has the
-                                                                topology, secrets.yml all passwords and authorities
+                                                                FILE contains the recovery key. The topology is
+                                                                extracted to cluster/, and all passwords and
+                                                                certificate authorities to secrets.yml
 """
-COMMON = """\
+RESTIC_STEPS = """\
   export RESTIC_REPOSITORY=PATH RESTIC_PASSWORD_FILE=FILE       PATH is the repository, and FILE has its key;
                                                                 over SSH: sftp:USER@HOST:PATH
-  restic snapshots --tag whole                                  lists the backups, tagged with database: and
-                                                                kind: (full, incremental or binlogs). The kind
-                                                                restored marks a restore: do not combine backups
-                                                                from before and after it
+  restic snapshots --tag whole                                  lists the backups. Their tags are database:NAME and
+                                                                kind:KIND (full, incremental or binlogs). The tag
+                                                                kind:restored marks a restore. Do not combine
+                                                                backups from before and after a restore
   restic dump --tag whole,kind:cluster latest /cluster.vault > cluster.vault
   ansible-vault decrypt --vault-password-file FILE --output - cluster.vault | tar -xz
-                                                                FILE has the recovery key; cluster/ has the
-                                                                topology, secrets.yml all passwords and authorities
+                                                                FILE contains the recovery key. The topology is
+                                                                extracted to cluster/, and all passwords and
+                                                                certificate authorities to secrets.yml
   restic dump --tag whole,files:NAME,node:NODE latest /NAME.files.tar | tar -x
                                                                 extracts the file set NAME of a node
 """
-IN_A_BUCKET = """\
-  In a bucket: RESTIC_REPOSITORY=s3:https://... and, at the start of each restic command below,
+BUCKET_STEPS = """\
+  For a repository in a bucket, set RESTIC_REPOSITORY=s3:https://... and provide the credentials:
   export AWS_SHARED_CREDENTIALS_FILE=FILE                       a file with three lines: [default]
                                                                 aws_access_key_id = ...
                                                                 aws_secret_access_key = ...
   restic -o s3.region=REGION -o s3.bucket-lookup=LOOKUP --cacert FILE
-                                                                the values and the CA certificate in FILE are
-                                                                listed with the backup node above
+                                                                start each restic command like this. REGION, LOOKUP
+                                                                and the CA certificate to save in FILE are listed
+                                                                with the backup node above
 """
-COMMANDS = {
+ENGINE_STEPS = {
     "mariadb": """\
 A machine with Debian 12, restic, mariadb-server and mariadb-backup is enough:
 
@@ -96,16 +109,16 @@ A machine with Debian 12, restic, mariadb-server and mariadb-backup is enough:
   restic dump FULL /DATABASE.full.xbstream | mbstream -x -C 0   FULL is the id of the last full backup
   mariabackup --prepare --target-dir=0
   restic dump INCREMENT /DATABASE.incremental.xbstream | mbstream -x -C 1
-  mariabackup --prepare --target-dir=0 --incremental-dir=1      repeat both for each later incremental backup,
-                                                                oldest first
-  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    for each later backup of binary logs, into a
+  mariabackup --prepare --target-dir=0 --incremental-dir=1      repeat the last two commands for each later
+                                                                incremental backup, oldest first
+  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    extract each later backup of binary logs into a
                                                                 separate folder LOGS
   restic snapshots INCREMENT --json | grep -o 'meta:[^"]*' | cut -c6- | tr _- /+ | base64 -d
                                                                 shows "position", a GTID; then start mariadbd
                                                                 with the data directory 0
   mariadb-binlog --do-domain-ids=DOMAIN --start-position=POSITION LOGS/binlog.* | mariadb --binary-mode
-                                                                for each folder LOGS, oldest first, starting at
-                                                                the position where the previous one ended;
+                                                                run this for each folder LOGS, oldest first. Start
+                                                                at the position where the previous folder ended.
                                                                 DOMAIN is the first number of POSITION
 """,
     "mysql": """\
@@ -114,43 +127,45 @@ A machine with Debian, restic and mysql-server of the same series is enough:
   mkdir 0
   restic dump FULL /DATABASE.full.tar | tar -x -C 0             FULL is the id of the last full backup;
                                                                 then run: chown -R mysql: 0
-  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    for each later backup of binary logs and the last
-                                                                earlier one, each into a separate folder LOGS
+  restic dump BINLOGS /DATABASE.binlogs.tar | tar -x -C LOGS    extract the last backup of binary logs before FULL,
+                                                                and each later one, into separate folders LOGS
   mysqld --defaults-file=$PWD/0/cluster-backup.cnf --datadir=$PWD/0 --socket=$PWD/0/sock --user=mysql
          --skip-networking --gtid-mode=ON --enforce-gtid-consistency=ON --skip-log-bin
-  mysqlbinlog --exclude-gtids=HAS LOGS/binlog.* | mysql --socket=$PWD/0/sock --binary-mode
-                                                                for each folder LOGS, oldest first; HAS is the
-                                                                result of SELECT @@gtid_executed on that server,
-                                                                without its line breaks
+  mysqlbinlog --exclude-gtids=GTIDS LOGS/binlog.* | mysql --socket=$PWD/0/sock --binary-mode
+                                                                run this for each folder LOGS, oldest first. GTIDS
+                                                                is the result of SELECT @@gtid_executed on that
+                                                                server, without line breaks
 """,
 }
-NODE = re.compile(r"Backup node (\S+) \(")
-KEY = re.compile(r"\s+(key|recovery key|access key id|secret access key)\s+(\S+)\s+check ([0-9a-f]{6})\b")
+NODE_LINE = re.compile(r"Backup node (\S+) \(")
+KEY_LINE = re.compile(r"\s+(key|recovery key|access key id|secret access key)\s+(\S+)\s+check ([0-9a-f]{6})\b")
 BUCKET_FIELD = re.compile(r"\s+(repository|region|bucket lookup)\s+(\S+)\s*$")
-CERTIFICATE = re.compile(r"\s*(-----BEGIN CERTIFICATE-----|-----END CERTIFICATE-----|[A-Za-z0-9+/=]{4,76})\s*$")
+CERTIFICATE_LINE = re.compile(
+    r"\s*(-----BEGIN CERTIFICATE-----|-----END CERTIFICATE-----|[A-Za-z0-9+/=]{4,76})\s*$"
+)
 RECOVERY_KEY = "recovery key"
 CHECK_CHARACTERS = 6
-UNKNOWN = "?"
-OWN_FILES_KEY = ""  # the dictionary key under which `Keys` has the recovery key
+UNKNOWN_NODE = "?"
+OWN_FILES_KEY = ""  # takes the place of a node name in `Keys`, for the recovery key
 Keys = Mapping[str, str]  # repository keys by backup node, and the recovery key
 
 
-def sheet(workspace: Workspace) -> str:
-    """Return the sheet with the keys. Raises ClusterError if the secrets cannot be read."""
+def sheet_text(workspace: Workspace) -> str:
+    """Return the text of the sheet, including the keys. Raises ClusterError if the secrets cannot be read."""
     if workspace.topology.backup is None:
         return sheet_without_backups(workspace)
-    keys_by_node, credentials, rows = keys(workspace), bucket_credentials(workspace), []
+    keys_by_node, credentials, rows = current_keys(workspace), bucket_credentials(workspace), []
     for host in backup_nodes(workspace):
-        where = f"Backup node {host.name} ({host.address})\n  repository     {host.vars['backup_store']}"
-        key = f"  key            {with_check(keys_by_node[host.name])}"
-        rows.append(f"{where}\n{key}\n{credential_lines(credentials.get(host.name))}")
+        header = f"Backup node {host.name} ({host.address})\n  repository     {host.vars['backup_store']}"
+        key = f"  key            {with_check_value(keys_by_node[host.name])}"
+        rows.append(f"{header}\n{key}\n{credential_lines(credentials.get(host.name))}")
     return SHEET.format(
         cluster=workspace.topology.name,
         date=datetime.now(UTC).date().isoformat(),
         nodes="\n".join(rows),
-        recovery=with_check(keys_by_node[OWN_FILES_KEY]),
-        databases=databases(
-            {name: database.engine for name, database in backed_up(workspace.topology).items()},
+        recovery=with_check_value(keys_by_node[OWN_FILES_KEY]),
+        databases=manual_restore_text(
+            {name: database.engine for name, database in backed_up_databases(workspace.topology).items()},
             buckets=bool(credentials),
         ),
     )
@@ -163,26 +178,26 @@ def sheet_without_backups(workspace: Workspace) -> str:
         cluster=workspace.topology.name,
         date=datetime.now(UTC).date().isoformat(),
         nodes="\n".join(f"  {host.name:<14} {host.vars['ansible_user']}@{host.address}" for host in hosts),
-        recovery=with_check(recovery_key(workspace)),
+        recovery=with_check_value(recovery_key(workspace)),
         folder=FOLDER,
     )
 
 
-def credential_lines(access: Credentials | None) -> str:
+def credential_lines(credentials: Credentials | None) -> str:
     """Return the credentials for a bucket as lines, or "" if the repository is in a directory."""
-    if access is None:
+    if credentials is None:
         return ""
     rows = [
-        f"access key id  {with_check(access.key_id)}",
-        f"secret access key  {with_check(access.secret)}",
-        *([f"region         {access.region}"] if access.region else []),
-        f"bucket lookup  {access.lookup}",
-        *(["authority of the store's certificate:"] if access.authority else []),
+        f"access key id  {with_check_value(credentials.key_id)}",
+        f"secret access key  {with_check_value(credentials.secret)}",
+        *([f"region         {credentials.region}"] if credentials.region else []),
+        f"bucket lookup  {credentials.lookup}",
+        *(["CA certificate of the store:"] if credentials.authority else []),
     ]
-    return "".join(f"  {row}\n" for row in rows) + access.authority
+    return "".join(f"  {row}\n" for row in rows) + credentials.authority
 
 
-def databases(engines: Mapping[str, str], *, buckets: bool = False) -> str:
+def manual_restore_text(engines: Mapping[str, str], *, buckets: bool = False) -> str:
     """Return the part of the sheet that explains how to restore the databases by hand.
 
     Args:
@@ -193,63 +208,66 @@ def databases(engines: Mapping[str, str], *, buckets: bool = False) -> str:
         engine: [name for name, other in engines.items() if other == engine] for engine in engines.values()
     }
     parts = [
-        f"Databases of {engine}: {', '.join(names)}. {COMMANDS[engine]}" for engine, names in by_engine.items()
+        f"Databases that use {engine}: {', '.join(names)}. {ENGINE_STEPS[engine]}"
+        for engine, names in by_engine.items()
     ]
-    return "Without cluster, start with:\n\n" + "\n".join([COMMON, *([IN_A_BUCKET] if buckets else []), *parts])
+    return "To restore without the `cluster` command, start with:\n\n" + "\n".join(
+        [RESTIC_STEPS, *([BUCKET_STEPS] if buckets else []), *parts]
+    )
 
 
-def keys(workspace: Workspace) -> Keys:
+def current_keys(workspace: Workspace) -> Keys:
     """Return the current repository keys and the recovery key. Missing keys are created."""
-    places, backups = workspace.paths, workspace.topology.backup
-    secrets = Secrets.open(places.secrets, places.name)
+    paths, backups = workspace.paths, workspace.topology.backup
+    secrets = Secrets.open(paths.secrets, paths.name)
     by_node = {
-        host.name: value_of(secrets, backup_repository(host.name)).value
+        host.name: get_or_create_secret(secrets, backup_repository(host.name)).value
         for host in (backup_nodes(workspace) if backups else ())
     }
     return {**by_node, OWN_FILES_KEY: recovery_key(workspace)}
 
 
-def with_check(key: str) -> str:
+def with_check_value(key: str) -> str:
     """Return a key with its check value, which reveals typing errors."""
-    return f"{key}   check {check(key)}"
+    return f"{key}   check {check_value(key)}"
 
 
-def check(key: str) -> str:
-    """Return the first digits of the key's SHA-256. They reveal almost nothing about the 256-bit key."""
+def check_value(key: str) -> str:
+    """Return the first digits of the key's SHA-256 hash. They reveal almost nothing about the 256-bit key."""
     return hashlib.sha256(key.encode()).hexdigest()[:CHECK_CHARACTERS]
 
 
 def typed_keys(key: str, recovery: str) -> Keys:
     """Return the repository key and the recovery key that the user typed. The repository's node is unknown."""
-    return {UNKNOWN: key, OWN_FILES_KEY: recovery}
+    return {UNKNOWN_NODE: key, OWN_FILES_KEY: recovery}
 
 
 def sheet_recovery_key(text: str, where: str) -> str:
     """Return the recovery key in a sheet. Raises ClusterError (exit 2) if it is missing or mistyped."""
-    if key := all_keys(text, where).get(OWN_FILES_KEY):
+    if key := parse_keys(text, where).get(OWN_FILES_KEY):
         return key
-    hint = "create a new one: cluster backup keys --print --to FILE"
+    hint = "create a new sheet: cluster backup keys --print --to FILE"
     raise ClusterError("there is no recovery key on this sheet", where=where, hint=hint, code=Exit.USAGE)
 
 
-def all_keys(text: str, where: str) -> dict[str, str]:
+def parse_keys(text: str, where: str) -> dict[str, str]:
     """Return the keys in a sheet, even if some are missing. Raises ClusterError (exit 2) if a key is mistyped."""
     return {
         OWN_FILES_KEY if name == RECOVERY_KEY else node: value
-        for node, name, value in entries(text, where)
+        for node, name, value in parse_entries(text, where)
         if name in ("key", RECOVERY_KEY)
     }
 
 
 def sheet_keys(text: str, where: str) -> Keys:
-    """Return the keys in a sheet. Raises ClusterError (exit 2) if it is incomplete, or if a key is mistyped."""
-    by_node = all_keys(text, where)
+    """Return the keys in a sheet. Raises ClusterError (exit 2) if the sheet is incomplete or a key is mistyped."""
+    by_node = parse_keys(text, where)
     if OWN_FILES_KEY not in by_node or len(by_node) == 1:
         raise ClusterError(
             "this is not a complete recovery sheet",
             where=where,
-            why="it needs the key of a repository and the recovery key, each followed by its check",
-            hint="create a new one: cluster backup keys --print --to FILE",
+            why="a sheet needs a repository key and the recovery key, each followed by its check value",
+            hint="create a new sheet: cluster backup keys --print --to FILE",
             code=Exit.USAGE,
         )
     return by_node
@@ -258,7 +276,7 @@ def sheet_keys(text: str, where: str) -> Keys:
 def sheet_credentials(text: str, where: str) -> dict[str, Credentials]:
     """Return the bucket credentials in a sheet, by backup node. Raises ClusterError if a key is mistyped."""
     by_node: dict[str, dict[str, str]] = {}
-    for node, name, value in entries(text, where):
+    for node, name, value in parse_entries(text, where):
         fields = by_node.setdefault(node, {})
         fields[name] = fields.get(name, "") + value if name == "certificate" else value
     return {
@@ -275,38 +293,38 @@ def sheet_credentials(text: str, where: str) -> dict[str, Credentials]:
     }
 
 
-def entries(text: str, where: str) -> Iterator[tuple[str, str, str]]:
-    """Yield (backup node, name, value) of each line. Raises ClusterError (exit 2) if a key is mistyped."""
-    node, inside = "", False
+def parse_entries(text: str, where: str) -> Iterator[tuple[str, str, str]]:
+    """Yield (backup node, name, value) for each entry. Raises ClusterError (exit 2) if a key is mistyped."""
+    node, in_certificate = "", False
     for number, line in enumerate(text.splitlines(), 1):
-        if header := NODE.match(line):
+        if header := NODE_LINE.match(line):
             node = header[1]
-        elif row := KEY.match(line):
-            kind, key, digits = row.groups()
-            if check(key) != digits:
+        elif match := KEY_LINE.match(line):
+            kind, key, digits = match.groups()
+            if check_value(key) != digits:
                 raise ClusterError(
-                    f"the {kind} does not match its check",
+                    f"the {kind} does not match its check value",
                     where=f"{where}:{number}",
-                    why=f"its check is {check(key)}, but the sheet has {digits}",
-                    hint="compare each character: l and 1, O and 0, _ and -",
+                    why=f"its check value is {check_value(key)}, but the sheet has {digits}",
+                    hint="compare each character; it is easy to confuse l and 1, O and 0, _ and -",
                     code=Exit.USAGE,
                 )
             yield node, kind, key
-        elif row := BUCKET_FIELD.match(line):
-            yield node, row[1], row[2]
-        elif (row := CERTIFICATE.match(line)) and (inside or "-----BEGIN" in line):
-            inside = "-----END" not in line
-            yield node, "certificate", f"{row[1]}\n"
+        elif match := BUCKET_FIELD.match(line):
+            yield node, match[1], match[2]
+        elif (match := CERTIFICATE_LINE.match(line)) and (in_certificate or "-----BEGIN" in line):
+            in_certificate = "-----END" not in line
+            yield node, "certificate", f"{match[1]}\n"
 
 
-def write(text: str, file: Path) -> None:
+def write_sheet(text: str, file: Path) -> None:
     """Write the sheet to a new private file. Raises ClusterError (exit 2) if the file exists."""
     try:
-        fresh = draft(file, text.encode())
+        temporary = write_temporary(file, text.encode())
         try:
-            os.link(fresh, file)
+            os.link(temporary, file)
         finally:
-            fresh.unlink()
+            temporary.unlink()
     except FileExistsError:
         raise ClusterError(
             "the file already exists", where=str(file), hint="choose another name", code=Exit.USAGE
@@ -320,20 +338,20 @@ def write(text: str, file: Path) -> None:
         ) from None
 
 
-def faults(workspace: Workspace, sheet: Keys, credentials: Mapping[str, Credentials]) -> Iterator[str]:
-    """Yield what is wrong with a sheet.
+def sheet_problems(workspace: Workspace, sheet: Keys, credentials: Mapping[str, Credentials]) -> Iterator[str]:
+    """Yield a message for each problem with a sheet.
 
-    Its keys are compared with the current ones, and the recovery key is tried.
-    `credentials` has the bucket credentials in the sheet, by backup node.
+    The sheet's keys are compared with the current keys, and its recovery key is tested on the backups of the
+    cluster's own files. `credentials` has the sheet's bucket credentials, by backup node.
     """
-    for node, access in bucket_credentials(workspace).items() if workspace.topology.backup else ():
+    for node, current in bucket_credentials(workspace).items() if workspace.topology.backup else ():
         if node not in credentials:
             yield f"the access key of {node}'s bucket is not on the sheet"
-        elif credentials[node].repository != access.repository:
-            yield f"the repository of {node} has moved: {access.repository}"
-        elif credentials[node] != access:
+        elif credentials[node].repository != current.repository:
+            yield f"the repository of {node} has moved to {current.repository}"
+        elif credentials[node] != current:
             yield f"the access key of {node}'s bucket, or the CA certificate of its store, has changed"
-    for node, key in keys(workspace).items():
+    for node, key in current_keys(workspace).items():
         name = f"the key of {node}'s repository" if node else "the recovery key"
         if node not in sheet:
             yield f"{name} is not on the sheet"
@@ -341,6 +359,6 @@ def faults(workspace: Workspace, sheet: Keys, credentials: Mapping[str, Credenti
             yield f"{name} has changed"
     for host in copy_hosts(workspace):
         try:
-            fetch(host, sheet[OWN_FILES_KEY])
+            fetch_bundle(host, sheet[OWN_FILES_KEY])
         except ClusterError as error:
             yield f"{host.name}: {error.what}" + (f": {error.why}" if error.why else "")

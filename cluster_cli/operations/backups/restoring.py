@@ -14,17 +14,19 @@ from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.databases.exchange import BACKUP_PROGRAM
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.backups.nodes import backup_nodes, parsed_answer, run_unit, selected_databases, ssh_run
+from cluster_cli.operations.backups.nodes import backup_nodes, parse_reply, run_unit, selected_databases, ssh_run
 from cluster_cli.operations.backups.requests import run_request
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import Run, recorded
+from cluster_cli.runs.run import Run, record_run
 
 PLAN_SECONDS = 120.0
 GTID = re.compile(r"\d+-\d+-\d+(,\d+-\d+-\d+)*")
-PART = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]*|:\d+(-\d+)?)+"
-GTID_SET = re.compile(rf"{PART}(,{PART})*", re.IGNORECASE)  # MySQL's format
+GTID_SET_PART = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]*|:\d+(-\d+)?)+"
+GTID_SET = re.compile(rf"{GTID_SET_PART}(,{GTID_SET_PART})*", re.IGNORECASE)  # MySQL's format
 NodeRequest = Mapping[str, str | bool | int]  # for its keys, see `Request` in cluster_node/backup/restore_plan.py
-SERVE = "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active cluster-backup-scratch@{0}"
+START_SCRATCH_SERVER = (
+    "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active cluster-backup-scratch@{0}"
+)
 
 
 @dataclass(frozen=True)
@@ -38,7 +40,7 @@ class RestoreRequest:
         node: The backup node to restore from.
         dry: Whether to show the plan without changing anything.
         plain: Whether to show the progress as plain lines.
-        target: Only for `--node`. The single database node to restore.
+        target: The single database node to restore. It is only set with `--node`.
     """
 
     database: str | None
@@ -77,7 +79,7 @@ def node_request(request: RestoreRequest) -> dict[str, str]:
 
 
 def parse_time(text: str) -> datetime:
-    """Return a time in UTC. Raises ClusterError (exit 2) if it is invalid."""
+    """Parse a time, and return it in UTC. Raises ClusterError (exit 2) if the text is not a valid time."""
     try:
         return datetime.fromisoformat(text).astimezone(UTC)
     except ValueError as error:
@@ -89,9 +91,10 @@ def parse_time(text: str) -> datetime:
 
 
 def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
-    """Restore a database to a separate instance on a backup node, and start a server on it.
+    """Restore a database to a separate instance on a backup node, and start a server on the restored data.
 
-    Raises ClusterError: exit 2 for invalid names, 1 if the point in time cannot be reached.
+    Raises ClusterError with exit code 2 if a name is invalid, and with exit code 1 if the point in time cannot be
+    reached.
     """
     host, database = (
         source_node(workspace, request),
@@ -105,8 +108,8 @@ def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
         return RestoreResult(database, host.name, True, plan)
     arguments = {"database": database, "at": request.at, "backup": request.backup, "node": host.name}
     with (
-        recorded(workspace, "restore", ["restore"], arguments=arguments, plain=request.plain) as run,
-        run.stage("restore", f"Restore {database} to {plan['to']}, to a separate instance"),
+        record_run(workspace, "restore", ["restore"], arguments=arguments, plain=request.plain) as run,
+        run.stage("restore", f"Restore {database} to {plan['to']} in a separate instance"),
     ):
         result = restore_to_scratch(run, host, database, restore_point)
     return RestoreResult(database, host.name, False, result)
@@ -115,49 +118,51 @@ def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
 def restore_to_scratch(
     run: Run, host: Host, database: str, restore_point: NodeRequest, *, serve: bool = True, stage: str = "restore"
 ) -> dict[str, Any]:
-    """Restore a database to a scratch directory on a backup node, and return the node's answer.
+    """Restore a database to a scratch directory on a backup node, and return the node's reply.
 
     With `serve`, a database server is started on the restored data. Progress is reported as steps of `stage`.
     """
 
-    def tell(node: str, text: str) -> None:
+    def notify(node: str, text: str) -> None:
         run.emit(Step(stage, text, node))
 
     ssh_run(host, f"systemctl stop cluster-backup-scratch@{database}")
-    row = run_request(host, "restore", database, restore_point, tell)
-    if not row["ok"]:
-        raise restore_failed(host, database, row["why"])
-    if serve and (state := ssh_run(host, SERVE.format(database)).strip()) != "active":
-        raise restore_failed(host, database, f"the server for the restored data is {state}")
-    result: dict[str, Any] = row["result"]
+    outcome = run_request(host, "restore", database, restore_point, notify)
+    if not outcome["ok"]:
+        raise restore_error(host, database, outcome["why"])
+    if serve and (state := ssh_run(host, START_SCRATCH_SERVER.format(database)).strip()) != "active":
+        raise restore_error(host, database, f"the server for the restored data is {state}")
+    result: dict[str, Any] = outcome["result"]
     return result
 
 
 def discard(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
-    """Stop the server on the restored data, and delete the data."""
+    """Stop the server of the separate instance, and delete its data."""
     host, database = (
         source_node(workspace, request),
         only_database(selected_databases(workspace, request.database)),
     )
     arguments = {"database": database, "node": host.name, "discard": True}
-    with recorded(workspace, "restore", ["discard"], arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", ["discard"], arguments=arguments, plain=request.plain) as run:
         with run.stage("discard", f"Delete the separate instance of {database}"):
             ssh_run(host, f"systemctl stop cluster-backup-scratch@{database}")
-            row = run_unit(host, "discard", database, lambda _node, _text: None)
-        if not row["ok"]:
-            what = f"the separate instance of {database} was not deleted completely"
-            raise ClusterError(what, where=host.name, why=row["why"], hint="solve that, then repeat the command")
+            outcome = run_unit(host, "discard", database, lambda _node, _text: None)
+        if not outcome["ok"]:
+            message = f"the separate instance of {database} was not deleted completely"
+            raise ClusterError(
+                message, where=host.name, why=outcome["why"], hint="fix the cause, then run the same command again"
+            )
     return RestoreResult(database, host.name, False, {})
 
 
 def plan_on_node(
-    host: Host, database: str, restore_point: NodeRequest, seconds: float = PLAN_SECONDS
+    host: Host, database: str, restore_point: NodeRequest, timeout: float = PLAN_SECONDS
 ) -> dict[str, Any]:
     """Ask the backup node for the plan of a restore, and return it."""
-    answer = ssh.run(host, f"{BACKUP_PROGRAM} plan {database}", stdin=json.dumps(restore_point), timeout=seconds)
-    plan = parsed_answer(answer)
+    reply = ssh.run(host, f"{BACKUP_PROGRAM} plan {database}", stdin=json.dumps(restore_point), timeout=timeout)
+    plan = parse_reply(reply)
     if "why" in plan:
-        code = answer.exit_code
+        code = reply.exit_code
         raise ClusterError(
             f"{database} cannot be restored",
             where=host.name,
@@ -169,20 +174,26 @@ def plan_on_node(
 
 
 def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
-    """Return the backups that a restore uses, as lines."""
-    copies, logs = plan["copies"], len(plan["binlogs"])
-    then = f", then {logs} backups of binary logs" if logs else ""
-    later = plan.get("later")  # missing in answers of earlier versions
-    more = (f"not applied: {later} later backups of binary logs; --at selects a later state",) if later else ()
-    return (f"backups: {', '.join(copies)} ({plan['bytes'] / 1e6:.0f} MB){then}", f"up to: {plan['to']}", *more)
+    """Return lines for the user that list the backups that a restore uses."""
+    backups, log_count = plan["copies"], len(plan["binlogs"])
+    logs_text = f", then {log_count} backups of binary logs" if log_count else ""
+    later = plan.get("later")  # nodes with an earlier version do not send this key
+    extra_lines = (
+        (f"not applied: {later} later backups of binary logs; --at selects a later state",) if later else ()
+    )
+    return (
+        f"backups: {', '.join(backups)} ({plan['bytes'] / 1e6:.0f} MB){logs_text}",
+        f"up to: {plan['to']}",
+        *extra_lines,
+    )
 
 
 def source_node(workspace: Workspace, request: RestoreRequest) -> Host:
-    """Return the selected backup node, or the first one."""
+    """Return the backup node that the user selected, or else the database's first backup node."""
     name = request.database or only_database(selected_databases(workspace, None))
     hosts = {host.name: host for host in backup_nodes(workspace, name)}
     if request.node and request.node not in hosts:
-        hint = f"name one of {', '.join(hosts)}"
+        hint = f"choose one of these nodes: {', '.join(hosts)}"
         raise ClusterError(f"{request.node} has no backups of {name}", hint=hint, code=Exit.USAGE)
     return hosts[request.node] if request.node else next(iter(hosts.values()))
 
@@ -192,12 +203,15 @@ def only_database(names: tuple[str, ...]) -> str:
     if len(names) == 1:
         return names[0]
     raise ClusterError(
-        "no database was named", why=f"there are {', '.join(names)}", hint="name one of them", code=Exit.USAGE
+        "no database was named",
+        why=f"there are several databases: {', '.join(names)}",
+        hint="name one of them",
+        code=Exit.USAGE,
     )
 
 
-def restore_failed(host: Host, database: str, why: str) -> ClusterError:
+def restore_error(host: Host, database: str, reason: str) -> ClusterError:
     """Return the error for a failed restore."""
     return ClusterError(
-        f"{database} was not restored", where=host.name, why=why, hint="the running database was not changed"
+        f"{database} was not restored", where=host.name, why=reason, hint="the running database was not changed"
     )

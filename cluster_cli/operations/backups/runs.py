@@ -1,4 +1,4 @@
-"""`cluster backup run` and `verify`: run jobs on all backup nodes, and record them."""
+"""`cluster backup run` and `cluster backup verify`: run jobs on all backup nodes, and record the run."""
 
 import json
 from collections.abc import Sequence
@@ -14,9 +14,9 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import own_files
-from cluster_cli.operations.backups.nodes import backup_nodes, run_unit, selection
+from cluster_cli.operations.backups.nodes import backup_nodes, resolve_selection, run_unit
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.run import Run, recorded
+from cluster_cli.runs.run import Run, record_run
 from cluster_cli.topology.backup import OWN_FILES
 
 TITLES = {
@@ -29,7 +29,7 @@ TITLES = {
 
 @dataclass(frozen=True)
 class BackupRuns:
-    """The results: one entry for each step, database and node."""
+    """The results of the backup jobs, with one row for each step, database and node."""
 
     verb: str
     rows: tuple[dict[str, Any], ...]
@@ -47,24 +47,24 @@ def run_all(
     File sets and the cluster's own files (topology, secrets and keys) are included if `database` names them or is
     None. If a job fails, the other jobs of that step still run, and then ClusterError is raised.
     """
-    names = selection(workspace, database)
+    selected = resolve_selection(workspace, database)
     if database != OWN_FILES:
         backup_nodes(workspace)  # raises an error if there are none
-    hosts = own_files.copy_hosts(workspace) if names.own else ()
+    hosts = own_files.copy_hosts(workspace) if selected.own_files else ()
     rows: list[dict[str, Any]] = []
     arguments = {"database": database, "steps": list(steps)}
-    with recorded(workspace, verb, list(steps), arguments=arguments, plain=plain) as run:
+    with record_run(workspace, verb, list(steps), arguments=arguments, plain=plain) as run:
         for step in steps:
             with run.stage(step, TITLES[step]):
-                results = run_step(run, step, names.databases)
+                results = run_step(run, step, selected.databases)
                 if step == "prove":
                     services = snapshots_by_name(workspace.topology)
-                    results += run_step(run, "files-prove", [name for name in names.sets if name in services])
+                    results += run_step(run, "files-prove", [name for name in selected.sets if name in services])
                 else:
-                    results += run_step(run, "files-verify" if step == "verify" else "files", names.sets)
-                    results += own_files.results_by_node(run, hosts, step) if names.own else []
+                    results += run_step(run, "files-verify" if step == "verify" else "files", selected.sets)
+                    results += own_files.results_by_node(run, hosts, step) if selected.own_files else []
                 rows += results
-                refuse_failed(workspace, results)
+                raise_on_failure(workspace, results)
     return BackupRuns(verb, tuple(rows))
 
 
@@ -76,17 +76,19 @@ def run_step(run: Run, step: str, names: Sequence[str]) -> list[dict[str, Any]]:
 
     rows = []
     for name in names:
-        results = ssh.on_all(backup_nodes(run.workspace, name), partial(one, step=step, name=name, tell=tell))
+        results = ssh.on_all(
+            backup_nodes(run.workspace, name), partial(run_on_node, step=step, name=name, tell=tell)
+        )
         rows += [{"step": step, "database": name, "node": node, **row} for node, row in results.items()]
     return rows
 
 
-def one(host: Host, *, step: str, name: str, tell: Any) -> dict[str, Any]:
-    """Run a step on a node."""
+def run_on_node(host: Host, *, step: str, name: str, tell: Any) -> dict[str, Any]:
+    """Run a step for one database or file set on one backup node."""
     return run_unit(host, step, name, tell)
 
 
-def refuse_failed(workspace: Workspace, rows: Sequence[dict[str, Any]]) -> None:
+def raise_on_failure(workspace: Workspace, rows: Sequence[dict[str, Any]]) -> None:
     """Raise ClusterError if a job failed."""
     failed = [row for row in rows if not row["ok"]]
     for row in failed[1:]:

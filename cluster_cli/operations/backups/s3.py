@@ -17,7 +17,7 @@ from cluster_cli.topology.stores import PART, PORT
 SCHEME = "s3:"
 REPOSITORY = re.compile(rf"s3:https://{HOST}(:{PORT})?(/{PART})+")
 CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
-CREDENTIALS = "[default]\naws_access_key_id = {}\naws_secret_access_key = {}\n"
+CREDENTIALS_TEMPLATE = "[default]\naws_access_key_id = {}\naws_secret_access_key = {}\n"
 
 
 @dataclass(frozen=True)
@@ -45,13 +45,13 @@ class Credentials:
 class ResticOptions:
     """Parameters for restic: options, environment variables, and open file descriptors."""
 
-    words: tuple[str, ...]
+    args: tuple[str, ...]
     environment: Mapping[str, str]
     files: tuple[int, ...] = ()
 
 
 def bucket_credentials(workspace: Workspace) -> dict[str, Credentials]:
-    """Return the credentials of buckets by backup node. Raises ClusterError if a secret is missing."""
+    """Return the bucket credentials, by backup node. Raises ClusterError if a secret is missing."""
     hosts = [host for host in backup_nodes(workspace) if host.vars.get("backup_s3")]
     secrets = Secrets.open(workspace.paths.secrets, workspace.paths.name) if hosts else None
     by_node = {}
@@ -64,13 +64,13 @@ def bucket_credentials(workspace: Workspace) -> dict[str, Credentials]:
             secret=secrets.entry(s3["secret_access_key"]).value.strip(),
             region=s3["region"],
             lookup=s3["bucket_lookup"],
-            authority=certificates(Path(s3["authority"])) if s3["authority"] else "",
+            authority=read_certificates(Path(s3["authority"])) if s3["authority"] else "",
         )
     return by_node
 
 
-def certificates(file: Path) -> str:
-    """Return the certificates in a file (RFC 7468), without other text."""
+def read_certificates(file: Path) -> str:
+    """Return the PEM certificates in a file (RFC 7468), without any text around them."""
     blocks = CERTIFICATE.findall(file.read_text(encoding="ascii", errors="replace").replace("\r", ""))
     return "".join(f"{block}\n" for block in blocks)
 
@@ -81,38 +81,40 @@ def typed_credentials(repository: str, key_id: str, secret: str) -> Credentials:
 
 
 def refuse_invalid_address(address: str) -> None:
-    """Raise ClusterError (exit 2) if the text is not a repository in a bucket."""
+    """Raise ClusterError (exit 2) if the text is not the address of a repository in a bucket."""
     if not REPOSITORY.fullmatch(address):
         raise ClusterError(
-            f"{address} is not a repository",
+            f"{address} is not a repository address",
             hint="use a value such as s3:https://host/bucket/shop/bak2",
             code=Exit.USAGE,
         )
 
 
 @contextmanager
-def restic_options(access: Credentials) -> Iterator[ResticOptions]:
-    """Return the parameters for restic. Secrets are only in memory, not in files, arguments or the environment."""
-    words = [
-        *(["-o", f"s3.region={access.region}"] if access.region else []),
-        *(["-o", f"s3.bucket-lookup={access.lookup}"] if access.lookup else []),
+def restic_options(credentials: Credentials) -> Iterator[ResticOptions]:
+    """Yield the parameters for restic. Secrets stay in memory, never on disk, in arguments or the environment."""
+    args = [
+        *(["-o", f"s3.region={credentials.region}"] if credentials.region else []),
+        *(["-o", f"s3.bucket-lookup={credentials.lookup}"] if credentials.lookup else []),
     ]
     environment = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
     with ExitStack() as stack:
-        files = [stack.enter_context(in_memory(CREDENTIALS.format(access.key_id, access.secret)))]
+        files = [
+            stack.enter_context(memory_file(CREDENTIALS_TEMPLATE.format(credentials.key_id, credentials.secret)))
+        ]
         environment["AWS_SHARED_CREDENTIALS_FILE"] = f"/proc/self/fd/{files[0]}"
-        if access.authority:
-            files.append(stack.enter_context(in_memory(access.authority)))
-            words += ["--cacert", f"/proc/self/fd/{files[1]}"]
-        yield ResticOptions(tuple(words), environment, tuple(files))
+        if credentials.authority:
+            files.append(stack.enter_context(memory_file(credentials.authority)))
+            args += ["--cacert", f"/proc/self/fd/{files[1]}"]
+        yield ResticOptions(tuple(args), environment, tuple(files))
 
 
 @contextmanager
-def in_memory(text: str) -> Iterator[int]:
-    """Open a file that exists only in memory (memfd_create(2))."""
-    handle = os.memfd_create("cluster")
+def memory_file(text: str) -> Iterator[int]:
+    """Yield the descriptor of a file that contains `text` and exists only in memory (memfd_create(2))."""
+    descriptor = os.memfd_create("cluster")
     try:
-        os.write(handle, text.encode())
-        yield handle
+        os.write(descriptor, text.encode())
+        yield descriptor
     finally:
-        os.close(handle)
+        os.close(descriptor)

@@ -1,13 +1,14 @@
-"""The stages to restore a running database, and to undo that.
+"""These stages restore a running database, or undo such a restore.
 
 Steps that can fail come first: the data is restored on a backup node and copied to one database node, the "seed".
-In a Galera group, it is also copied to a second node. After that, writes are blocked (the database is "fenced"),
-the servers are stopped, and the data is replaced. Applications can write again as soon as a write would survive
-the loss of a node. The remaining nodes copy the data meanwhile.
+In a Galera group, the data is also copied to a second node. After that, writes are blocked (the database is
+"fenced"), the servers are stopped, and the data is replaced. Applications can write again as soon as a write would
+survive the loss of a node. The remaining nodes copy the data while the database is in use.
 
 A file on the nodes, the "note", records the progress. Each stage can be repeated, and does only what is missing.
 
-A restore starts a new "history": backups and binary logs from before it cannot be combined with later ones.
+A restore starts a new "history". Backups and binary logs from before the restore cannot be combined with those
+from after it.
 """
 
 import json
@@ -18,15 +19,15 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
 from cluster_cli.databases import exchange, unfence
-from cluster_cli.databases.active_site import forget_history
-from cluster_cli.databases.exchange import BACKUP_PROGRAM, data_states, step, step_on_all
+from cluster_cli.databases.active_site import delete_site_history
+from cluster_cli.databases.exchange import BACKUP_PROGRAM, data_states, run_step, run_step_on_all
 from cluster_cli.databases.fence_file import is_fenced, remove_fence, write_fence
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.modes import mode_of
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.modes import get_mode
 from cluster_cli.databases.restored_position import RestoredPosition
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.gtid_numbers import MILLION
-from cluster_cli.operations.backups.nodes import backup_nodes, fetch_binlogs, parsed_answer, run_unit, ssh_run
+from cluster_cli.operations.backups.nodes import backup_nodes, fetch_binlogs, parse_reply, run_unit, ssh_run
 from cluster_cli.operations.backups.restoring import NodeRequest, restore_to_scratch
 from cluster_cli.operations.backups.used_gtids import next_sequence, used_gtids
 from cluster_cli.runs.run import Run
@@ -54,7 +55,7 @@ class Job:
     """
 
     run: Run
-    live: Live
+    live: LiveDatabase
     source: Host
     note: Note
     restore_point: NodeRequest
@@ -74,7 +75,7 @@ Stage = tuple[str, str, Callable[[Job], None]]
 
 
 def copy_data(job: Job) -> None:
-    """Restore on the backup node, and copy the data to the nodes of `first_nodes`. Live data is not changed."""
+    """Restore the data on the backup node, and copy it to the nodes of `first_nodes`. Live data is not changed."""
     states, nodes = data_states(job.live), first_nodes(job.live, job.note)
     copied = all(states[node]["incoming"] for node in nodes)
     if copied or states[job.seed]["before"] or job.note.phase != notes.RESTORING:
@@ -86,48 +87,50 @@ def copy_data(job: Job) -> None:
         refuse_older_server(size["version"], states[node]["version"], node, ENGINE_NAMES[job.live.database.engine])
     job.update_note(to=result["to"], seqno=result["seat"]["seqno"] if job.note.group else 0)
     for node in job.live.nodes:
-        step(job.live, node, "room", str(size["bytes"]))
+        run_step(job.live, node, "room", str(size["bytes"]))
     for node in nodes:
-        exchange.stream(job.source, job.live, node, size["bytes"], job.live.tell)
+        exchange.stream_files(job.source, job.live, node, size["bytes"], job.live.report)
     job.results["bytes"] = size["bytes"]
     run_unit(job.source, "discard", job.live.name, lambda _node, _text: None)
 
 
 def complete_request(job: Job, states: Mapping[str, exchange.DataState]) -> NodeRequest:
-    """Return the request for the backup node. For a Galera group, it includes the group's name and first GTID."""
+    """Return the request for the backup node. For a Galera group, add the group's UUID and first GTID."""
     if not job.note.group:
         return job.restore_point
     job.update_note(sequence=next_sequence(job.live, [node for node, state in states.items() if state["running"]]))
     return {**job.restore_point, "group": job.note.group, "sequence": job.note.sequence}
 
 
-def first_nodes(live: Live, note: Note) -> tuple[str, ...]:
+def first_nodes(live: LiveDatabase, note: Note) -> tuple[str, ...]:
     """Return the nodes that get the data directly from the backup node, the seed first.
 
     All other nodes copy the data from these nodes. In a Galera group, the returned nodes get the same group UUID
     and position, so they do not copy from each other.
     """
-    return nodes_needed(live, note.seed) if note.group else (note.seed,)
+    return required_nodes(live, note.seed) if note.group else (note.seed,)
 
 
-def refuse_older_server(written: str, runs: str, node: str, engine: str = ENGINE_NAMES["mariadb"]) -> None:
-    """Raise ClusterError if the data was written by a newer database server than the node has.
+def refuse_older_server(
+    data_version: str, node_version: str, node: str, engine: str = ENGINE_NAMES["mariadb"]
+) -> None:
+    """Raise ClusterError if the data was written by a newer database release than the node runs.
 
     Args:
-        written: The version of the server that wrote the data.
-        runs: The version of the server on the node.
+        data_version: The version of the server that wrote the data.
+        node_version: The version of the server on the node.
     """
-    if release(written) > release(runs):
+    if release_series(data_version) > release_series(node_version):
         raise ClusterError(
             f"{node} cannot run on the restored data",
-            why=f"it has {engine} {runs}, but the data is from {written}",
+            why=f"it has {engine} {node_version}, but the data is from version {data_version}",
             hint="upgrade the database's nodes first, or use a backup node with the same release",
         )
 
 
-def release(version: str) -> tuple[int, ...]:
+def release_series(version: str) -> tuple[int, ...]:
     """Return the first two numbers of a version, for example (10, 11) for "10.11.6-MariaDB"."""
-    return tuple(int(word) for word in version.split("-")[0].split(".")[:2])
+    return tuple(int(part) for part in version.split("-")[0].split(".")[:2])
 
 
 def block_writes(job: Job) -> None:
@@ -136,7 +139,7 @@ def block_writes(job: Job) -> None:
     if job.note.phase == notes.FILLING:
         return  # applications already use the restored data
     write_fence(live, live.nodes)
-    if job.note.phase not in notes.HALF:
+    if job.note.phase not in notes.REPLACING_PHASES:
         return
     running = [node for node, state in states.items() if state["running"]]
     make_read_only(live, running)
@@ -148,12 +151,12 @@ def block_writes(job: Job) -> None:
         avoid_used_numbers(job, next_sequence(live, running))
 
 
-def make_read_only(live: Live, running: Sequence[str]) -> None:
-    """Make running servers read-only. A failure is only reported, because the servers are stopped soon."""
+def make_read_only(live: LiveDatabase, running: Sequence[str]) -> None:
+    """Make running servers read-only. A failure is only reported, because the servers will stop soon."""
     try:
-        mode_of(live).writes.block(live, running)
+        get_mode(live).writes.block(live, running)
     except ClusterError as error:
-        live.tell("", f"not all servers could be made read-only: {error.why}")
+        live.report("", f"not all servers could be made read-only: {error.why}")
 
 
 def fetch_last_logs(job: Job) -> None:
@@ -162,13 +165,13 @@ def fetch_last_logs(job: Job) -> None:
     A failure is only reported, because the old data is not deleted but moved aside.
     """
     for host in backup_nodes(job.live.workspace, job.live.name):
-        row = fetch_binlogs(host, job.live.name)
-        if not row["ok"]:
-            job.live.tell(host.name, f"the last binary logs were not fetched: {row['why']}")
+        outcome = fetch_binlogs(host, job.live.name)
+        if not outcome["ok"]:
+            job.live.report(host.name, f"the last binary logs were not fetched: {outcome['why']}")
 
 
 def record_next_numbers(job: Job, running: Sequence[str]) -> None:
-    """Record in the note which transaction numbers to use next. They are higher than all used ones."""
+    """Record in the note which transaction numbers to use next. They are higher than all numbers used so far."""
     if job.live.database.engine == "mariadb":
         if not job.note.sequence:
             job.update_note(sequence=next_sequence(job.live, running))
@@ -181,20 +184,20 @@ def record_next_numbers(job: Job, running: Sequence[str]) -> None:
 
 
 def avoid_used_numbers(job: Job, next_number: int) -> None:
-    """Choose a higher first transaction number if the live database has passed the planned one meanwhile.
+    """Choose a higher first transaction number if the live database has since passed the planned number.
 
     The restored data was prepared with the planned number. So if the number changes, only the seed uses its
     prepared copy, and all other nodes copy from the seed.
     """
     if next_number - MILLION > job.note.sequence:
-        job.live.tell(
-            "", "many transactions were written meanwhile, so all other nodes copy the data from the seed"
+        job.live.report(
+            "", f"many transactions were written meanwhile, so the other nodes will copy the data from {job.seed}"
         )
         job.update_note(sequence=next_number, group="", seqno=0)
 
 
 def replace_data(job: Job) -> None:
-    """Stop the servers, record the new history, and replace the data: first on the seed, then on the others."""
+    """Stop the servers, record the new history, and replace the data on the seed, then on the other nodes."""
     live, states = job.live, data_states(job.live)
     if job.note.phase != notes.RESTORING or all_replaced(states):
         return
@@ -203,14 +206,16 @@ def replace_data(job: Job) -> None:
     if not states[job.seed]["before"] or states[job.seed]["incoming"]:
         if not states[job.seed]["incoming"]:
             raise ClusterError(
-                f"{job.seed} has no restored data", why="it was removed", hint="run --undo, then restore again"
+                f"{job.seed} has no restored data",
+                why="the copied data was removed from the node",
+                hint="run the command with --undo, then restore again",
             )
         mark_new_history(live, job.note.to, job.seed)
     write_position(job, [node for node in first_nodes(live, job.note) if states[node]["incoming"]])
-    aside = step(live, job.seed, "put")["aside"]
-    step_on_all(live, others, "put")
+    aside = run_step(live, job.seed, "put")["aside"]
+    run_step_on_all(live, others, "put")
     job.results["aside"] = aside
-    live.tell("", f"the previous data of {live.name} is in {aside} on each of its nodes")
+    live.report("", f"the previous data of {live.name} is in {aside} on each of its nodes")
 
 
 def all_replaced(states: Mapping[str, exchange.DataState]) -> bool:
@@ -219,34 +224,34 @@ def all_replaced(states: Mapping[str, exchange.DataState]) -> bool:
 
 
 def write_position(job: Job, nodes: Sequence[str]) -> None:
-    """Write the group and position to the restored data of a Galera group."""
+    """For a Galera group, write the group UUID and the position into the restored data on these nodes."""
     if job.note.group:
         position = RestoredPosition(job.note.to, job.note.group, job.note.seqno)
-        step_on_all(job.live, nodes, "seat", stdin=position.document(()))
+        run_step_on_all(job.live, nodes, "seat", stdin=position.to_json(()))
 
 
-def stop_servers(live: Live) -> None:
+def stop_servers(live: LiveDatabase) -> None:
     """Stop all servers and block restarts. Also stop the arbiter, which would keep the old group alive."""
     if arbiter := getattr(live.database, "arbiter", None):
         live.run(arbiter, "systemctl stop garb", seconds=60)
-    step_on_all(live, live.nodes, "stop")
+    run_step_on_all(live, live.nodes, "stop")
 
 
-def mark_new_history(live: Live, to: str, seed: str) -> None:
-    """Record on every backup node that the data was replaced. Raises ClusterError if one fails.
+def mark_new_history(live: LiveDatabase, to: str, seed: str) -> None:
+    """Record on every backup node that the data was replaced. Raises ClusterError if a node fails.
 
     Args:
-        to: What the data is now, for example the restored position.
+        to: A description of the new data, for example the restored position.
         seed: The first node to get the data.
     """
     text = json.dumps({"to": to, "node": seed})
     for host in backup_nodes(live.workspace, live.name):
-        answer = ssh.run(host, f"{BACKUP_PROGRAM} mark {live.name}", stdin=text, timeout=MARK_SECONDS)
-        if "why" in (reply := parsed_answer(answer)):
+        output = ssh.run(host, f"{BACKUP_PROGRAM} mark {live.name}", stdin=text, timeout=MARK_SECONDS)
+        if "why" in (reply := parse_reply(output)):
             raise ClusterError(
                 f"{host.name} could not record that the data of {live.name} was replaced",
                 why=reply["why"],
-                hint="fix it, and run the same command again to continue",
+                hint="fix the cause, then run the same command again to continue",
             )
 
 
@@ -257,42 +262,42 @@ def start_with_restored_data(job: Job) -> None:
         return
     if note.phase == notes.RESTORING:
         if not data_states(live)[note.seed]["running"]:
-            stop_servers(live)  # nodes that already have its data join again
+            stop_servers(live)  # nodes that already have the seed's data will join again
         start_seed(job)
-        live.tell("", f"{note.seed} runs with the restored data")
-        step_on_all(live, live.nodes, "release")
+        live.report("", f"{note.seed} runs with the restored data")
+        run_step_on_all(live, live.nodes, "release")
         job.update_note(phase=notes.JOINING)
-    join_nodes(live, nodes_needed(live, note.seed))
+    join_nodes(live, required_nodes(live, note.seed))
     for node in first_nodes(live, note)[1:]:
-        mode_of(live).readmission.check_joined(live, node)
+        get_mode(live).readmission.check_joined(live, node)
     job.update_note(phase=notes.OPENING)
 
 
-def nodes_needed(live: Live, seed: str) -> tuple[str, ...]:
+def required_nodes(live: LiveDatabase, seed: str) -> tuple[str, ...]:
     """Return the nodes that must have the data before applications may write.
 
     A write must survive the loss of any node. In most modes, the primary can only be chosen once all nodes run.
     """
     others = [node for node in live.nodes if node != seed]
-    return (seed, *others[:1]) if mode_of(live).starts_on_two else live.nodes
+    return (seed, *others[:1]) if get_mode(live).writable_with_two_nodes else live.nodes
 
 
 def start_seed(job: Job) -> None:
-    """Start the seed's server on the restored data, with transaction numbers beyond all used ones."""
+    """Start the seed's server on the restored data, with transaction numbers higher than any used so far."""
     live, note = job.live, job.note
     if live.database.engine == "mariadb":
         domain = domain_id(live.workspace.topology, live.name)
-        step(live, note.seed, "begin", str(note.sequence), str(domain))
+        run_step(live, note.seed, "begin", str(note.sequence), str(domain))
     else:
-        step(live, note.seed, "begin", stdin=note.spent)
+        run_step(live, note.seed, "begin", stdin=note.spent)
     if live.database.mode != "galera" and pair_of(live.workspace.topology, live.name):
-        forget_history(live, note.seed)
+        delete_site_history(live, note.seed)
 
 
-def join_nodes(live: Live, nodes: Sequence[str]) -> None:
+def join_nodes(live: LiveDatabase, nodes: Sequence[str]) -> None:
     """Apply the database roles to these nodes, as `cluster up` does, so that they join the database.
 
-    If these are all nodes of the database, the arbiter is included.
+    If `nodes` covers the whole database, the arbiter is included.
     """
     arbiter = getattr(live.database, "arbiter", None) if set(nodes) == set(live.nodes) else None
     live.apply([*nodes, *([arbiter] if arbiter else [])], {})
@@ -307,10 +312,13 @@ def reopen_with_restored_data(job: Job) -> None:
 
 
 def allow_writes_unless_fenced(job: Job) -> None:
-    """Let running servers take writes, unless the database was fenced before the restore or its undo."""
+    """Let the running servers accept writes, unless the database was fenced before the restore or its undo."""
     live = job.live
     if job.note.fenced:
-        live.tell("", f"it was fenced before, and still is; to allow writes: cluster db unfence {live.name}")
+        live.report(
+            "",
+            f"the database was fenced before, and stays fenced; to allow writes: cluster db unfence {live.name}",
+        )
         return
     remove_fence(live, live.nodes)
     unfence.carry_out(live, unfence.make_plan(live))
@@ -319,30 +327,31 @@ def allow_writes_unless_fenced(job: Job) -> None:
 def copy_to_others(job: Job) -> None:
     """Make the other nodes copy the data while applications use the database. Then start a full backup."""
     live = job.live
-    if set(nodes_needed(live, job.note.seed)) != set(live.nodes):
+    if set(required_nodes(live, job.note.seed)) != set(live.nodes):
         join_nodes(live, live.nodes)
     job.update_note(phase=notes.RESTORED)
     start_full_backups(live)
 
 
-def start_full_backups(live: Live) -> None:
+def start_full_backups(live: LiveDatabase) -> None:
     """Start full backups of the current data."""
     for host in backup_nodes(live.workspace, live.name):
         ssh_run(host, f"systemctl start --no-block cluster-backup@full:{live.name}.service")
-    live.tell(
-        "", f"a full backup of {live.name} is running: older backups cannot be combined with the new history"
+    live.report(
+        "",
+        f"a full backup of {live.name} is running, because older backups cannot be combined with the new history",
     )
 
 
-def wait_for_full_backups(live: Live, seconds: int) -> None:
-    """Wait until the backups of `start_full_backups` have ended, for at most `seconds` on each backup node."""
+def wait_for_full_backups(live: LiveDatabase, seconds: int) -> None:
+    """Wait for the backups that `start_full_backups` started, for at most `seconds` on each backup node."""
     running = f"systemctl list-jobs --no-legend cluster-backup@full:{live.name}.service | grep -q ."
     for host in backup_nodes(live.workspace, live.name):
-        live.tell(host.name, "makes a full backup")
+        live.report(host.name, "making a full backup")
         live.run(host.name, f"timeout {seconds} sh -c 'while {running}; do sleep 0.5; done'", seconds=seconds + 10)
 
 
-def return_data(job: Job) -> None:
+def put_back_data(job: Job) -> None:
     """Put each node's previous data back."""
     live = job.live
     states = data_states(live)
@@ -351,7 +360,7 @@ def return_data(job: Job) -> None:
     stop_servers(live)
     if states[job.seed]["before"]:
         mark_new_history(live, f"before {job.note.to}", job.seed)
-    results = step_on_all(live, live.nodes, "back")
+    results = run_step_on_all(live, live.nodes, "back")
     job.results["aside"] = results[job.seed]["aside"]
 
 
@@ -361,9 +370,9 @@ def any_replaced(states: Mapping[str, exchange.DataState]) -> bool:
 
 
 def begin_undo(job: Job) -> None:
-    """Record the undo, and block writes."""
+    """Record in the note that an undo has begun, and block writes."""
     if job.note.phase not in (notes.UNDOING, notes.REOPENING):
-        # in other phases, the restore itself has blocked the writes
+        # While the database is not in use, the restore itself blocks writes. So keep the note's value of `fenced`.
         in_use = job.note.phase in (notes.FILLING, notes.RESTORED)
         job.update_note(phase=notes.UNDOING, fenced=is_fenced(job.live) if in_use else job.note.fenced)
     if job.note.phase == notes.UNDOING and any_replaced(data_states(job.live)):
@@ -371,11 +380,14 @@ def begin_undo(job: Job) -> None:
 
 
 def start_with_previous_data(job: Job) -> None:
-    """Start the servers with their previous data. For MySQL, first mark the GTIDs used since then as executed."""
+    """Start the servers with their previous data.
+
+    For MySQL, first mark the GTIDs that may have been used since the restore as executed, so they are not reused.
+    """
     live, note = job.live, job.note
     if note.phase == notes.UNDOING and note.unspent and any_replaced(data_states(live)):
-        step_on_all(live, live.nodes, "spend", stdin=note.unspent)
-    step_on_all(job.live, job.live.nodes, "release")
+        run_step_on_all(live, live.nodes, "spend", stdin=note.unspent)
+    run_step_on_all(job.live, job.live.nodes, "release")
     job.update_note(phase=notes.REOPENING)
     join_nodes(job.live, job.live.nodes)
 
@@ -392,7 +404,7 @@ def reopen_with_previous_data(job: Job) -> None:
 
 def delete_previous(job: Job) -> None:
     """Delete the data that was moved aside, and the note."""
-    step_on_all(job.live, job.live.nodes, "forget")
+    run_step_on_all(job.live, job.live.nodes, "forget")
 
 
 RESTORE: tuple[Stage, ...] = (
@@ -405,7 +417,7 @@ RESTORE: tuple[Stage, ...] = (
 )
 UNDO: tuple[Stage, ...] = (
     ("fence", "Block the writes to {}", begin_undo),
-    ("exchange", "Return {} to its previous data", return_data),
+    ("exchange", "Return {} to its previous data", put_back_data),
     ("start", "Start {} with its previous data", start_with_previous_data),
     ("open", "Allow applications to use {} again", reopen_with_previous_data),
 )

@@ -1,4 +1,4 @@
-"""`cluster restore --before-query`: find the point in time just before a statement, in backed-up binary logs."""
+"""`cluster restore --before-query`: search the backed-up binary logs for the point just before a statement."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -10,7 +10,7 @@ import click
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.backups.nodes import fetch_binlogs, selected_databases
-from cluster_cli.operations.backups.requests import REQUESTS, run_request
+from cluster_cli.operations.backups.requests import REQUESTS_DIR, run_request
 from cluster_cli.operations.backups.restoring import (
     RestoreRequest,
     RestoreResult,
@@ -29,8 +29,8 @@ def find_statement(
 ) -> RestoreRequest | RestoreResult:
     """Search the binary logs for a statement, and return the request with the position just before it.
 
-    If several statements match in a dry run, they are returned as the result instead. Otherwise, ClusterError is
-    raised unless exactly one statement matches.
+    If several statements match in a dry run, they are returned as the result instead. In all other cases,
+    exactly one statement must match, or ClusterError is raised.
 
     Args:
         pattern: A regular expression for the statement.
@@ -41,41 +41,43 @@ def find_statement(
         only_database(selected_databases(workspace, request.database)),
     )
     if request.at or request.backup:
-        raise ClusterError("--before-query conflicts with --at and --backup", hint="remove them", code=Exit.USAGE)
-    answer = statements(
+        raise ClusterError(
+            "--before-query conflicts with --at and --backup", hint="omit --at and --backup", code=Exit.USAGE
+        )
+    reply = search_statements(
         host, database, pattern, parse_time(since) if since else datetime.now().astimezone() - DEFAULT_PERIOD
     )
-    rows: Sequence[Row] = answer["statements"]
+    rows: Sequence[Row] = reply["statements"]
     for row in rows:
         click.echo(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or '(no earlier backup)'}", err=True)
         click.echo("".join(f"    {line}\n" for line in row["text"].splitlines()), err=True, nl=False)
-    searched = f"searched {answer['fetches']} backups of binary logs since {answer['from']} UTC"
+    summary = f"searched {reply['fetches']} backups of binary logs since {reply['from']} UTC"
     if not rows:
         hint = "search from an earlier time: --since TIME"
-        if without_text := answer["mute"]:
-            searched += f"; the binary logs do not have the text of {without_text} transactions"
+        if without_text := reply["mute"]:
+            summary += f"; the binary logs do not contain the SQL text of {without_text} transactions"
             hint += "; or give the point in time: --at"
-        raise ClusterError(f"no statement matches {pattern!r}", why=searched, hint=hint)
+        raise ClusterError(f"no statement matches {pattern!r}", why=summary, hint=hint)
     if len(rows) > 1 and request.dry:
-        return RestoreResult(database, host.name, True, answer)
+        return RestoreResult(database, host.name, True, reply)
     if len(rows) > 1:
         hint = "use --at with a value from the list, or a more specific pattern"
-        raise ClusterError(f"{len(rows)} statements match {pattern!r}", why=searched, hint=hint, code=Exit.USAGE)
+        raise ClusterError(f"{len(rows)} statements match {pattern!r}", why=summary, hint=hint, code=Exit.USAGE)
     if not rows[0]["before"]:
         raise ClusterError(
-            "there is no backup from before the statement", why=searched, hint="see: cluster backups"
+            "there is no backup from before the statement", why=summary, hint="see: cluster backups"
         )
     return replace(request, at=str(rows[0]["before"]))
 
 
-def statements(host: Host, database: str, pattern: str, since: datetime) -> dict[str, Any]:
-    """Fetch the latest binary logs, and return the matching statements. Raises ClusterError if it fails."""
-    if not (fetched := fetch_binlogs(host, database))["ok"]:  # the search must work while the database is down
-        click.echo(f"warning: the latest statements are not searched: {fetched['why']}", err=True)
+def search_statements(host: Host, database: str, pattern: str, since: datetime) -> dict[str, Any]:
+    """Fetch the latest binary logs, and return the matching statements. Raises ClusterError on failure."""
+    if not (fetched := fetch_binlogs(host, database))["ok"]:  # only warn: the database may be down
+        click.echo(f"warning: the latest statements will not be searched: {fetched['why']}", err=True)
     query = {"pattern": pattern, "since": since.timestamp()}
-    row = run_request(host, "find", database, query, lambda _node, _text: None)
-    if not row["ok"]:
-        hint = "correct the cause, then repeat the command; or use --at with a time"
-        raise ClusterError(f"the search failed on {host.name}", where=REQUESTS, why=row["why"], hint=hint)
-    result: dict[str, Any] = row["result"]
+    outcome = run_request(host, "find", database, query, lambda _node, _text: None)
+    if not outcome["ok"]:
+        hint = "fix the cause, then run the same command again; or use --at with a time"
+        raise ClusterError(f"the search failed on {host.name}", where=REQUESTS_DIR, why=outcome["why"], hint=hint)
+    result: dict[str, Any] = outcome["result"]
     return result

@@ -9,25 +9,25 @@ from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.nodes import ssh
 from cluster_cli.topology.backup import FileSet
 
-SECONDS = 900.0  # a server saves its data before it stops, and loads it when it starts
+TIMEOUT_SECONDS = 900.0  # long, because a server saves its data when it stops, and loads it when it starts
 # A node can have the unit installed without using it, so skip a unit that is not enabled.
 COMMAND = "if systemctl is-enabled --quiet {1}; then systemctl {0} {1}; fi"
 
 
 @contextmanager
-def stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
+def service_stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
     """Keep the service of a snapshot file set stopped on these nodes while the `with` block runs.
 
-    Each systemd unit is stopped on all nodes before the next unit. For a plain file set, nothing is stopped.
-    Raises ClusterError if a unit does not stop or start.
+    Each systemd unit is stopped on all nodes before the next unit is stopped. For a plain file set, nothing is
+    stopped. Raises ClusterError if a unit does not stop or start.
     """
     units = files.units if isinstance(files, Snapshots) else ()
     try:
         for unit in units:
-            raise_first(control(hosts, "stop", unit))
+            raise_first(control_unit(hosts, "stop", unit))
         yield
     finally:
-        raise_first([error for unit in reversed(units) for error in control(hosts, "start", unit)])
+        raise_first([error for unit in reversed(units) for error in control_unit(hosts, "start", unit)])
 
 
 def raise_first(errors: Sequence[ClusterError]) -> None:
@@ -36,17 +36,17 @@ def raise_first(errors: Sequence[ClusterError]) -> None:
         raise errors[0]
 
 
-def control(hosts: Sequence[Host], verb: str, unit: str) -> list[ClusterError]:
+def control_unit(hosts: Sequence[Host], verb: str, unit: str) -> list[ClusterError]:
     """Stop or start a unit on all nodes at the same time, and return the errors."""
     command = COMMAND.format(verb, unit)
-    answers = ssh.on_all(hosts, lambda host: ssh.run(host, command, timeout=SECONDS))
+    replies = ssh.on_all(hosts, lambda host: ssh.run(host, command, timeout=TIMEOUT_SECONDS))
     return [
         ClusterError(
-            f"{unit} does not {verb}",
+            f"{unit} failed to {verb}",
             where=node,
-            why=answer.err.strip() or f"exit code {answer.rc}",
+            why=reply.err.strip() or f"exit code {reply.rc}",
             hint=f"read its log: cluster logs -n {node} -s {unit}; then run the same command again",
         )
-        for node, answer in answers.items()
-        if answer.rc != 0
+        for node, reply in replies.items()
+        if reply.rc != 0
     ]

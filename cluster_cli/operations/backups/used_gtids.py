@@ -2,14 +2,14 @@
 
 from collections.abc import Sequence
 
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.operations.backups import gtid_numbers
 from cluster_cli.operations.backups.nodes import backup_nodes, list_backups
 from cluster_cli.services.database.sql import MARIADB_COMMAND
 from cluster_cli.topology.names import domain_id
 from cluster_node.mysql.gtid_sets import GtidSet
 
-# entries of this kind only mark a restore, and have no position (cluster_node/backup/backup.py)
+# Backups of this kind only mark a restore, and have no position (cluster_node/backup/backup.py).
 RESTORED = "restored"
 BINLOG_POSITION = f'{MARIADB_COMMAND} -BNe "SELECT @@gtid_binlog_pos"'
 GTID_SETS = (
@@ -18,31 +18,33 @@ GTID_SETS = (
 )
 
 
-def next_sequence(live: Live, running: Sequence[str]) -> int:
-    """Return the next sequence number for MariaDB GTIDs: more than a million above the highest used one."""
+def next_sequence(live: LiveDatabase, running: Sequence[str]) -> int:
+    """Return the next sequence number for MariaDB GTIDs. It is over a million above the highest used number."""
     domain, numbers = domain_id(live.workspace.topology, live.name), [0]
-    for position in (*node_answers(live, running, BINLOG_POSITION), *backup_positions(live)):
-        numbers += gtid_numbers.sequences(position, domain)
+    for position in (*output_lines(live, running, BINLOG_POSITION), *backup_positions(live)):
+        numbers += gtid_numbers.sequence_numbers(position, domain)
     return gtid_numbers.next_free_number(max(numbers))
 
 
-def used_gtids(live: Live, running: Sequence[str], before: str) -> GtidSet:
-    """Return the MySQL GTIDs that count as used: all used ones, and a range of more than a million beyond them.
+def used_gtids(live: LiveDatabase, running: Sequence[str], used_before: str) -> GtidSet:
+    """Return the MySQL GTIDs that must not be used again: all GTIDs so far, and over a million beyond them.
 
-    `before` is the GTID set that counted as used until now. It is included.
+    `used_before` is the GTID set that already counted as used. The result includes this set.
     """
     return gtid_numbers.used_range(
-        text for text in (*node_answers(live, running, GTID_SETS), *backup_positions(live), before) if ":" in text
+        text
+        for text in (*output_lines(live, running, GTID_SETS), *backup_positions(live), used_before)
+        if ":" in text
     )
 
 
-def node_answers(live: Live, running: Sequence[str], question: str) -> list[str]:
-    """Return the answers of the running nodes as lines. Nodes that do not answer are skipped."""
-    answers = [live.run(node, question) for node in running]
-    return [line for answer in answers if answer.rc == 0 for line in answer.out.splitlines()]
+def output_lines(live: LiveDatabase, running: Sequence[str], command: str) -> list[str]:
+    """Run a command on the running nodes, and return all output lines. Nodes on which it fails are skipped."""
+    replies = [live.run(node, command) for node in running]
+    return [line for reply in replies if reply.rc == 0 for line in reply.out.splitlines()]
 
 
-def backup_positions(live: Live) -> list[str]:
+def backup_positions(live: LiveDatabase) -> list[str]:
     """Return the positions of all backups of the database."""
     rows = [
         backup

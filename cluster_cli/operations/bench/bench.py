@@ -12,23 +12,23 @@ from cluster_cli.operations.bench.measure import Settings
 from cluster_cli.operations.bench.report import to_html
 from cluster_cli.operations.bench.result import SCHEMA_VERSION
 from cluster_cli.operations.bench.targets import Target
-from cluster_cli.operations.drills.result import utc
+from cluster_cli.operations.drills.result import format_utc
 from cluster_cli.runs.run import Run
 
-FILE, PAGE = "bench.json", "bench.html"
+JSON_FILE, HTML_FILE = "bench.json", "bench.html"
 
 
 def bench(run: Run, target: Target, settings: Settings) -> dict[str, Any]:
     """Measure a target, and return the JSON document of the result. If too many requests fail, the run fails."""
-    began = time.time()
-    found = (measure_database if target.database else measure_frontend)(run, target, settings)
+    start_time = time.time()
+    result = (measure_database if target.database else measure_frontend)(run, target, settings)
     slo = run.workspace.topology.slo
-    run.code = Exit.FAILED if found.exceeds(slo.failed_requests) else Exit.OK
+    run.code = Exit.FAILED if result.exceeds(slo.failed_requests) else Exit.OK
     document = {
         "schema_version": SCHEMA_VERSION,
         "cluster": run.workspace.topology.name,
         "run": run.folder.name,
-        "began": utc(began),
+        "began": format_utc(start_time),
         "target": target.name,
         "address": target.address,
         "clients_on": settings.host.name if settings.host else None,
@@ -36,8 +36,8 @@ def bench(run: Run, target: Target, settings: Settings) -> dict[str, Any]:
         "seconds": settings.seconds,
         "objective": slo.failed_requests,
         "passed": run.code == Exit.OK,
-        **found.document(),
+        **result.document(),
     }
-    write_private(run.folder.path / FILE, json.dumps(document, indent=1))
-    write_private(run.folder.path / PAGE, to_html(document))
+    write_private(run.folder.path / JSON_FILE, json.dumps(document, indent=1))
+    write_private(run.folder.path / HTML_FILE, to_html(document))
     return document

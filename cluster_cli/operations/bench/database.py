@@ -4,55 +4,55 @@ from collections.abc import Mapping
 from datetime import timedelta
 from functools import partial
 
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.shell import writer
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.shell import find_writer
 from cluster_cli.operations.bench import sysbench
 from cluster_cli.operations.bench.measure import Settings, measure
-from cluster_cli.operations.bench.result import Measured
+from cluster_cli.operations.bench.result import Measurement
 from cluster_cli.operations.bench.targets import Target
 from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.operations.drills.database_clients import database_clients
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.series import LOG
+from cluster_cli.operations.drills.series import GUARD_LOG
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
-from cluster_cli.security.certificates.authority import private_text
+from cluster_cli.security.certificates.authority import private_key_pem
 from cluster_cli.security.certificates.client import client_certificate
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
-from cluster_cli.services.certificates.reading import now, to_text
+from cluster_cli.services.certificates.reading import now, to_pem
 
-CERTIFICATE_LIFE = timedelta(hours=1)
+CERTIFICATE_LIFETIME = timedelta(hours=1)
 
 
-def measure_database(run: Run, target: Target, settings: Settings) -> Measured:
-    """Run transactions on the node that takes writes."""
+def measure_database(run: Run, target: Target, settings: Settings) -> Measurement:
+    """Run transactions on the node that accepts writes."""
     workspace, name = run.workspace, target.database
     with (
-        Guard(workspace, run.folder.path / LOG) as guard,
+        Guard(workspace, run.folder.path / GUARD_LOG) as guard,
         database_clients(workspace, guard, [name]) as (client,),
     ):
-        live = Live(name, workspace.topology.databases[name], workspace)
-        address = client["addresses"][0] if target.balancer else live.address(writer(live))
-        files = files_for(workspace, client, address)
+        live = LiveDatabase(name, workspace.topology.databases[name], workspace)
+        address = client["addresses"][0] if target.balancer else live.address(find_writer(live))
+        files = sysbench_files(workspace, client, address)
         sysbench.prepare(files, settings.host)
-        load = partial(
-            sysbench.load, files, settings.host, connections=settings.connections, seconds=settings.seconds
+        send_load = partial(
+            sysbench.run_load, files, settings.host, connections=settings.connections, seconds=settings.seconds
         )
-        found = measure(run, target, settings, load)
-    found.notes += guard.new_failures()
-    return found
+        result = measure(run, target, settings, send_load)
+    result.notes += guard.new_failures()
+    return result
 
 
-def files_for(workspace: Workspace, client: ClientSettings, address: str) -> Mapping[str, str]:
-    """Return the files for sysbench by name: its options, and the certificates under the names that it expects."""
-    issuing = tls_authority_of(workspace).issuing()
+def sysbench_files(workspace: Workspace, client: ClientSettings, address: str) -> Mapping[str, str]:
+    """Return sysbench's configuration and TLS files as text, keyed by the file names that sysbench expects."""
+    issuer = tls_authority_of(workspace).issuing()
     cluster = workspace.topology.name
-    key, certificate = client_certificate(issuing, cluster, "cluster bench", now(), CERTIFICATE_LIFE)
+    key, certificate = client_certificate(issuer, cluster, "cluster bench", now(), CERTIFICATE_LIFETIME)
     return {
-        sysbench.CONFIG: sysbench.config(
+        sysbench.CONFIG: sysbench.config_text(
             address, client["port"], client["user"], client["password"], client["schema"]
         ),
-        "client-key.pem": private_text(key),
-        "client-cert.pem": to_text([certificate, issuing.certificate]),
+        "client-key.pem": private_key_pem(key),
+        "client-cert.pem": to_pem([certificate, issuer.certificate]),
         "cacert.pem": client["root_certificate"],
     }

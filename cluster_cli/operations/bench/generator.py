@@ -9,47 +9,49 @@ from collections.abc import Mapping, Sequence
 from threading import Timer
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.node_programs import files_of
+from cluster_cli.base.node_programs import program_files
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.clients import on_node
+from cluster_cli.operations.drills.clients import remote_command
 
-HERE = [sys.executable, "-m", "cluster_node.drill.load"]
+LOCAL_COMMAND = [sys.executable, "-m", "cluster_node.drill.load"]
 START_SECONDS = 30  # extra time to connect, and to finish the last requests
-END_SECONDS = 5
+STOP_SECONDS = 5
 FATAL = "FATAL: "
 
 
-class FailedError(ClusterError):
-    """A load generator that ended early, because it got no connection or lost it."""
+class GeneratorError(ClusterError):
+    """A load generator exited early, because it could not connect or lost its connection."""
 
 
-def generate(words: Sequence[str], files: Mapping[str, str], host: Host | None, *, seconds: float) -> str:
+def run_generator(args: Sequence[str], files: Mapping[str, str], host: Host | None, *, seconds: float) -> str:
     """Run a load generator, and return its output.
 
-    Raises FailedError if it ends early, and ClusterError if it is not installed.
+    Raises GeneratorError if the load generator exits early, and ClusterError if it is not installed.
 
     Args:
-        words: The command with its arguments.
-        files: The files that are created in its working directory, as text by name.
-        host: The node that runs it, or None for this machine.
+        args: The command with its arguments.
+        files: The files to create in the command's working directory. Each file name maps to its text.
+        host: The node that runs the command, or None for this machine.
         seconds: How long the load lasts.
     """
-    place, program = host.name if host else "this machine", words[0]
-    parts = [files_of("drill.load")] if host else []
-    lines = [json.dumps(part) + "\n" for part in [*parts, {"files": files, "words": words}]]
-    answer, errors = ask(on_node(host) if host else HERE, "".join(lines), seconds + START_SECONDS)
-    if not answer:
-        raise ClusterError(f"{program} gave no result", where=place, why=short(errors))
-    code, output, errors = json.loads(answer)
+    location, program = host.name if host else "this machine", args[0]
+    parts = [program_files("drill.load")] if host else []
+    lines = [json.dumps(part) + "\n" for part in [*parts, {"files": files, "words": args}]]
+    reply, errors = run_with_input(
+        remote_command(host) if host else LOCAL_COMMAND, "".join(lines), seconds + START_SECONDS
+    )
+    if not reply:
+        raise ClusterError(f"{program} gave no result", where=location, why=failure_reason(errors))
+    code, output, errors = json.loads(reply)
     if code is None:
-        raise missing(program, host)
+        raise not_installed_error(program, host)
     if code:
-        raise FailedError(f"{program} failed", where=place, why=short(errors or output))
+        raise GeneratorError(f"{program} failed", where=location, why=failure_reason(errors or output))
     return str(output)
 
 
-def ask(command: Sequence[str], text: str, seconds: float) -> tuple[str, str]:
+def run_with_input(command: Sequence[str], text: str, timeout: float) -> tuple[str, str]:
     """Send `text` to a program, and return its stdout and stderr. Closing its standard input stops the program."""
     with (
         tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as errors,
@@ -64,25 +66,25 @@ def ask(command: Sequence[str], text: str, seconds: float) -> tuple[str, str]:
     ):
         assert process.stdin
         assert process.stdout
-        limit = Timer(seconds, process.kill)
-        limit.start()
+        kill_timer = Timer(timeout, process.kill)
+        kill_timer.start()
         try:
             process.stdin.write(text)
             process.stdin.flush()
-            answer = process.stdout.read()
+            output = process.stdout.read()
         except BrokenPipeError:  # the program has exited; its error output says why
-            answer = ""
+            output = ""
         finally:
-            limit.cancel()
-            end(process)
+            kill_timer.cancel()
+            stop_process(process)
         errors.seek(0)
-        return answer, errors.read()
+        return output, errors.read()
 
 
-def end(process: subprocess.Popen[str]) -> None:
-    """Close the input of a program, and wait until it has ended its load generator."""
+def stop_process(process: subprocess.Popen[str]) -> None:
+    """Close a program's input, and wait until the program has stopped its load generator. Kill it on timeout."""
     try:
-        process.communicate(timeout=END_SECONDS)
+        process.communicate(timeout=STOP_SECONDS)
     except subprocess.TimeoutExpired:
         process.kill()
 
@@ -90,29 +92,29 @@ def end(process: subprocess.Popen[str]) -> None:
 def refuse_missing(program: str, host: Host | None) -> None:
     """Raise ClusterError (exit 2) if a load generator is not installed on `host` (None for this machine)."""
     if not host and not shutil.which(program):
-        raise missing(program, host)
-    if host and (answer := ssh.run(host, f"command -v {program}", sudo=False)).rc:
-        if answer.reached:
-            raise missing(program, host)
-        what, hint = (
+        raise not_installed_error(program, host)
+    if host and (reply := ssh.run(host, f"command -v {program}", sudo=False)).rc:
+        if reply.reached:
+            raise not_installed_error(program, host)
+        message, hint = (
             f"{host.name} does not answer",
             "see: cluster status; or choose another node with --clients-on",
         )
-        raise ClusterError(what, why=short(answer.err), hint=hint, code=Exit.UNREACHABLE)
+        raise ClusterError(message, why=failure_reason(reply.err), hint=hint, code=Exit.UNREACHABLE)
 
 
-def short(text: str) -> str:
-    """Return the cause from a load generator's error output.
+def failure_reason(text: str) -> str:
+    """Return the cause of a failure from a load generator's error output.
 
-    For sysbench, that is its "FATAL:" lines, except those that only name a failed function. Otherwise it is the
-    last line.
+    For sysbench, the cause is in the "FATAL:" lines, except those that only name a failed function. Without such
+    lines, the last line is returned.
     """
-    lines = [line for line in text.splitlines() if line.strip()] or ["it ended without a message"]
-    marked = [line.removeprefix(FATAL) for line in lines if line.startswith(FATAL)]
-    return "; ".join(line for line in marked if not line.startswith("`")) or lines[-1]
+    lines = [line for line in text.splitlines() if line.strip()] or ["it exited without a message"]
+    fatal = [line.removeprefix(FATAL) for line in lines if line.startswith(FATAL)]
+    return "; ".join(line for line in fatal if not line.startswith("`")) or lines[-1]
 
 
-def missing(program: str, host: Host | None) -> ClusterError:
+def not_installed_error(program: str, host: Host | None) -> ClusterError:
     """Return the error for a load generator that is not installed."""
     install = f"apt-get install -y {program}"
     hint = f"sudo {install}; or use a node: --clients-on NODE"

@@ -1,4 +1,4 @@
-"""The throughput, latency and errors that a load generator measured."""
+"""Represent the throughput, latency and errors that a load generator measured."""
 
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
@@ -12,7 +12,7 @@ class Load:
     Attributes:
         requests: The number of requests, including failed ones. For a database, these are transactions.
         seconds: How long the load lasted.
-        latency: The latency in milliseconds by percentile, for example "99". The key "100" has the maximum.
+        latency: The latency in milliseconds by percentile (such as "99"). The key "100" has the maximum.
         errors: The number of failures by reason.
     """
 
@@ -28,7 +28,7 @@ class Load:
 
     @property
     def failed_percent(self) -> float:
-        """Return the share of requests that failed."""
+        """Return the percentage of requests that failed."""
         return round(100 * self.failed / self.requests, 3) if self.requests else 100.0
 
     @property
@@ -37,7 +37,7 @@ class Load:
         return round((self.requests - self.failed) / self.seconds, 1) if self.seconds else 0.0
 
     def document(self) -> dict[str, Any]:
-        """Return the result for JSON."""
+        """Return the result as a dictionary for the JSON output."""
         return asdict(self) | {
             "failed": self.failed,
             "failed_percent": self.failed_percent,

@@ -1,4 +1,4 @@
-"""The result of `cluster bench`."""
+"""These classes hold the result of `cluster bench`."""
 
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
@@ -8,16 +8,16 @@ from cluster_cli.operations.bench.load import Load
 from cluster_cli.operations.bench.servers import Share
 
 SCHEMA_VERSION = 1
-NORMAL, STICKY, RELOAD, DRAIN = "normal", "sticky", "reload", "drain"  # the parts, in their order
+NORMAL, STICKY, RELOAD, DRAIN = "normal", "sticky", "reload", "drain"  # the parts of a measurement, in order
 
 
 @dataclass(frozen=True)
-class Sticky:
-    """Whether clients stay with their server.
+class StickyResult:
+    """The result of the test of whether clients stay with their server.
 
     Attributes:
-        by: How the load balancer recognizes a client: "cookie" or "source" (its address).
-        moved: The number of requests that went to another server than the client's previous request.
+        by: How the load balancer recognises a client: "cookie" or "source" (the client's address).
+        moved: The number of requests that went to a different server than the client's previous request.
     """
 
     by: str
@@ -27,7 +27,7 @@ class Sticky:
 
 
 @dataclass
-class Measured:
+class Measurement:
     """The results of all parts of a measurement.
 
     Attributes:
@@ -40,12 +40,12 @@ class Measured:
 
     parts: dict[str, Load] = field(default_factory=dict)
     servers: list[Share] = field(default_factory=list)
-    sticky: Sticky | None = None
+    sticky: StickyResult | None = None
     drained: str = ""
     notes: list[str] = field(default_factory=list)
 
     def document(self) -> dict[str, Any]:
-        """Return the result for JSON."""
+        """Return the result as a dictionary for the JSON output."""
         return {
             "parts": [{"part": name, **load.document()} for name, load in self.parts.items()],
             "servers": [asdict(share) for share in self.servers],

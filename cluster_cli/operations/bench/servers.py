@@ -1,4 +1,4 @@
-"""How a load balancer distributes requests over its servers, compared with their weights."""
+"""Compute how a load balancer distributes requests among its servers, and what their weights predict."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -9,7 +9,7 @@ from cluster_cli.services.load_balancer.backend_variables import weight
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 
-Counts = Mapping[tuple[str, str], int]  # by backend and server
+Counts = Mapping[tuple[str, str], int]  # the number of requests, by (backend, server)
 
 
 @dataclass(frozen=True)
@@ -18,7 +18,7 @@ class Share:
 
     Attributes:
         percent: The server's share of the requests of its backend.
-        by_weight: The share that the weights predict, or None if the backend does not choose by weight.
+        by_weight: The share that the weights predict, or None if the backend does not balance by weight.
     """
 
     backend: str
@@ -28,32 +28,34 @@ class Share:
     by_weight: float | None
 
 
-def counts(answers: Iterable[str]) -> Counts:
-    """Return the number of requests of each server, added up over all nodes of the load balancer.
+def total_requests(outputs: Iterable[str]) -> Counts:
+    """Return the number of requests of each server, summed across all nodes of the load balancer.
 
-    `answers` has the output of haproxy's `show stat` from each node.
+    `outputs` has the output of HAProxy's `show stat` from each node.
     """
     total = dict[tuple[str, str], int]()
-    for text in answers:
+    for text in outputs:
         for key, number in requests_by_server(Outcome(0, text, "")).items():
             total[key] = total.get(key, 0) + number
     return total
 
 
-def shares(topology: Topology, backends: Mapping[str, Backend], before: Counts, after: Counts) -> Iterator[Share]:
-    """Yield the share of each server between two moments, for the backends that got requests."""
+def server_shares(
+    topology: Topology, backends: Mapping[str, Backend], before: Counts, after: Counts
+) -> Iterator[Share]:
+    """Yield each server's share of the requests between two counter readings. Skip backends without requests."""
     for name, backend in backends.items():
-        got = {
+        received = {
             server: after.get((name, server), 0) - before.get((name, server), 0) for server in backend.server_names
         }
-        expected = by_weight(topology, backend)
-        for server, requests in got.items() if sum(got.values()) else ():
-            percent = round(100 * requests / sum(got.values()), 1)
+        expected = expected_shares(topology, backend)
+        for server, requests in received.items() if sum(received.values()) else ():
+            percent = round(100 * requests / sum(received.values()), 1)
             yield Share(name, server, requests, percent, expected.get(server))
 
 
-def by_weight(topology: Topology, backend: Backend) -> Mapping[str, float]:
-    """Return the expected share of each server in percent; empty if the backend does not balance by weight."""
+def expected_shares(topology: Topology, backend: Backend) -> Mapping[str, float]:
+    """Return each server's expected share in percent, or {} if the backend does not balance by weight."""
     if backend.one_at_a_time or backend.sticky == "source" or backend.balance == "source":
         return {}
     weights = {
@@ -61,4 +63,4 @@ def by_weight(topology: Topology, backend: Backend) -> Mapping[str, float]:
         for name, server in backend.all_servers.items()
     }
     total = sum(weights.values())
-    return {name: round(100 * each / total, 1) for name, each in weights.items()} if total else {}
+    return {name: round(100 * value / total, 1) for name, value in weights.items()} if total else {}

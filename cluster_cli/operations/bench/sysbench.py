@@ -6,16 +6,16 @@ from itertools import accumulate
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.bench.generator import generate
+from cluster_cli.operations.bench.generator import run_generator
 from cluster_cli.operations.bench.load import Load
 
 TEST = "oltp_read_write"
 ROWS = 10_000
-CONFIG = "sysbench.cfg"  # contains the password, which must not be an argument
+CONFIG = "sysbench.cfg"  # contains the password, which must not appear on a command line
 PREPARE_SECONDS = 30
 PERCENTILES = (50.0, 75.0, 90.0, 95.0, 99.0, 99.9)
-BIN = re.compile(r"^ *(\d+\.\d+) \|\**[ *]* (\d+)$", re.MULTILINE)
-COUNTS = {
+HISTOGRAM_BIN = re.compile(r"^ *(\d+\.\d+) \|\**[ *]* (\d+)$", re.MULTILINE)
+VALUE_PATTERNS = {
     "transactions": r"transactions: +(\d+)",
     "ignored": r"ignored errors: +(\d+)",
     "reconnects": r"reconnects: +(\d+)",
@@ -24,7 +24,7 @@ COUNTS = {
 }
 
 
-def config(address: str, port: int, user: str, password: str, schema: str) -> str:
+def config_text(address: str, port: int, user: str, password: str, schema: str) -> str:
     """Return the text of sysbench's configuration file."""
     options = {
         "db-driver": "mysql",
@@ -36,29 +36,31 @@ def config(address: str, port: int, user: str, password: str, schema: str) -> st
         "mysql-ssl": "on",
         "tables": 1,
         "table-size": ROWS,
-        "rand-type": "uniform",  # transactions seldom wait for the same row
+        "rand-type": "uniform",  # so that transactions seldom wait for the same row
         "histogram": "on",
     }
     return "".join(f"{name}={value}\n" for name, value in options.items())
 
 
 def prepare(files: Mapping[str, str], host: Host | None) -> None:
-    """Create the table."""
-    generate(["sysbench", f"--config-file={CONFIG}", TEST, "prepare"], files, host, seconds=PREPARE_SECONDS)
+    """Create and fill sysbench's table."""
+    run_generator(["sysbench", f"--config-file={CONFIG}", TEST, "prepare"], files, host, seconds=PREPARE_SECONDS)
 
 
-def load(files: Mapping[str, str], host: Host | None, *, connections: int, seconds: int) -> Load:
+def run_load(files: Mapping[str, str], host: Host | None, *, connections: int, seconds: int) -> Load:
     """Run transactions for `seconds`. Each connection starts a transaction as soon as its previous one ends."""
     options = [f"--config-file={CONFIG}", f"--threads={connections}", f"--time={seconds}"]
-    return measured(generate(["sysbench", *options, TEST, "run"], files, host, seconds=seconds))
+    return parse_output(run_generator(["sysbench", *options, TEST, "run"], files, host, seconds=seconds))
 
 
-def measured(output: str) -> Load:
+def parse_output(output: str) -> Load:
     """Parse the output of sysbench."""
-    found = {name: re.search(pattern, output) for name, pattern in COUNTS.items()}
-    if absent := [name for name, match in found.items() if not match]:
-        raise ClusterError("the output of sysbench has an unexpected format", why=f"it has no {absent[0]}")
-    counts = {name: float(match[1]) for name, match in found.items() if match}
+    matches = {name: re.search(pattern, output) for name, pattern in VALUE_PATTERNS.items()}
+    if missing := [name for name, match in matches.items() if not match]:
+        raise ClusterError(
+            "the output of sysbench has an unexpected format", why=f"the value `{missing[0]}` is missing"
+        )
+    counts = {name: float(match[1]) for name, match in matches.items() if match}
     errors = {"rolled back because of another transaction": int(counts["ignored"])}
     return Load(
         int(counts["transactions"] + counts["ignored"]),
@@ -71,9 +73,11 @@ def measured(output: str) -> Load:
 def percentiles(output: str, longest: float) -> Iterator[tuple[str, float]]:
     """Yield the latency at each percentile, from sysbench's histogram.
 
-    A bucket's value can exceed `longest`, the maximum measured latency, so the values are limited to it.
+    A bucket's value can exceed `longest`, the maximum measured latency, so the values are capped at `longest`.
     """
-    bins: Sequence[tuple[float, int]] = [(float(value), int(count)) for value, count in BIN.findall(output)]
+    bins: Sequence[tuple[float, int]] = [
+        (float(value), int(count)) for value, count in HISTOGRAM_BIN.findall(output)
+    ]
     sums = list(accumulate(count for _, count in bins))
     for percentile in PERCENTILES if sums else ():
         first = next(i for i, total in enumerate(sums) if total >= sums[-1] * percentile / 100)

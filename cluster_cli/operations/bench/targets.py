@@ -1,4 +1,4 @@
-"""What `cluster bench` can measure: frontends for HTTP, web servers without a load balancer, and databases."""
+"""List what `cluster bench` can measure: HTTP frontends, web servers without a load balancer, and databases."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -14,7 +14,7 @@ from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-DATABASE = "database/"  # the prefix of database targets, as in the names of drills
+DATABASE_PREFIX = "database/"  # the prefix of database targets, as in the names of drills
 
 
 @dataclass(frozen=True)
@@ -41,31 +41,35 @@ class Target:
 
     @property
     def database(self) -> str:
-        """Return the name of the database; empty for a frontend."""
-        return self.name.removeprefix(DATABASE) if self.name.startswith(DATABASE) and not self.host else ""
+        """Return the name of the database, or "" if the target is not a database."""
+        return (
+            self.name.removeprefix(DATABASE_PREFIX)
+            if self.name.startswith(DATABASE_PREFIX) and not self.host
+            else ""
+        )
 
 
-def targets(workspace: Workspace) -> tuple[Target, ...]:
-    """Return all frontends and databases. A frontend with several virtual IPs is measured on the first."""
+def list_targets(workspace: Workspace) -> tuple[Target, ...]:
+    """Return all frontends and databases. A frontend with several virtual IPs is measured on its first IP."""
     topology = workspace.topology
-    found = dict[str, Target]()
+    by_name = dict[str, Target]()
     for endpoint in endpoints(topology, workspace.inventory):
         if not endpoint.tls_only:
-            found.setdefault(endpoint.name, of_endpoint(topology, endpoint))
-    return (*found.values(), *databases(topology))
+            by_name.setdefault(endpoint.name, endpoint_target(topology, endpoint))
+    return (*by_name.values(), *database_targets(topology))
 
 
-def of_endpoint(topology: Topology, endpoint: Endpoint) -> Target:
-    """Return a frontend, or a web server without a load balancer."""
+def endpoint_target(topology: Topology, endpoint: Endpoint) -> Target:
+    """Return the target for a frontend, or for a web server that has no load balancer."""
     host = requested_host(topology, endpoint)
     balancer, _, name = endpoint.name.partition("/")
-    known = topology.load_balancers.get(balancer)
-    if not known or name not in known.frontends:
+    config = topology.load_balancers.get(balancer)
+    if not config or name not in config.frontends:
         return Target(endpoint.name, endpoint.url, endpoint.served_by, host)
-    frontend = known.frontends[name]
-    servers = (node for backend in backends_of(frontend) for node, _ in known.backends[backend].node_ports)
-    nodes = tuple(dict.fromkeys((*known.nodes, *servers)))
-    return Target(endpoint.name, endpoint.url, nodes, host, balancer, name, why_impossible(known, frontend))
+    frontend = config.frontends[name]
+    servers = (node for backend in backends_of(frontend) for node, _ in config.backends[backend].node_ports)
+    nodes = tuple(dict.fromkeys((*config.nodes, *servers)))
+    return Target(endpoint.name, endpoint.url, nodes, host, balancer, name, impossible_reason(config, frontend))
 
 
 def backends_of(frontend: Frontend) -> tuple[str, ...]:
@@ -74,67 +78,78 @@ def backends_of(frontend: Frontend) -> tuple[str, ...]:
     return tuple(dict.fromkeys(name for name in names if name))
 
 
-def why_impossible(balancer: LoadBalancer, frontend: Frontend) -> str:
-    """Return why a frontend cannot be measured; empty if it can."""
+def impossible_reason(balancer: LoadBalancer, frontend: Frontend) -> str:
+    """Return why a frontend cannot be measured, or "" if it can be measured."""
     if frontend.mode == "tcp":
-        return "it is for TCP, and only HTTP and databases can be measured"
+        return "it uses TCP mode, and only HTTP frontends and databases can be measured"
     if frontend.redirect and not frontend.backend:
         return f"it only redirects clients to {frontend.redirect}"
     if any(balancer.backends[name].protocol == "grpc" for name in backends_of(frontend)):
-        return "it is for gRPC"
+        return "it serves gRPC"
     return "it expects the PROXY protocol" if frontend.accept_proxy else ""
 
 
-def databases(topology: Topology) -> Iterator[Target]:
-    """Yield the databases."""
+def database_targets(topology: Topology) -> Iterator[Target]:
+    """Yield a target for each database."""
     for name, database in topology.databases.items():
         balancer = topology.load_balancers.get(database.through or "")
         nodes = tuple(dict.fromkeys((*(balancer.nodes if balancer else ()), *database.nodes)))
         address = client_addresses(topology, database).get("write", "")
         through = str(database.through) if address else ""
-        where = address or f"the node that takes writes, port {DATABASE_PORT}"
-        yield Target(DATABASE + name, where, nodes, balancer=through, frontend=f"{name}-write" if through else "")
+        description = address or f"the node that accepts writes, port {DATABASE_PORT}"
+        yield Target(
+            DATABASE_PREFIX + name,
+            description,
+            nodes,
+            balancer=through,
+            frontend=f"{name}-write" if through else "",
+        )
 
 
-def find(known: Sequence[Target], name: str) -> Target:
+def find_target(all_targets: Sequence[Target], name: str) -> Target:
     """Return the target with this name. Raises ClusterError (exit 2) if it cannot be measured."""
-    possible = [each.name for each in known if not each.impossible]
+    possible = [target.name for target in all_targets if not target.impossible]
     choices = f"choose from: {', '.join(possible)}" if possible else "see the frontends: cluster graph"
-    found = next((each for each in known if each.name == name), None)
-    if not found:
-        raise ClusterError(f"there is no frontend or database {name}", hint=choices, code=Exit.USAGE)
-    if found.impossible:
-        raise ClusterError(f"{name} cannot be measured", why=found.impossible, hint=choices, code=Exit.USAGE)
-    return found
+    match = next((target for target in all_targets if target.name == name), None)
+    if not match:
+        raise ClusterError(f"there is no frontend or database named {name}", hint=choices, code=Exit.USAGE)
+    if match.impossible:
+        raise ClusterError(f"{name} cannot be measured", why=match.impossible, hint=choices, code=Exit.USAGE)
+    return match
 
 
-def refuse_serving(topology: Topology, target: Target, node: str) -> None:
-    """Raise ClusterError (exit 2) if `node` serves the target: sending load to itself would distort the result."""
+def refuse_serving_node(topology: Topology, target: Target, node: str) -> None:
+    """Raise ClusterError (exit 2) if `node` serves the target. Load sent from there would distort the result."""
     if node in target.nodes:
         others = [name for name in topology.nodes if name not in target.nodes]
-        hint = f"use another node: --clients-on {others[0]}" if others else "run it on this machine"
-        why = f"it serves the clients of {target.name}"
-        raise ClusterError(f"{node} cannot send the load", why=why, hint=hint, code=Exit.USAGE)
+        hint = f"use another node: --clients-on {others[0]}" if others else "omit --clients-on to use this machine"
+        reason = f"it serves the clients of {target.name}"
+        raise ClusterError(f"{node} cannot send the load", why=reason, hint=hint, code=Exit.USAGE)
 
 
-def checked_path(path: str) -> str:
-    """Return the path of a page. Raises ClusterError (exit 2) if it does not begin with a slash."""
+def validate_path(path: str) -> str:
+    """Return the path of a page. Raises ClusterError (exit 2) if the path is invalid.
+
+    A valid path begins with a slash, and has no spaces or unprintable characters.
+    """
     if not path.startswith("/") or not path.isprintable() or " " in path:
-        raise ClusterError(f"{path!r} is not the path of a page", hint="use one such as /healthz", code=Exit.USAGE)
+        raise ClusterError(
+            f"{path!r} is not the path of a page", hint="use a path such as /healthz", code=Exit.USAGE
+        )
     return path
 
 
-def consequence(target: Target, *, only_load: bool) -> str:
-    """Return what will happen to the cluster, for the confirmation."""
+def confirmation_warning(target: Target, *, only_load: bool) -> str:
+    """Return the text for the confirmation prompt, which says what will happen to the cluster."""
     if not target.balancer or only_load:
         return f"{target.name} will be under load"
     return f"{target.name} will be under load; {target.balancer} will be reloaded, and one server drained briefly"
 
 
-def document(known: Sequence[Target]) -> dict[str, Any]:
-    """Return the list of targets for JSON."""
+def targets_document(all_targets: Sequence[Target]) -> dict[str, Any]:
+    """Return the list of targets as a dictionary for the JSON output."""
     rows = [
-        {"target": each.name, "address": each.address, "nodes": each.nodes, "impossible": each.impossible}
-        for each in known
+        {"target": target.name, "address": target.address, "nodes": target.nodes, "impossible": target.impossible}
+        for target in all_targets
     ]
     return {"schema_version": 1, "targets": rows}

@@ -1,4 +1,7 @@
-"""Recover a database in place of a drill that was killed or interrupted. The guard does this."""
+"""Recover a database after a drill was killed or interrupted.
+
+The guard process (guard.py) calls these functions. A "leftover" describes a change that the guard must undo.
+"""
 
 import sys
 from collections.abc import Mapping
@@ -6,61 +9,64 @@ from collections.abc import Mapping
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases import failover
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.replication.nodes import node_states, writers
-from cluster_cli.databases.shell import writer
-from cluster_cli.operations.drills.primaries import bring_back
+from cluster_cli.databases.shell import find_writer
+from cluster_cli.operations.drills.primaries import bring_back_primary
 from cluster_cli.operations.drills.recoveries import MACHINE_SECONDS, recover_database
 from cluster_cli.operations.drills.undo import Leftover
 from cluster_cli.render.workspace import Workspace
 from cluster_node.replication.paths import COPY_LOCK, RUN
 
-NO_COPY = f"test ! -e {RUN}/{COPY_LOCK} || flock --nonblock --shared {RUN}/{COPY_LOCK} true"
+NO_COPY_RUNNING = f"test ! -e {RUN}/{COPY_LOCK} || flock --nonblock --shared {RUN}/{COPY_LOCK} true"
 
 
-def database(workspace: Workspace, leftover: Leftover) -> Live:
-    """Return the database of a leftover."""
+def live_database(workspace: Workspace, leftover: Leftover) -> LiveDatabase:
+    """Return the database that a leftover refers to."""
     name = leftover["database"]
-    return Live(name, workspace.topology.databases[name], workspace)
+    return LiveDatabase(name, workspace.topology.databases[name], workspace)
 
 
 def wait_for_nodes(workspace: Workspace, leftover: Leftover) -> None:
-    """Wait until all nodes of the database have booted, and none of them receives a copy.
+    """Wait until all nodes of the database have booted, and no node is receiving a copy of the data.
 
-    A copy continues on the nodes after the drill was killed. Raises ClusterError if this takes too long.
+    The nodes continue to copy data even after the drill was killed. Raises ClusterError if the wait times out.
     """
-    live = database(workspace, leftover)
+    live = live_database(workspace, leftover)
     codes: Mapping[str, int] = {}
-    for _ in attempts(MACHINE_SECONDS, every=1):
-        codes = live.on_all(live.nodes, lambda node: live.run(node, NO_COPY).rc)
+    for _ in attempts(MACHINE_SECONDS, interval=1):
+        codes = live.on_all(live.nodes, lambda node: live.run(node, NO_COPY_RUNNING).rc)
         if not any(codes.values()):
             return
     node = max(codes, key=codes.__getitem__)
-    raise ClusterError(f"{node} does not answer, or still receives a copy", hint="see: cluster status")
+    raise ClusterError(f"{node} does not answer, or is still copying data", hint="see: cluster status")
 
 
 def recover(workspace: Workspace, leftover: Leftover) -> None:
-    """Let the database take writes again. If it does not yet, raise ClusterError. The call can be repeated."""
-    live, old = database(workspace, leftover), leftover.get("old_primary")
-    if old:
-        finish_failover(live, old)
+    """Make the database accept writes again. Raises ClusterError if that fails; the call is safe to retry."""
+    live, old_primary = live_database(workspace, leftover), leftover.get("old_primary")
+    if old_primary:
+        finish_failover(live, old_primary)
     recover_database(live, leftover)
     try:
-        writer(live)
+        find_writer(live)
     except ClusterError as error:
-        raise ClusterError(f"database {live.name} takes no writes", hint="see: cluster status") from error
-    if old and not ((state := node_states(live)[old]) and (state.leads or state.replicates)):
-        raise ClusterError(f"{old} has not rejoined", hint=f"cluster rejoin {old}")
+        raise ClusterError(f"database {live.name} accepts no writes", hint="see: cluster status") from error
+    if old_primary and not (
+        (state := node_states(live)[old_primary]) and (state.acts_as_primary or state.replicates)
+    ):
+        raise ClusterError(f"{old_primary} has not rejoined", hint=f"cluster rejoin {old_primary}")
 
 
-def finish_failover(live: Live, old: str) -> None:
-    """Repeat an interrupted failover, and let the old primary rejoin. Print what a new copy has replaced.
+def finish_failover(live: LiveDatabase, old_primary: str) -> None:
+    """Repeat an interrupted failover, and make the old primary rejoin.
 
-    The old primary must not take the writes back, because the promotion of a replica may still be running.
+    The old primary must not accept writes again, because the promotion of a replica may still be running. If the
+    old primary gets a new copy of the data, print what happened to its previous data.
     """
     if not writers(node_states(live)):
         plan = failover.make_plan(live, to=None, accept_loss=False)
-        if plan.details["from"] == old:
+        if plan.details["from"] == old_primary:
             failover.carry_out(live, plan)
-    if replaced := bring_back(live, old):
+    if replaced := bring_back_primary(live, old_primary):
         print(replaced, file=sys.stderr)

@@ -1,4 +1,4 @@
-"""Whether monitoring has noticed a fault."""
+"""Check whether monitoring detected the fault of a drill."""
 
 import json
 import math
@@ -13,17 +13,17 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 
-MEASUREMENTS = 2  # the number of monitoring intervals that a fault must last; a shorter one can go unnoticed
+MIN_INTERVALS = 2  # a fault that lasts for fewer monitoring intervals can go undetected
 
 
 @dataclass(frozen=True)
-class Noticed:
-    """The alerts of a drill.
+class AlertCheck:
+    """The result of checking the alerts of a drill.
 
     Attributes:
         names: The expected alerts that were pending or firing during the drill.
-        missing: The reason why the drill fails because of its alerts, or "" if it does not.
-        unchecked: A note if no alert was required although the fault has some, otherwise "".
+        missing: An error message if the alert check fails the drill, otherwise "".
+        unchecked: A note if the fault was too short to be sure to raise an alert, otherwise "".
     """
 
     names: tuple[str, ...] = ()
@@ -31,33 +31,35 @@ class Noticed:
     unchecked: str = ""
 
 
-def shortest(topology: Topology, fault: Fault) -> int:
-    """Return how many seconds a fault must last for monitoring to be sure to see it; 0 without monitoring."""
+def min_detectable_seconds(topology: Topology, fault: Fault) -> int:
+    """Return how many seconds a fault must last to be detected reliably, or 0 if there is no monitoring."""
     if not topology.monitoring:
         return 0
-    return fault.alert_delay + math.ceil(MEASUREMENTS * topology.monitoring.interval / SECOND) + 2
+    return fault.alert_delay + math.ceil(MIN_INTERVALS * topology.monitoring.interval / SECOND) + 2
 
 
-def noticed(workspace: Workspace, fault: Fault, nodes: Sequence[str], began: float, ended: float) -> Noticed:
+def check_alerts(
+    workspace: Workspace, fault: Fault, nodes: Sequence[str], start_time: float, end_time: float
+) -> AlertCheck:
     """Return which of the fault's expected alerts were pending or firing since the fault began.
 
-    Alerts about other nodes than `nodes` are ignored. Raises ClusterError if no monitoring node answers.
+    Alerts about nodes that are not in `nodes` are ignored. Raises ClusterError if no monitoring node responds.
     """
     if not workspace.topology.monitoring or not fault.alerts:
-        return Noticed()
+        return AlertCheck()
     instances = "|".join(["", *nodes])  # the empty name matches alerts about the whole cluster
     series = f'ALERTS{{alertname=~"{"|".join(fault.alerts)}",instance=~"{instances}"}}'
-    expression = f"count by (alertname) (max_over_time({series}[{math.ceil(time.time() - began)}s]))"
+    expression = f"count by (alertname) (max_over_time({series}[{math.ceil(time.time() - start_time)}s]))"
     path = f"/api/v1/query?query={quote(expression)}"
-    answers = monitoring.query(workspace, "prometheus", [path], wanted="the alerts of the drill")
-    found = sorted({name for answer in answers.values() if not answer.rc for name in alert_names(answer.stdout)})
-    if found:
-        return Noticed(tuple(found))
-    if ended - began < (needed := shortest(workspace.topology, fault)):
-        return Noticed(unchecked=f"alerts were not checked: monitoring needs {needed} s to notice this fault")
-    return Noticed(missing=f"no alert noticed the fault: expected {' or '.join(fault.alerts)}")
+    replies = monitoring.query(workspace, "prometheus", [path], description="the alerts of the drill")
+    names = sorted({name for reply in replies.values() if not reply.rc for name in alert_names(reply.stdout)})
+    if names:
+        return AlertCheck(tuple(names))
+    if end_time - start_time < (needed := min_detectable_seconds(workspace.topology, fault)):
+        return AlertCheck(unchecked=f"alerts were not checked: monitoring needs {needed} s to notice this fault")
+    return AlertCheck(missing=f"no alert detected the fault: expected {' or '.join(fault.alerts)}")
 
 
 def alert_names(text: str) -> Iterator[str]:
-    """Yield the names in a Prometheus response (its HTTP API, "Instant queries")."""
+    """Yield the alert names in a Prometheus response (see "Instant queries" in its HTTP API documentation)."""
     yield from (row["metric"]["alertname"] for row in json.loads(text)["data"]["result"])

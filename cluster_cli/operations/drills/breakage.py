@@ -1,4 +1,4 @@
-"""The active faults of a drill. They end together, because nodes that boot may wait for each other."""
+"""Track the active faults of a drill. The faults end in parallel, as booting nodes may wait for each other."""
 
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -12,14 +12,14 @@ from cluster_cli.operations.drills.undo import Leftover
 from cluster_cli.runs.run import Run
 
 
-class Breakage:
+class ActiveFaults:
     """A context manager that ends all added faults when the `with` block exits."""
 
     def __init__(self, run: Run, guard: Guard) -> None:
         self.run, self.guard = run, guard
         self.leftovers: dict[str, Leftover] = {}  # by node
 
-    def __enter__(self) -> "Breakage":
+    def __enter__(self) -> "ActiveFaults":
         return self
 
     def __exit__(
@@ -29,13 +29,13 @@ class Breakage:
             list(pool.map(self.end, list(self.leftovers)))
 
     def end(self, node: str) -> None:
-        """End the fault of a node now."""
+        """End the fault on a node immediately."""
         self.guard.undo(node, self.leftovers.pop(node))
 
     def add(self, victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
         """Inject a fault on a node, and return the Unix time at which it began."""
         if request["fault"] == ROWS_DELETED:
-            return deleted_rows.delete(victim)
+            return deleted_rows.delete_rows(victim)
         node = victim.host.name
         without_power, is_lab = request["fault"] == NO_POWER, victim.workspace.topology.is_lab
         if is_lab or not without_power:  # a real machine boots again by itself, so there is nothing to undo
@@ -44,4 +44,4 @@ class Breakage:
             self.leftovers[node] = leftover
         if is_lab and without_power:
             return node_fault.cut_power(victim)
-        return node_fault.start(victim, request, seconds)
+        return node_fault.start_fault(victim, request, seconds)

@@ -1,4 +1,4 @@
-"""The test clients that use caches during a drill."""
+"""Build the settings of the test clients that use the caches during a drill."""
 
 from collections.abc import Iterator
 
@@ -6,21 +6,21 @@ from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.operations.drills.web_clients import root_certificate
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.caches.status import addresses
+from cluster_cli.services.caches.status import client_addresses
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT, cache_account
 
 
 def cache_clients(workspace: Workspace) -> Iterator[ClientSettings]:
-    """Yield a test client for each cache with replicas. Its keys expire, so a killed drill leaves none behind."""
-    topology, known = workspace.topology, address_texts(workspace.topology, "cluster")
+    """Yield a test client for each replicated cache. The test keys expire, so a killed drill leaves none."""
+    topology, node_addresses = workspace.topology, address_texts(workspace.topology, "cluster")
     store = Secrets.open(workspace.paths.secrets, topology.name)
     for name, cache in redis_caches(topology).items():
-        balanced = [door.rpartition(":")[0] for door in addresses(topology, cache).values()]
+        balancer_addresses = [address.rpartition(":")[0] for address in client_addresses(topology, cache).values()]
         yield {
             "name": f"cache {name}",
-            "addresses": balanced or [known[node] for node in cache.nodes],
+            "addresses": balancer_addresses or [node_addresses[node] for node in cache.nodes],
             "port": cache.service_port,
             "user": CLUSTER_ACCOUNT,
             "passwords": [store.get(cache_account(name, CLUSTER_ACCOUNT))],

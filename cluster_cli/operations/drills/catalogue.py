@@ -1,4 +1,4 @@
-"""All drills of a topology: each fault of each service."""
+"""List and select the drills of a topology. There is one drill for each fault that a service can have."""
 
 import random
 from collections.abc import Iterator, Sequence
@@ -16,13 +16,13 @@ from cluster_cli.topology.problems import did_you_mean
 
 @dataclass(frozen=True)
 class Drill:
-    """One fault of one service.
+    """A test that injects one fault into one service.
 
     Attributes:
         impossible: The reason why the fault cannot be injected in this cluster, or "" if it can.
         needs_force: The reason why the drill runs only with --force, or "" if it can always run. Such a fault
             either interrupts clients for as long as it lasts, or harms data.
-        survivable: Whether clients must be served during the fault. This can be true although it needs --force.
+        survivable: Whether clients must be served during the fault. This can be true even if --force is needed.
     """
 
     target: DrillTarget
@@ -37,21 +37,21 @@ class Drill:
         return f"{self.target.name}/{self.fault.name}"
 
     @property
-    def usual(self) -> bool:
+    def runs_by_default(self) -> bool:
         """Return whether the drill is possible and runs without --force."""
         return not (self.impossible or self.needs_force)
 
 
-def drills(topology: Topology) -> tuple[Drill, ...]:
+def list_drills(topology: Topology) -> tuple[Drill, ...]:
     """Return all drills, in the order of the services."""
-    return tuple(_drills(topology))
+    return tuple(_iter_drills(topology))
 
 
-def _drills(topology: Topology) -> Iterator[Drill]:
+def _iter_drills(topology: Topology) -> Iterator[Drill]:
     targets = [target for service in SERVICES for target in service.drills(topology)]
     for target in targets:
         for fault in FAULTS:
-            fits = fault.nodes <= len(target.nodes) and (fault.hits_process or not target.only_process)
+            fits = fault.nodes <= len(target.nodes) and (fault.affects_process or not target.only_process)
             if fits and fault.applies(target):
                 impossible = fault.not_in_lab if topology.is_lab else ""
                 outage = outage_reason(target, fault, targets)
@@ -60,84 +60,91 @@ def _drills(topology: Topology) -> Iterator[Drill]:
 
 
 def outage_reason(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget]) -> str:
-    """Return why a service on the affected nodes would not survive a fault, or "" if all of them would."""
-    if reason := too_many(target, fault.nodes) or target.not_survived.get(fault.name, ""):
+    """Return why a service on the affected nodes would not survive a fault, or "" if all services would."""
+    if reason := node_loss_reason(target, fault.nodes) or target.not_survived.get(fault.name, ""):
         return reason
     for other in () if fault.only_this_service else targets:
         common = len(set(other.nodes) & set(target.nodes))
-        if common and (reason := too_many(other, min(common, fault.nodes))):
+        if common and (reason := node_loss_reason(other, min(common, fault.nodes))):
             return f"{other.name} uses the same nodes: {reason}"
     return ""
 
 
-def too_many(target: DrillTarget, nodes: int) -> str:
-    """Return why a service would not survive the failure of this number of nodes; empty if it would."""
-    if target.needs_force or nodes <= target.tolerates:
+def node_loss_reason(target: DrillTarget, failed_count: int) -> str:
+    """Return why a service would not survive if this many nodes failed, or "" if it would survive."""
+    if target.needs_force or failed_count <= target.tolerated_failures:
         return target.needs_force
-    return f"only {target.tolerates} of its nodes can fail at a time"
+    return f"only {target.tolerated_failures} of its nodes can fail at a time"
 
 
-def named(known: Sequence[Drill], name: str) -> list[Drill]:
+def drills_named(all_drills: Sequence[Drill], name: str) -> list[Drill]:
     """Return the drill with this name. For the name of a service, return its drills that run without --force.
 
-    Raises ClusterError (exit 2) if there is none.
+    Raises ClusterError (exit 2) if no drill matches.
     """
-    found = [drill for drill in known if drill.name == name]
-    of_service = [drill for drill in known if drill.target.name == name]
-    found = found or [drill for drill in of_service if drill.usual]
-    if of_service and not found:
-        reason = next((drill.needs_force for drill in of_service if drill.needs_force), of_service[0].impossible)
-        hint = "cluster drill lists them; run one with --force"
+    matches = [drill for drill in all_drills if drill.name == name]
+    service_drills = [drill for drill in all_drills if drill.target.name == name]
+    matches = matches or [drill for drill in service_drills if drill.runs_by_default]
+    if service_drills and not matches:
+        reason = next(
+            (drill.needs_force for drill in service_drills if drill.needs_force), service_drills[0].impossible
+        )
+        hint = "list the drills with `cluster drill`, then run one with --force"
         raise ClusterError(f"{name} would not survive any drill", why=reason, hint=hint, code=Exit.USAGE)
-    if not found:
-        names = [drill.name for drill in known]
+    if not matches:
+        names = [drill.name for drill in all_drills]
         hint = did_you_mean(name, names) or "see all drills: cluster drill"
-        raise ClusterError(f"there is no drill {name}", hint=hint, code=Exit.USAGE)
-    return found
+        raise ClusterError(f"there is no drill `{name}`", hint=hint, code=Exit.USAGE)
+    return matches
 
 
-def on_node(known: Sequence[Drill], node: str, names: Sequence[str]) -> list[Drill]:
+def drills_on_node(all_drills: Sequence[Drill], node: str, names: Sequence[str]) -> list[Drill]:
     """Return the drills whose fault can be injected on a node.
 
-    Raises ClusterError (exit 2) if there is none, or if `names` has a drill or service of other nodes.
+    Raises ClusterError (exit 2) if there are none, or if a drill or service in `names` does not use this node.
     """
-    for drill in (named(known, name)[0] for name in names):
+    for drill in (drills_named(all_drills, name)[0] for name in names):
         if node not in drill.target.nodes:
-            why = f"its nodes are {', '.join(drill.target.nodes)}"
-            what = f"{node} is not a node of {drill.target.name}"
-            raise ClusterError(what, why=why, hint="choose one of them", code=Exit.USAGE)
-    found = [drill for drill in known if node in drill.target.nodes]
-    if not found:
-        raise ClusterError(f"no drill can hit {node}", hint="see all drills: cluster drill", code=Exit.USAGE)
-    return found
+            reason = f"its nodes are {', '.join(drill.target.nodes)}"
+            message = f"{node} is not a node of {drill.target.name}"
+            raise ClusterError(message, why=reason, hint="choose one of them", code=Exit.USAGE)
+    matches = [drill for drill in all_drills if node in drill.target.nodes]
+    if not matches:
+        raise ClusterError(f"no drill can target {node}", hint="see all drills: cluster drill", code=Exit.USAGE)
+    return matches
 
 
-def drawn(known: Sequence[Drill], number: int, seed: int) -> list[Drill]:
-    """Pick `number` random drills from those that need no --force. The same seed gives the same drills."""
-    possible = [drill for drill in known if drill.usual]
-    return random.Random(seed).choices(possible, k=number) if possible else []
+def random_drills(all_drills: Sequence[Drill], count: int, seed: int) -> list[Drill]:
+    """Pick `count` random drills that run without --force. The same seed gives the same drills."""
+    possible = [drill for drill in all_drills if drill.runs_by_default]
+    return random.Random(seed).choices(possible, k=count) if possible else []
 
 
-def chosen(known: Sequence[Drill], names: Sequence[str], number: int | None, seed: int) -> list[Drill]:
-    """Return the drills that a command asks for.
+def select_drills(all_drills: Sequence[Drill], names: Sequence[str], count: int | None, seed: int) -> list[Drill]:
+    """Return the drills that the user selected on the command line.
 
-    These are the drills in `names`, or else `number` random ones, or else all that run without --force.
+    If `names` is given, return those drills. If `count` is given, return that many random drills. Otherwise,
+    return all drills that run without --force.
     """
     if names:
-        return [drill for name in names for drill in named(known, name)]
-    return drawn(known, number, seed) if number else [drill for drill in known if drill.usual]
+        return [drill for name in names for drill in drills_named(all_drills, name)]
+    return (
+        random_drills(all_drills, count, seed)
+        if count
+        else [drill for drill in all_drills if drill.runs_by_default]
+    )
 
 
-def document(known: Sequence[Drill]) -> dict[str, Any]:
-    """Return the list of drills for JSON."""
+def drills_document(all_drills: Sequence[Drill]) -> dict[str, Any]:
+    """Return the list of drills as a JSON document."""
     rows = [
         {
             "drill": drill.name,
-            "what": drill.fault.what.format(node="a node", unit=drill.target.unit),
+            "what": drill.fault.description.format(node="a node", unit=drill.target.unit),
             "nodes": list(drill.target.nodes),
             "impossible": drill.impossible,
             "needs_force": drill.needs_force,
         }
-        for drill in known
+        for drill in all_drills
     ]
     return {"schema_version": 1, "drills": rows}

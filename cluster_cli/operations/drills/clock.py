@@ -1,4 +1,4 @@
-"""Convert times of nodes to those of this machine, whose clock may differ."""
+"""Convert a node's timestamps to the time of this machine, because the two clocks may differ."""
 
 import math
 import time
@@ -14,7 +14,7 @@ class Clock:
     def __init__(self) -> None:
         self.difference = math.inf
 
-    def here(self, moment: float) -> float:
+    def to_local_time(self, timestamp: float) -> float:
         """Convert the timestamp of a message that has just arrived to the time of this machine."""
-        self.difference = min(self.difference, time.time() - moment)
-        return moment + self.difference
+        self.difference = min(self.difference, time.time() - timestamp)
+        return timestamp + self.difference

@@ -15,42 +15,42 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.slo import WEEK, DrillWindow
 
-SHOWN = 3  # the most problems or drills that a message lists
+MAX_SHOWN = 3  # a message lists at most this many problems or drills
 
 
-def refuse(chosen: Sequence[Drill], *, force: bool) -> None:
-    """Raise ClusterError (exit 2) for a drill that is impossible here, or that lacks a required --force."""
-    if not chosen:
+def refuse_unrunnable(selected: Sequence[Drill], *, force: bool) -> None:
+    """Raise ClusterError (exit 2) if there is no drill, or if a drill is impossible or lacks a needed --force."""
+    if not selected:
         raise ClusterError(
             "this cluster is not expected to survive any drill",
-            hint="see why: cluster drill; or run one with --force",
+            hint="see the reasons with `cluster drill`, or run a drill with --force",
             code=Exit.USAGE,
         )
-    for drill in chosen:
+    for drill in selected:
         if drill.impossible:
             raise ClusterError(f"{drill.name} is not possible here", why=drill.impossible, code=Exit.USAGE)
         if drill.needs_force and not force:
             raise ClusterError(
                 f"{drill.name} needs --force",
                 why=drill.needs_force,
-                hint="add --force to run it nevertheless",
+                hint="add --force to run it anyway",
                 code=Exit.USAGE,
             )
 
 
 def refuse_without_driver(topology: Topology, node: str) -> None:
-    """Raise ClusterError (exit 2) for a node that cannot run the test clients of databases."""
-    able = [each for database in topology.databases.values() for each in database.nodes]
-    if able and node not in able:
-        why = "only database nodes have the Python database driver"
-        hint = f"use another node: --clients-on {able[0]}"
-        raise ClusterError(f"{node} cannot run clients of databases", why=why, hint=hint, code=Exit.USAGE)
+    """Raise ClusterError (exit 2) if a node lacks the driver that the database test clients need."""
+    database_nodes = [name for database in topology.databases.values() for name in database.nodes]
+    if database_nodes and node not in database_nodes:
+        reason = "only database nodes have the Python database driver"
+        hint = f"use another node: --clients-on {database_nodes[0]}"
+        raise ClusterError(f"{node} cannot run database clients", why=reason, hint=hint, code=Exit.USAGE)
 
 
-def refuse_broken(workspace: Workspace, what: str = "a drill", *, can_force: bool = True) -> None:
-    """Raise ClusterError if the cluster already has a problem, because it might not survive a second failure.
+def refuse_unhealthy(workspace: Workspace, action: str = "a drill", *, can_force: bool = True) -> None:
+    """Raise ClusterError if the cluster already has a problem, because a second failure could cause an outage.
 
-    `what` names the planned action in the message, for example "a drill". `can_force` says whether the message
+    `action` names the planned action in the message, for example "a drill". `can_force` says whether the message
     offers --force.
     """
     if is_down(workspace):
@@ -58,38 +58,43 @@ def refuse_broken(workspace: Workspace, what: str = "a drill", *, can_force: boo
         raise ClusterError(f"the lab {workspace.topology.name} is down", hint=hint)
     problems = gather(workspace.topology, workspace.inventory)["problems"]
     if problems:
-        more = f"; and {count(len(problems) - SHOWN, 'more problem')}" if len(problems) > SHOWN else ""
+        suffix = f"; and {count(len(problems) - MAX_SHOWN, 'more problem')}" if len(problems) > MAX_SHOWN else ""
         raise ClusterError(
-            f"the cluster is not healthy, so {what} could interrupt it",
-            why="; ".join(problems[:SHOWN]) + more,
+            f"the cluster is not healthy, so {action} could interrupt it",
+            why="; ".join(problems[:MAX_SHOWN]) + suffix,
             hint=f"see: cluster status {short_path(workspace)}"
             + ("; or add --force to continue" if can_force else ""),
         )
 
 
-def confirm(workspace: Workspace, chosen: Sequence[Drill], *, force: bool, yes: bool) -> None:
+def confirm_drills(workspace: Workspace, selected: Sequence[Drill], *, force: bool, yes: bool) -> None:
     """Ask the user to confirm that these faults may be injected on the machines."""
-    names = [drill.name for drill in chosen]
-    more = f" and {count(len(names) - SHOWN, 'more drill')}" if len(names) > SHOWN else ""
+    names = [drill.name for drill in selected]
+    suffix = f" and {count(len(names) - MAX_SHOWN, 'more drill')}" if len(names) > MAX_SHOWN else ""
     machines = f"the machines of {workspace.topology.name}"
-    ask(workspace, f"{machines} will have the faults {', '.join(names[:SHOWN])}{more}", force=force, yes=yes)
+    confirm_action(
+        workspace,
+        f"{machines} will get these faults: {', '.join(names[:MAX_SHOWN])}{suffix}",
+        force=force,
+        yes=yes,
+    )
 
 
-def ask(workspace: Workspace, consequence: str, *, force: bool, yes: bool) -> None:
-    """Ask the user to confirm by typing the cluster's name. Raises ClusterError without the confirmation.
+def confirm_action(workspace: Workspace, consequence: str, *, force: bool, yes: bool) -> None:
+    """Ask the user to confirm by typing the cluster's name. Raises ClusterError if the user does not confirm.
 
-    No confirmation is needed in a lab, or during the maintenance window. With `force`, it is needed during the
-    window too, because a forced action may interrupt clients for as long as it lasts.
+    A lab never needs a confirmation. During the maintenance window, only an action with `force` needs one, because
+    such an action may interrupt clients for as long as it lasts.
     """
     topology = workspace.topology
     now = datetime.now(ZoneInfo(topology.system.timezone))
-    if topology.is_lab or (not force and topology.slo.drills and is_open(topology.slo.drills, now)):
+    if topology.is_lab or (not force and topology.slo.drills and is_in_window(topology.slo.drills, now)):
         return
     confirm_name(topology.name, consequence, yes)
 
 
-def is_open(window: DrillWindow, now: datetime) -> bool:
-    """Return whether a moment is in the window, which can end on the next day."""
+def is_in_window(window: DrillWindow, now: datetime) -> bool:
+    """Return whether `now` is within the maintenance window. A window can extend into the next day."""
     hour, minute = map(int, window.start.split(":"))
     for days in (0, 1):
         start = (now - timedelta(days=days)).replace(hour=hour, minute=minute, second=0, microsecond=0)

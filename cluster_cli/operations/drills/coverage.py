@@ -7,30 +7,32 @@ from cluster_cli.operations.drills.web_clients import allowed_interval
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import first_site
 
-WITHOUT_CLIENTS = ("backup", "coordination")  # drills only check the health of these kinds of services
+KINDS_WITHOUT_CLIENTS = ("backup", "coordination")  # for these services, a drill checks only the health
 
 
 def is_measured(
     topology: Topology, target: DrillTarget, clients: Iterable[str], unmeasured: Collection[str]
 ) -> bool:
-    """Return whether a test client of the service was measured. It is true for kinds without clients."""
-    return target.kind in WITHOUT_CLIENTS or bool(set(clients_of(topology, target, clients)) - set(unmeasured))
+    """Return whether a test client of the service was measured, or the service is of a kind that has none."""
+    return target.kind in KINDS_WITHOUT_CLIENTS or bool(
+        set(clients_of(topology, target, clients)) - set(unmeasured)
+    )
 
 
 def clients_of(topology: Topology, target: DrillTarget, clients: Iterable[str]) -> Iterator[str]:
     """Yield the clients that use a service, directly or through a load balancer."""
-    wanted = tuple(prefixes(topology, target))
-    return (client for client in clients if f"{client} ".startswith(wanted))
+    name_prefixes = tuple(client_prefixes(topology, target))
+    return (client for client in clients if f"{client} ".startswith(name_prefixes))
 
 
-def prefixes(topology: Topology, target: DrillTarget) -> Iterable[str]:
+def client_prefixes(topology: Topology, target: DrillTarget) -> Iterable[str]:
     """Return the name prefixes of a service's clients."""
     name = target.name.partition("/")[2]
     match target.kind:
         case "load-balancer" | "virtual-ips":
-            return f"{name}/", *writers_through(topology, name)
+            return f"{name}/", *writer_prefixes(topology, name)
         case "web":
-            return f"{target.name} ", *frontends_of(topology, target)
+            return f"{target.name} ", *frontend_prefixes(topology, target)
         case "logs":
             return ("records of ",)
         case "database":
@@ -39,16 +41,17 @@ def prefixes(topology: Topology, target: DrillTarget) -> Iterable[str]:
             return (f"{target.kind} {name} ",)
 
 
-def writers_through(topology: Topology, balancer: str) -> Iterator[str]:
+def writer_prefixes(topology: Topology, balancer: str) -> Iterator[str]:
     """Yield the prefixes of the database and cache clients that connect through a load balancer."""
     for kind, services in (("database", topology.databases), ("cache", topology.caches)):
-        yield from (f"{kind} {name} " for name, each in services.items() if each.through == balancer)
+        yield from (f"{kind} {name} " for name, service in services.items() if service.through == balancer)
 
 
-def frontends_of(topology: Topology, target: DrillTarget) -> Iterator[str]:
+def frontend_prefixes(topology: Topology, target: DrillTarget) -> Iterator[str]:
     """Yield the prefixes of the frontend clients whose requests reach a group of web servers.
 
-    The clients request `/`, so only the default backend counts. A strict rate limit keeps them from reaching it.
+    The clients request `/`, so only the default backend counts. A frontend with a very strict rate limit is
+    skipped, because the load balancer then responds to most requests itself.
     """
     ports = {(node, target.port) for node in target.nodes}
     for name, balancer in topology.load_balancers.items():

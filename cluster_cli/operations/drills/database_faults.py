@@ -1,33 +1,42 @@
-"""The faults that only database servers can have. Only `primary-lost` can replace the data of a node."""
+"""Define the faults that are specific to database servers. Only `primary-lost` can replace a node's data."""
 
 from cluster_cli.databases.live import CLIENTS
-from cluster_cli.operations.drills.fault import NO_POWER, PRIMARY_LOST, STOPPED, Fault, Request, Victim, several
-from cluster_cli.operations.drills.undo import ACCOUNT, on_writer
+from cluster_cli.operations.drills.fault import (
+    NO_POWER,
+    PRIMARY_LOST,
+    SERVICE_DOWN_ALERTS,
+    Fault,
+    Request,
+    Victim,
+    combine_requests,
+)
+from cluster_cli.operations.drills.undo import ACCOUNT, if_writable_command
 
-READERS = ("cluster-backup-source",)  # units that read the files of a database server
+READER_UNITS = ("cluster-backup-source",)  # units that read the files of a database server
 
 
-def hidden_data(fault: str, victim: Victim) -> Request:
-    """Return the request to hide a server's files, and to restart it. `fault` is the name in the request."""
-    readers = [unit for unit in READERS if unit in victim.host.units]
+def hide_data(fault: str, victim: Victim) -> Request:
+    """Return the request to hide a server's files and restart the server. `fault` is "empty" or "corrupt"."""
+    readers = [unit for unit in READER_UNITS if unit in victim.host.units]
     return {"fault": fault, "path": victim.target.data, "units": [victim.target.unit], "readers": readers}
 
 
-def blocked_logins(victim: Victim) -> Request:
-    """Return the request to change the test account on a primary that reaches no replica.
+def block_logins(victim: Victim) -> Request:
+    """Return the request to change the test account on a primary that cannot reach any replica.
 
-    The replicas cannot log in either, so only a restart of the server ends this fault.
+    The statement hangs and blocks all logins, including those of the replicas. So only a restart of the server
+    ends this fault.
     """
     unit, client = victim.target.unit, CLIENTS[victim.target.unit]
     replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})
     change = {
         "fault": "hang",
-        "words": ["sh", "-c", on_writer(client, f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")],
+        "words": ["sh", "-c", if_writable_command(client, f"ALTER USER {ACCOUNT} ACCOUNT UNLOCK")],
         "otherwise": "the statement did not wait for a replica; only the primary can have this fault",
         "probe": [*client.split(), "-e", "SELECT 1"],
         "units": [unit],
     }
-    return several({"fault": "cut", "from": replicas}, change)
+    return combine_requests({"fault": "cut", "from": replicas}, change)
 
 
 def cut_all_links(victim: Victim) -> Request:
@@ -39,7 +48,7 @@ def cut_all_links(victim: Victim) -> Request:
 DATABASE_FAULTS = (
     Fault(
         "all-links-cut",
-        "no member of the group can reach another one",
+        "all members of the group are cut off from each other",
         cut_all_links,
         applies=lambda target: target.relays_messages,
         needs_force="the group refuses writes until its members can reach each other again",
@@ -48,9 +57,9 @@ DATABASE_FAULTS = (
     Fault(
         "data-lost",
         "{unit} on {node} starts without its data, and later with outdated data",
-        lambda victim: hidden_data("empty", victim),
+        lambda victim: hide_data("empty", victim),
         applies=lambda target: target.copies_data and target.self_contained,
-        needs_force="the node copies all data from another node into its memory",
+        needs_force="the node copies all data from another node, and keeps it in memory",
         only_this_service=True,
         needs_copy=True,
         needs_health=True,
@@ -60,26 +69,26 @@ DATABASE_FAULTS = (
     Fault(
         "data-corrupted",
         "{unit} on {node} crashes, and finds its files corrupted",
-        lambda victim: hidden_data("corrupt", victim),
+        lambda victim: hide_data("corrupt", victim),
         applies=lambda target: target.self_contained,
-        needs_force="corrupted copies hide the real files of the server until the fault ends",
+        needs_force="the server's real files are hidden behind corrupted copies until the fault ends",
         only_this_service=True,
         clients_continue=True,
-        alerts=STOPPED,
+        alerts=SERVICE_DOWN_ALERTS,
     ),
     Fault(
         PRIMARY_LOST,
         "{node} loses power, a replica is promoted, and the old primary rejoins",
         lambda _: {"fault": NO_POWER},
         applies=lambda target: target.waits_for_replica,
-        needs_force="writes pause, the replica stays the primary, and the old primary may need a new copy",
+        needs_force="writes pause, the promoted replica stays primary, and the old primary may need a rebuild",
         needs_health=True,
         alerts=("NodeDown",),
     ),
     Fault(
         "logins-blocked",
         "an account is changed on {node} while no replica confirms writes",
-        blocked_logins,
+        block_logins,
         applies=lambda target: target.waits_for_replica and target.unit == "mysql",
         needs_force="nobody can log in to the primary until the drill restarts it",
     ),

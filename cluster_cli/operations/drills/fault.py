@@ -1,4 +1,7 @@
-"""What a fault is. Its request tells the program `cluster_node.drill.fault` how to inject it on a node."""
+"""Define the class that describes a fault.
+
+Each fault has a "request": a mapping that tells the program `cluster_node.drill.fault` what to do on a node.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
@@ -12,12 +15,12 @@ Request = Mapping[str, Any]
 DISK_FULL = "disk-full"
 NO_POWER = "power"  # in a lab, the container engine injects this fault
 PRIMARY_LOST = "primary-lost"  # the control machine promotes a replica while this fault lasts
-ROWS_DELETED = "rows-deleted"  # the control machine injects this fault, on the node that takes writes
-UNTIL_BEGUN = "until_begun"  # a key in the request of a preparation that ends as soon as the fault has begun
-# --no-block, because a starting database server could wait for its peers for longer than the fault lasts
+ROWS_DELETED = "rows-deleted"  # the control machine injects this fault, on the node that accepts writes
+UNTIL_BEGUN = "until_begun"  # a preparation whose request has this key ends as soon as the fault has begun
+# Use --no-block, because a starting database server could wait for its peers for longer than the fault lasts.
 RESTART = ["systemctl", "restart", "--no-block"]
-NONSENSE = "this line is no valid configuration {\n"
-STOPPED = ("ServiceDown", "BalancerDown", "DatabaseServerDown", "CacheServerDown")  # alerts
+INVALID_CONFIG = "this line is no valid configuration {\n"
+SERVICE_DOWN_ALERTS = ("ServiceDown", "BalancerDown", "DatabaseServerDown", "CacheServerDown")
 
 
 @dataclass(frozen=True)
@@ -45,11 +48,11 @@ class Fault:
 
     Attributes:
         name: The last part of the drill's name.
-        what: A description for the user, with the placeholders {node} and {unit}.
+        description: A description for the user, with the placeholders {node} and {unit}.
         request: A function that returns the request for the program that injects the fault on the node.
         applies: A function that returns whether a service can have this fault.
-        preparation: A function that returns requests for other nodes, by node. They are injected just before the
-            fault, and end with it, unless they have the key UNTIL_BEGUN.
+        preparation: A function that returns requests for other nodes, by node. These are injected just before the
+            fault. They end together with the fault, or as soon as it has begun if they have the key UNTIL_BEGUN.
         not_in_lab: The reason why a container cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
             clients for as long as it lasts, or harms data.
@@ -57,18 +60,18 @@ class Fault:
         only_this_service: Whether the node's other services keep working.
         fails_job: Whether the service's job must report an error during the fault.
         logs: A function that returns the texts that a node must log during the fault.
-        logged_by: The unit that logs them, or "" for the service or its job.
+        logged_by: The unit that must log these texts, or "" for the service or its job.
         repeats_job: Whether the service's job is run again after the fault. The drill fails if that run fails.
         needs_copy: Whether the node must copy all data from another node before the fault ends.
         needs_health: Whether the fault needs a healthy cluster, even with --force.
-        seconds: How long the fault must last at least, unless the user sets the duration.
-        clients_continue: Whether clients must be served during the fault, although it needs --force.
+        seconds: The minimum duration of the fault. It applies unless the user sets the duration.
+        clients_continue: Whether clients must be served during the fault, even though the fault needs --force.
         alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
-        alert_delay: The seconds until the metrics of the node show the fault.
+        alert_delay: How many seconds it takes until the node's metrics show the fault.
     """
 
     name: str
-    what: str
+    description: str
     request: Callable[[Victim], Request]
     applies: Callable[[DrillTarget], object] = lambda _: True
     preparation: Callable[[Victim], Mapping[str, Request]] = lambda _: {}
@@ -88,21 +91,23 @@ class Fault:
     alert_delay: int = 0
 
     @property
-    def hits_process(self) -> bool:
-        """Whether the fault concerns the service's process or its files, and not the node or its network."""
+    def affects_process(self) -> bool:
+        """Whether the fault affects the service's process or files, rather than the node or its network."""
         return self.only_this_service or self.name == DISK_FULL
 
 
-def several(*steps: Request) -> Request:
+def combine_requests(*steps: Request) -> Request:
     """Return the request to inject several faults, one after the other. They end together."""
     return {"fault": "several", "steps": steps}
 
 
-def full_disk(what: str, request: Callable[[Victim], Request], applies: Callable[[DrillTarget], object]) -> Fault:
+def full_disk_fault(
+    description: str, request: Callable[[Victim], Request], applies: Callable[[DrillTarget], object]
+) -> Fault:
     """Return a fault whose request fills a disk."""
     return Fault(
         DISK_FULL,
-        what,
+        description,
         request,
         applies,
         not_in_lab="the containers of a lab share the disk of this machine",

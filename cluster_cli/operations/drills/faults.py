@@ -1,4 +1,4 @@
-"""All faults of drills. Those of nodes, networks and processes are defined here."""
+"""List all faults that drills can inject, and define the node, network and process faults."""
 
 from collections.abc import Callable
 
@@ -6,34 +6,34 @@ from cluster_cli.operations.drills.backup_faults import BACKUP_FAULTS
 from cluster_cli.operations.drills.database_faults import DATABASE_FAULTS
 from cluster_cli.operations.drills.expired_certificate import expired_files
 from cluster_cli.operations.drills.fault import (
+    INVALID_CONFIG,
     NO_POWER,
-    NONSENSE,
     RESTART,
-    STOPPED,
+    SERVICE_DOWN_ALERTS,
     Fault,
     Request,
     Victim,
-    full_disk,
+    full_disk_fault,
 )
 from cluster_cli.operations.drills.hanging_commits import HANGING_COMMITS
 from cluster_cli.operations.drills.log_faults import LOG_FAULTS
 
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # not frozen, so that the control machine can still reach the node
-METRICS = "cluster-metrics"  # the unit that reports when certificates expire
-VRRP = 112  # its IP protocol number (RFC 5798)
-LOST_PERCENT, DELAY = 20, 100  # share of lost packets, and delay in milliseconds
+METRICS_UNIT = "cluster-metrics"  # the unit that reports when certificates expire
+VRRP = 112  # the IP protocol number of VRRP (RFC 5798)
+LOST_PERCENT, DELAY_MS = 20, 100  # for the faults packets-lost and network-slow
 
 
-def units(victim: Victim) -> list[str]:
-    """Return the units of all services of a node."""
+def freezable_units(victim: Victim) -> list[str]:
+    """Return the units of all services on a node, except those that must keep running."""
     return [unit for unit in victim.host.units if unit not in KEEP_RUNNING]
 
 
-def process_fault(name: str, what: str, fault: str, alerts: tuple[str, ...] = ()) -> Fault:
-    """Return a fault that affects only the service's systemd unit. `fault` is the name in the request."""
+def process_fault(name: str, description: str, fault: str, alerts: tuple[str, ...] = ()) -> Fault:
+    """Return a fault that affects only the service's systemd unit. `fault` is "kill", "stop" or "freeze"."""
     return Fault(
         name,
-        f"{{unit}} on {{node}} {what}",
+        f"{{unit}} on {{node}} {description}",
         lambda victim: {"fault": fault, "units": [victim.target.unit]},
         applies=lambda target: target.unit,
         only_this_service=True,
@@ -41,7 +41,7 @@ def process_fault(name: str, what: str, fault: str, alerts: tuple[str, ...] = ()
     )
 
 
-def one_way(hook: str) -> Callable[[Victim], Request]:
+def cut_one_way(hook: str) -> Callable[[Victim], Request]:
     """Return a function that builds the request to drop packets between a node and the other nodes.
 
     `hook` is the direction: "input" or "output".
@@ -56,32 +56,37 @@ def cut_link(victim: Victim) -> Request:
 
 
 def cut_servers(victim: Victim) -> Request:
-    """Return the request to drop the packets between a load balancer and all other kinds of nodes."""
+    """Return the request to drop the packets between a load balancer and all nodes outside its service."""
     return {"fault": "cut", "from": victim.addresses(set(victim.other_nodes) - set(victim.target.nodes))}
 
 
-def broken_configuration(victim: Victim) -> Request:
-    """Return the request for a configuration that the server refuses when it is restarted."""
+def break_configuration(victim: Victim) -> Request:
+    """Return the request to restart a server with an invalid configuration."""
     unit, file = victim.target.unit, victim.target.configuration
-    return {"fault": "replace", "files": {file: NONSENSE}, "units": [unit], "then": RESTART + [unit]}
+    return {"fault": "replace", "files": {file: INVALID_CONFIG}, "units": [unit], "then": RESTART + [unit]}
 
 
-def expired_certificate(victim: Victim) -> Request:
-    """Return the request for a certificate that was not renewed in time."""
+def expire_certificate(victim: Victim) -> Request:
+    """Return the request to restart a server with an expired certificate."""
     unit, files = victim.target.unit, expired_files(victim.workspace, victim.host, victim.target.certificate)
-    readers = [METRICS] if METRICS in victim.host.units else []
+    readers = [METRICS_UNIT] if METRICS_UNIT in victim.host.units else []
     return {"fault": "replace", "files": files, "units": [unit], "then": RESTART + [unit], "readers": readers}
 
 
-SILENT = ("NodeDown",)
+NODE_DOWN_ALERTS = ("NodeDown",)
 FAULTS = (
-    Fault("node-killed", "{node} loses power, and starts again", lambda _: {"fault": NO_POWER}, alerts=SILENT),
+    Fault(
+        "node-killed",
+        "{node} loses power, and starts again",
+        lambda _: {"fault": NO_POWER},
+        alerts=NODE_DOWN_ALERTS,
+    ),
     Fault(
         "two-nodes-killed",
         "{node} loses power, and then so does the node that took over",
         lambda _: {"fault": NO_POWER},
         nodes=2,
-        alerts=SILENT,
+        alerts=NODE_DOWN_ALERTS,
     ),
     Fault(
         "all-nodes-killed",
@@ -89,26 +94,26 @@ FAULTS = (
         lambda _: {"fault": NO_POWER},
         needs_force="the service is down until its nodes have restarted",
         nodes=0,
-        alerts=SILENT,
+        alerts=NODE_DOWN_ALERTS,
     ),
     Fault(
         "node-frozen",
         "all services of {node} hang",
-        lambda victim: {"fault": "freeze", "units": units(victim)},
-        alerts=(*SILENT, *STOPPED),
+        lambda victim: {"fault": "freeze", "units": freezable_units(victim)},
+        alerts=(*NODE_DOWN_ALERTS, *SERVICE_DOWN_ALERTS),
     ),
-    Fault("node-cut-off", "{node} loses its network", lambda _: {"fault": "cut"}, alerts=SILENT),
-    Fault("node-deaf", "{node} receives nothing from the other nodes", one_way("input")),
-    Fault("node-mute", "{node} cannot send to the other nodes", one_way("output")),
+    Fault("node-cut-off", "{node} loses its network", lambda _: {"fault": "cut"}, alerts=NODE_DOWN_ALERTS),
+    Fault("node-deaf", "{node} receives nothing from the other nodes", cut_one_way("input")),
+    Fault("node-mute", "{node} cannot send to the other nodes", cut_one_way("output")),
     Fault(
         "link-cut",
-        "{node} cannot reach one other node of the service",
+        "{node} loses its link to one of the service's other nodes",
         cut_link,
         applies=lambda target: target.relays_messages,
     ),
     Fault(
         "servers-cut-off",
-        "{node} reaches no nodes except the other load balancers",
+        "{node} is cut off from all nodes except the other load balancers",
         cut_servers,
         applies=lambda target: target.kind == "load-balancer",
         needs_force="clients get errors for at least 6 s with haproxy, and during the whole fault with nginx",
@@ -130,7 +135,7 @@ FAULTS = (
         alert_delay=3,
     ),
     process_fault("process-killed", "crashes", "kill"),
-    process_fault("process-stopped", "is stopped", "stop", STOPPED),
+    process_fault("process-stopped", "is stopped", "stop", SERVICE_DOWN_ALERTS),
     process_fault("process-frozen", "hangs", "freeze"),
     *BACKUP_FAULTS,
     *DATABASE_FAULTS,
@@ -139,22 +144,22 @@ FAULTS = (
     Fault(
         "configuration-broken",
         "{unit} on {node} is restarted with a broken configuration",
-        broken_configuration,
+        break_configuration,
         applies=lambda target: target.configuration,
         only_this_service=True,
-        alerts=STOPPED,
+        alerts=SERVICE_DOWN_ALERTS,
     ),
     Fault(
         "certificate-expired",
         "the certificate of {unit} on {node} expires",
-        expired_certificate,
+        expire_certificate,
         applies=lambda target: target.certificate,
         needs_force="clients reject the certificate until it is renewed",
         only_this_service=True,
         alerts=("CertificateAlmostExpired", "FrontendCertificateEnds"),
         alert_delay=5,
     ),
-    full_disk(
+    full_disk_fault(
         "the disk of {unit} on {node} is full",
         lambda victim: {"fault": "fill", "path": victim.target.data},
         applies=lambda target: target.data,
@@ -164,7 +169,7 @@ FAULTS = (
         "the clock of {node} is wrong by an hour",
         lambda _: {"fault": "clock"},
         not_in_lab="the containers of a lab share the clock of this machine",
-        needs_force="rows get a wrong time, and the jobs of the next hour start at once",
+        needs_force="rows get wrong timestamps, and jobs due in the next hour start immediately",
         alerts=("ClockOff",),
     ),
     Fault(
@@ -174,7 +179,7 @@ FAULTS = (
     ),
     Fault(
         "network-slow",
-        f"{{node}} sends each packet {DELAY} ms late",
-        lambda _: {"fault": "delay", "milliseconds": DELAY},
+        f"{{node}} sends each packet {DELAY_MS} ms late",
+        lambda _: {"fault": "delay", "milliseconds": DELAY_MS},
     ),
 )

@@ -1,4 +1,4 @@
-"""Programs that run on nodes during a drill, and report what they see as lines of JSON."""
+"""Run programs on the nodes during a drill, and collect the reports that they print as JSON lines."""
 
 import json
 import math
@@ -15,14 +15,14 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 # Each node gets a new SSH connection, because a shared (multiplexed) one could hang while the node is down.
-OPTIONS = ("ControlMaster=no", "ControlPath=none", "ConnectTimeout=3", "ServerAliveInterval=1")
-PAUSE, END_SECONDS = 0.5, 2.0
+SSH_OPTIONS = ("ControlMaster=no", "ControlPath=none", "ConnectTimeout=3", "ServerAliveInterval=1")
+RESTART_SECONDS, STOP_SECONDS = 0.5, 2.0
 
 
-def over_ssh(host: Host, words: Sequence[str]) -> list[str]:
+def ssh_command(host: Host, args: Sequence[str]) -> list[str]:
     """Return the command that runs a program as root on a node."""
     sudo = "sudo -n " if host.vars["ansible_become"] else ""
-    return [*ssh.argv(host, *OPTIONS), sudo + " ".join(map(ssh.quoted, words))]
+    return [*ssh.argv(host, *SSH_OPTIONS), sudo + " ".join(map(ssh.shell_quote, args))]
 
 
 @dataclass
@@ -30,8 +30,9 @@ class Feed:
     """The reports of one run of a program.
 
     Attributes:
-        rows: Each report, with its time on the node's monotonic clock. A wrong system clock does not affect it.
-        offset: What to add to get a Unix time of this machine. It comes from the report that arrived fastest.
+        rows: The reports, each with its time on the node's monotonic clock, which ignores a wrong system time.
+        offset: The seconds to add to such a time to get the Unix time on this machine. The offset is calculated
+            from the report that arrived with the least delay.
     """
 
     rows: list[tuple[float, Any]] = field(default_factory=list)
@@ -45,15 +46,15 @@ class Feed:
 
 
 class Feeds:
-    """Runs a command for each node while the `with` block runs, and starts it again after the node was down.
+    """Runs a command for each node during the `with` block, and restarts the command after a node was down.
 
-    Each program must end when its standard input closes.
+    Each command must exit when its standard input closes.
     """
 
     def __init__(self, commands: Mapping[str, Sequence[str]]) -> None:
         self.commands = commands
         self.feeds: dict[str, list[Feed]] = {node: [] for node in commands}
-        self.over, self.lock = threading.Event(), threading.Lock()
+        self.stopping, self.lock = threading.Event(), threading.Lock()
         self.processes: dict[str, subprocess.Popen[str]] = {}
         self.threads = [threading.Thread(target=self._follow, args=(node,), daemon=True) for node in commands]
 
@@ -66,17 +67,17 @@ class Feeds:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         with self.lock:
-            self.over.set()
+            self.stopping.set()
         for process in self.processes.values():
             assert process.stdin
             process.stdin.close()
-        deadline = time.monotonic() + END_SECONDS
+        deadline = time.monotonic() + STOP_SECONDS
         for process in self.processes.values():
             with suppress(subprocess.TimeoutExpired):
                 process.wait(max(0.0, deadline - time.monotonic()))
             process.kill()
         for thread in self.threads:
-            thread.join(END_SECONDS)
+            thread.join(STOP_SECONDS)
 
     def reports(self, node: str) -> Iterator[tuple[float, Any]]:
         """Yield the reports of a node in order, each with its Unix time on this machine."""
@@ -90,11 +91,11 @@ class Feeds:
                 for line in process.stdout or ():
                     if line.endswith("\n"):
                         feed.add(line)
-            self.over.wait(PAUSE)
+            self.stopping.wait(RESTART_SECONDS)
 
     def _start(self, node: str) -> subprocess.Popen[str] | None:
         with self.lock:
-            if self.over.is_set():
+            if self.stopping.is_set():
                 return None
             pipe = subprocess.PIPE
             self.processes[node] = subprocess.Popen(

@@ -1,52 +1,66 @@
-"""Make the commits of a MySQL group wait for each other (cluster_node/group_replication/stuck_commits.py).
+"""Make the commits of a MySQL group wait for each other (see cluster_node/group_replication/stuck_commits.py).
 
-After a member has joined, all commits wait for those that began earlier. In MySQL's bug, one of these never ends.
-The drill has the same effect. It locks a table on one member, so that a commit waits. Then another member joins.
+After a member has joined, all commits wait for the commits that began earlier. A bug in MySQL can keep one of the
+earlier commits from ever finishing. The drill produces the same effect: it locks a table on one member, so that a
+commit waits, and then makes another member rejoin.
 """
 
-from cluster_cli.databases.live import CLIENTS, Live
-from cluster_cli.databases.shell import writer
-from cluster_cli.operations.drills.fault import UNTIL_BEGUN, Fault, Request, Victim, several
-from cluster_cli.operations.drills.node_fault import ImpossibleError
-from cluster_cli.operations.drills.undo import PROBES, SCHEMA
+from cluster_cli.databases.live import CLIENTS, LiveDatabase
+from cluster_cli.databases.shell import find_writer
+from cluster_cli.operations.drills.fault import UNTIL_BEGUN, Fault, Request, Victim, combine_requests
+from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
+from cluster_cli.operations.drills.undo import PROBE_TABLE, SCHEMA
 
-CLIENT, TABLE = CLIENTS["mysql"], f"{SCHEMA}.{PROBES}"
-MEMBERS = "performance_schema.replication_group_members"
-PRIMARY = f"""{CLIENT} -e "SELECT member_id FROM {MEMBERS} WHERE member_role = 'PRIMARY'" """
-# The client exits when the group has another primary. Otherwise, its lock could block that primary.
-LOCK = (
-    f"first=$({PRIMARY}); (echo 'LOCK TABLES {TABLE} READ;'; "
-    f'while [ "$({PRIMARY})" = "$first" ]; do sleep 0.5; echo; done) | {CLIENT}'
+CLIENT, TABLE = CLIENTS["mysql"], f"{SCHEMA}.{PROBE_TABLE}"
+MEMBERS_TABLE = "performance_schema.replication_group_members"
+PRIMARY_COMMAND = f"""{CLIENT} -e "SELECT member_id FROM {MEMBERS_TABLE} WHERE member_role = 'PRIMARY'" """
+# The client that holds the lock exits when the primary changes, so that the lock cannot block the new primary.
+LOCK_SCRIPT = (
+    f"first=$({PRIMARY_COMMAND}); (echo 'LOCK TABLES {TABLE} READ;'; "
+    f'while [ "$({PRIMARY_COMMAND})" = "$first" ]; do sleep 0.5; echo; done) | {CLIENT}'
 )
-COMMIT = f"SET SESSION group_replication_consistency = AFTER; REPLACE INTO {TABLE} VALUES (2, NOW(6))"
-JOIN = "cluster-group-join"  # the unit that lets a member rejoin, and that notices hanging commits
-SECONDS = 45  # a member leaves and joins, commits wait for 10 s, and the server gets 10 s to leave its group
+COMMIT_SQL = f"SET SESSION group_replication_consistency = AFTER; REPLACE INTO {TABLE} VALUES (2, NOW(6))"
+JOIN_UNIT = "cluster-group-join"  # the unit that makes a member rejoin, and that detects hanging commits
+# The fault must last long enough for a member to leave and rejoin, for the commits to wait 10 s, and for the
+# server to take up to 10 s to leave its group.
+FAULT_SECONDS = 45
 
 
 def lock_and_rejoin(victim: Victim) -> dict[str, Request]:
-    """Return the requests for two other members. Raises ImpossibleError unless the victim is the primary."""
+    """Return the requests that lock the test table on one secondary, and make another secondary rejoin.
+
+    Raises ImpossibleFaultError unless the victim is the primary.
+    """
     name, node = victim.target.name.partition("/")[2], victim.host.name
-    if writer(Live(name, victim.workspace.topology.databases[name], victim.workspace)) != node:
-        why = f"only the node that takes the writes of {name} can have this fault"
-        raise ImpossibleError("the fault could not be injected", where=node, why=why)
+    if find_writer(LiveDatabase(name, victim.workspace.topology.databases[name], victim.workspace)) != node:
+        reason = f"only the writable primary of {name} can have this fault"
+        raise ImpossibleFaultError("the fault could not be injected", where=node, why=reason)
     locked, joining, *_ = (other for other in victim.target.nodes if other != node)
     leave = {"fault": "run", "words": [*CLIENT.split(), "-e", "STOP GROUP_REPLICATION"]}
     return {
-        locked: {"fault": "keep", "words": ["sh", "-c", LOCK], "otherwise": "the test table cannot be locked"},
-        joining: {**several({"fault": "stop", "units": [JOIN]}, leave), UNTIL_BEGUN: True},
+        locked: {
+            "fault": "keep",
+            "words": ["sh", "-c", LOCK_SCRIPT],
+            "otherwise": "the test table cannot be locked",
+        },
+        joining: {**combine_requests({"fault": "stop", "units": [JOIN_UNIT]}, leave), UNTIL_BEGUN: True},
     }
 
 
 HANGING_COMMITS = Fault(
     "commits-hang",
     "the commits on {node} wait for each other after a member has joined",
-    lambda _: {"fault": "keep", "words": [*CLIENT.split(), "-e", COMMIT], "otherwise": "the commit did not wait"},
-    applies=lambda target: target.unit == "mysql" and not target.waits_for_replica and target.tolerates,
+    lambda _: {
+        "fault": "keep",
+        "words": [*CLIENT.split(), "-e", COMMIT_SQL],
+        "otherwise": "the commit did not wait",
+    },
+    applies=lambda target: target.unit == "mysql" and not target.waits_for_replica and target.tolerated_failures,
     preparation=lock_and_rejoin,
     needs_force="writes stop for about half a minute, and the primary's server is killed",
     needs_health=True,
-    seconds=SECONDS,
+    seconds=FAULT_SECONDS,
     only_this_service=True,
     logs=lambda _: ["commits waited for each other"],
-    logged_by=JOIN,
+    logged_by=JOIN_UNIT,
 )

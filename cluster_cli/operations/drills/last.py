@@ -1,4 +1,4 @@
-"""The last drills of a cluster, for `cluster status`."""
+"""Find the most recent drills of a cluster, for `cluster status`."""
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
@@ -8,29 +8,32 @@ from typing import Any
 
 from cluster_cli.runs.history import rundir
 
-RECENT = 5
-FILE = "drills.json"
-VERDICTS = {"ok": "passed", "failed": "failed"}  # the verdict for each result of a run
+MAX_RECENT = 5
+RESULTS_FILE = "drills.json"
+VERDICTS = {"ok": "passed", "failed": "failed"}  # maps the result of a run to a drill verdict
 Row = dict[str, str]
 
 
 def last_drills(state: Path, runs: Iterable[Mapping[str, Any]]) -> list[Row]:
-    """Return the last drills with their verdicts, the newest first.
+    """Return the most recent drills with their verdicts, newest first.
 
     Args:
-        state: The cluster's state directory, which has the runs of this machine.
-        runs: The runs that the monitoring nodes know. They include runs of other control machines, but have only
-            one verdict for a whole run.
+        state: The cluster's state directory, which contains the runs that were started on this machine.
+        runs: The runs that the monitoring nodes have recorded. These include runs from other control machines,
+            but each run has only one verdict for all its drills.
     """
-    own = [run for run in rundir.newest_first(state) if run.verb == "drill"]
-    names = {run.name for run in own}
-    others = (run for run in runs if run["verb"] == "drill" and run["run"] not in names)
-    rows = [*islice((row for run in own for row in results(run.path / FILE)), RECENT), *map(foreign, others)]
-    return sorted(rows, key=lambda row: row["began"], reverse=True)[:RECENT]
+    local_runs = [run for run in rundir.newest_first(state) if run.verb == "drill"]
+    names = {run.name for run in local_runs}
+    remote_runs = (run for run in runs if run["verb"] == "drill" and run["run"] not in names)
+    rows = [
+        *islice((row for run in local_runs for row in read_results(run.path / RESULTS_FILE)), MAX_RECENT),
+        *map(remote_run_row, remote_runs),
+    ]
+    return sorted(rows, key=lambda row: row["began"], reverse=True)[:MAX_RECENT]
 
 
-def results(path: Path) -> Iterator[Row]:
-    """Yield the drills of a run, the newest first. Yield nothing if the run ended before its first result."""
+def read_results(path: Path) -> Iterator[Row]:
+    """Yield the drills of a run, newest first. Yield nothing if the run ended before its first result."""
     try:
         drills = json.loads(path.read_text(encoding="utf-8"))["drills"]
     except (OSError, ValueError):
@@ -39,6 +42,6 @@ def results(path: Path) -> Iterator[Row]:
         yield {key: row[key] for key in ("drill", "verdict", "began")}
 
 
-def foreign(run: Mapping[str, Any]) -> Row:
+def remote_run_row(run: Mapping[str, Any]) -> Row:
     """Return the row for a drill run that another control machine started."""
     return {"drill": run["about"], "verdict": VERDICTS.get(run["result"], run["result"]), "began": run["started"]}

@@ -1,13 +1,13 @@
-"""The faults that only log senders and shippers can have. docs/how-to/logs.md says which of them lose records."""
+"""Define the faults of log senders and shippers. docs/how-to/logs.md says which faults lose records."""
 
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.drills.fault import RESTART, Fault, Request, Victim, several
-from cluster_cli.services.logs.service import SENDER, SHIPPER, SHIPPING
+from cluster_cli.operations.drills.fault import RESTART, Fault, Request, Victim, combine_requests
+from cluster_cli.services.logs.service import SENDER, SHIPPER, SHIPPER_DIRECTORY
 from cluster_cli.topology.logs import LOGS_PORT
 
-CONFIGURATION = "/etc/cluster/logs/sender.conf"
+SENDER_CONFIG = "/etc/cluster/logs/sender.conf"
 RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
-SHORT_QUEUE = 50  # records; the test client writes these in less than 3 s
+SHORT_QUEUE = 50  # the test client writes this many records in less than 3 s
 QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # does not match the queues of security logs
 PAUSE = {"fault": "wait", "pause": 2}  # long enough for a restart, or for a backlog to build up
 # The unit gets a lower rate limit than usual, so that fewer useless records reach the receivers.
@@ -17,17 +17,17 @@ FLOOD = (
 )
 
 
-def edited(pattern: str, replacement: str) -> Request:
+def edit_sender_config(pattern: str, replacement: str) -> Request:
     """Return the request to restart the sender with a change in its configuration."""
-    edits = {CONFIGURATION: [pattern, replacement]}
+    edits = {SENDER_CONFIG: [pattern, replacement]}
     return {"fault": "replace", "edits": edits, "units": [SENDER], "then": [*RESTART, SENDER]}
 
 
-def sender_fault(name: str, what: str, request: Request, needs_force: str) -> Fault:
+def sender_fault(name: str, description: str, request: Request, needs_force: str) -> Fault:
     """Return a fault of the log sender."""
     return Fault(
         name,
-        what,
+        description,
         lambda _: request,
         applies=lambda target: target.unit == SENDER,
         needs_force=needs_force,
@@ -36,14 +36,14 @@ def sender_fault(name: str, what: str, request: Request, needs_force: str) -> Fa
     )
 
 
-def unknown_login(victim: Victim) -> Request:
+def use_wrong_login(victim: Victim) -> Request:
     """Return the request to restart the shipper with wrong secrets.
 
     The user name is wrong too, so that the failed logins cannot lock the real account.
     """
     edits = {
         victim.target.key: [r'(?m)^(\s*"[^"]+": )".*"', r'\1"cluster-drill"'],
-        f"{SHIPPING}/settings.json": ['"user": ".*"', '"user": "cluster-drill"'],
+        f"{SHIPPER_DIRECTORY}/settings.json": ['"user": ".*"', '"user": "cluster-drill"'],
     }
     return {"fault": "replace", "edits": edits, "units": [SHIPPER], "then": [*RESTART, SHIPPER]}
 
@@ -56,27 +56,27 @@ def destinations(host: Host, *, with_secret: bool = False) -> list[str]:
 LOG_FAULTS = (
     sender_fault(
         "queue-full",
-        f"{{unit}} on {{node}} reaches no receiver, and its queues hold only {SHORT_QUEUE} records",
-        several(edited(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}"), PAUSE, RECEIVERS_DOWN),
-        "most of what the node logs during the fault is lost",
+        f"{{unit}} on {{node}} cannot reach any receiver, and its queues hold only {SHORT_QUEUE} records",
+        combine_requests(edit_sender_config(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}"), PAUSE, RECEIVERS_DOWN),
+        "most records that the node logs during the fault will be lost",
     ),
     sender_fault(
         "stopped-with-backlog",
-        "{unit} on {node} is stopped while it reaches no receiver",
-        several(RECEIVERS_DOWN, PAUSE, {"fault": "stop", "units": [SENDER]}),
+        "{unit} on {node} is stopped while all receivers are unreachable",
+        combine_requests(RECEIVERS_DOWN, PAUSE, {"fault": "stop", "units": [SENDER]}),
         "up to 128 of the node's records can be lost",
     ),
     sender_fault(
         "killed-with-backlog",
-        "{unit} on {node} crashes while it reaches no receiver",
-        several(RECEIVERS_DOWN, PAUSE, {"fault": "kill", "units": [SENDER]}),
+        "{unit} on {node} crashes while all receivers are unreachable",
+        combine_requests(RECEIVERS_DOWN, PAUSE, {"fault": "kill", "units": [SENDER]}),
         "up to 128 of the node's records can be lost",
     ),
     sender_fault(
         "receivers-untrusted",
         "{unit} on {node} rejects the certificates of the receivers",
-        edited(r"tls\.permittedPeer=\[[^]]*]", 'tls.permittedPeer=["cluster-drill"]'),
-        "what the node logs during the fault can be lost",
+        edit_sender_config(r"tls\.permittedPeer=\[[^]]*]", 'tls.permittedPeer=["cluster-drill"]'),
+        "records that the node logs during the fault can be lost",
     ),
     sender_fault(
         "log-flood",
@@ -88,7 +88,7 @@ LOG_FAULTS = (
         "destinations-unreachable",
         "{unit} on {node} cannot reach its destinations",
         lambda _: {
-            **several({"fault": "stop"}, {"fault": "job", "offline": True}),
+            **combine_requests({"fault": "stop"}, {"fault": "job", "offline": True}),
             "units": [f"{SHIPPER}.service"],
         },
         applies=lambda target: target.unit == SHIPPER,
@@ -98,7 +98,7 @@ LOG_FAULTS = (
     Fault(
         "login-refused",
         "{unit} on {node} sends wrong passwords and tokens to its destinations",
-        unknown_login,
+        use_wrong_login,
         applies=lambda target: target.unit == SHIPPER and target.key,
         needs_force="the destinations see a few failed logins, and might block the node",
         only_this_service=True,

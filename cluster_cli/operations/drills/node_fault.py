@@ -1,4 +1,4 @@
-"""Start a fault on a node, as a systemd unit with a time limit. So the fault ends even if the drill is killed."""
+"""Start a fault on a node, as a systemd unit with a time limit, so that it ends even if the drill is killed."""
 
 import json
 import time
@@ -6,27 +6,27 @@ from collections.abc import Mapping
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.node_programs import UNPACK, files_of
+from cluster_cli.base.node_programs import UNPACK_SCRIPT, program_files
 from cluster_cli.contract.host import Host
-from cluster_cli.lab.workspace_lab import lab_of
+from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.fault import NO_POWER, Victim
-from cluster_node.drill.fault import REFUSED
+from cluster_node.drill.fault import REFUSED_PREFIX
 
 
 class FaultError(ClusterError):
-    """A fault that could not be injected, or was injected only in part."""
+    """Raised if a fault could not be injected, or was injected only in part."""
 
 
-class ImpossibleError(FaultError):
-    """A fault that cannot be injected on this node."""
+class ImpossibleFaultError(FaultError):
+    """Raised if a fault is not possible on this node."""
 
 
-SPARE_SECONDS = 5  # systemd stops the unit this long after the planned end, if the program still runs
+GRACE_SECONDS = 5  # systemd stops the unit this long after the planned end, if the program still runs
 # A Python program for the node. It starts the fault as a systemd unit, and prints how many seconds ago the fault
 # began.
-START = (
-    UNPACK
+START_PROGRAM = (
+    UNPACK_SCRIPT
     + """
 import json, shutil, subprocess, time
 given = json.loads({given!r})
@@ -49,7 +49,7 @@ subprocess.run(
 )
 rounds = 0
 while not os.path.exists(folder + "/begun"):
-    rounds += 1  # ask systemd only once a second, because that slows down a small machine
+    rounds += 1  # query systemd only once a second, because the queries slow down a small machine
     if rounds % 20 == 0 and subprocess.run(["systemctl", "is-active", "--quiet", unit]).returncode:
         said = subprocess.run(["journalctl", "-q", "-o", "cat", "-t", "python3", "-n", "1", "-u", unit],
                               capture_output=True, text=True).stdout
@@ -62,12 +62,12 @@ print(time.time() - float(open(folder + "/begun").read()))
 
 def cut_power(victim: Victim) -> float:
     """Kill the container of a lab node, as in a power failure, and return the Unix time of the kill."""
-    began = time.time()
-    lab_of(victim.workspace).kill(victim.host.name)
-    return began
+    kill_time = time.time()
+    open_lab(victim.workspace).kill(victim.host.name)
+    return kill_time
 
 
-def login_path(host: Host) -> dict[str, Any]:
+def ssh_endpoints(host: Host) -> dict[str, Any]:
     """Return the endpoints of this machine's SSH connection to a node, as the node sees them.
 
     The values come from $SSH_CONNECTION, which is read without sudo because sudo removes it. The keys are:
@@ -76,33 +76,37 @@ def login_path(host: Host) -> dict[str, Any]:
         own: The address of the node to which the client is connected.
         ssh_port: The port of the node's SSH server.
     """
-    answer = ssh.run(host, "echo $SSH_CONNECTION", sudo=False)
-    words = answer.out.split()
-    if len(words) != 4:
+    reply = ssh.run(host, "echo $SSH_CONNECTION", sudo=False)
+    fields = reply.out.split()
+    if len(fields) != 4:
         hint = f"see: cluster ssh {host.name}"
-        raise FaultError("the node did not answer", where=host.name, why=answer.err.strip(), hint=hint)
-    return {"control": words[0], "own": words[2], "ssh_port": int(words[3])}
+        raise FaultError("the node did not answer", where=host.name, why=reply.err.strip(), hint=hint)
+    return {"control": fields[0], "own": fields[2], "ssh_port": int(fields[3])}
 
 
-def start(victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
+def start_fault(victim: Victim, request: Mapping[str, Any], seconds: float) -> float:
     """Start a fault that lasts for `seconds`. Return the Unix time at which it began.
 
-    Raises ImpossibleError if this fault cannot be injected on the node, and FaultError if something else failed.
+    Raises ImpossibleFaultError if this fault is not possible on the node, and FaultError on any other failure.
     """
-    known = {"seconds": seconds, "lab": victim.workspace.topology.is_lab, **login_path(victim.host)}
-    given = {"files": files_of("drill.fault"), "request": {**request, **known}, "limit": seconds + SPARE_SECONDS}
-    program = START.format(given=json.dumps(given))
-    asked = time.time()
-    answer = ssh.run(victim.host, "exec python3 -I -", stdin=program, timeout=30)
-    if request["fault"] == NO_POWER and not answer.reached:
-        return asked  # the node went down, which ended the connection
-    if answer.rc:
-        why = answer.err.strip().split("\n")[-1] or f"exit code {answer.rc}"
-        kind = ImpossibleError if why.startswith(REFUSED) else FaultError
-        raise kind(
+    context = {"seconds": seconds, "lab": victim.workspace.topology.is_lab, **ssh_endpoints(victim.host)}
+    payload = {
+        "files": program_files("drill.fault"),
+        "request": {**request, **context},
+        "limit": seconds + GRACE_SECONDS,
+    }
+    program = START_PROGRAM.format(given=json.dumps(payload))
+    sent_at = time.time()
+    reply = ssh.run(victim.host, "exec python3 -I -", stdin=program, timeout=30)
+    if request["fault"] == NO_POWER and not reply.reached:
+        return sent_at  # the node went down, which closed the connection
+    if reply.rc:
+        reason = reply.err.strip().split("\n")[-1] or f"exit code {reply.rc}"
+        error_class = ImpossibleFaultError if reason.startswith(REFUSED_PREFIX) else FaultError
+        raise error_class(
             "the fault could not be injected",
             where=victim.host.name,
-            why=why.removeprefix(REFUSED),
-            hint="cluster status; then run the drill again",
+            why=reason.removeprefix(REFUSED_PREFIX),
+            hint="check `cluster status`, then run the drill again",
         )
-    return max(asked, time.time() - float(answer.out))
+    return max(sent_at, time.time() - float(reply.out))

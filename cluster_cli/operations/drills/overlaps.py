@@ -1,4 +1,4 @@
-"""For how long two database nodes accepted writes at the same time, according to their samples. Pure functions."""
+"""Calculate from samples how long two database nodes accepted writes at the same time. All functions are pure."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
@@ -6,7 +6,7 @@ from itertools import combinations, pairwise
 from typing import NamedTuple
 
 Spans = list[tuple[float, float]]  # (begin, end) as Unix times
-LONGEST_GAP = 1.0  # seconds between two samples; nothing is known about a longer time
+MAX_GAP_SECONDS = 1.0  # if two samples are further apart, the state between them counts as unknown
 
 
 class Sample(NamedTuple):
@@ -15,67 +15,69 @@ class Sample(NamedTuple):
     Attributes:
         began: The Unix time before the queries.
         ended: The Unix time after the queries.
-        yes: Whether the server accepted writes.
-        source: The address from which it replicated, or "".
-        alone: Whether it committed without waiting for a replica.
+        writable: Whether the server accepted writes.
+        source: The address from which the server replicated, or "" if it did not replicate.
+        alone: Whether the server committed without waiting for a replica.
     """
 
     began: float
     ended: float
-    yes: bool
+    writable: bool
     source: str
     alone: bool = False
 
 
-def two_writers(samples: Mapping[str, list[Sample]], addresses: Mapping[str, str] | None) -> float:
+def two_writer_seconds(samples: Mapping[str, list[Sample]], addresses: Mapping[str, str] | None) -> float:
     """Return for how many seconds two nodes certainly accepted writes at the same time.
 
     Args:
         samples: The samples of each node, by name.
-        addresses: The address of each node, by name. Only for semi-synchronous replication, where a primary needs
-            a replica to accept writes. None in other modes.
+        addresses: The address of each node, by name. Pass it only for semi-synchronous replication, where a
+            primary cannot accept writes without a replica. In other modes, pass None.
     """
-    accepted = {node: spans(rows, lambda row: row.yes) for node, rows in samples.items()}
+    accepted = {node: spans_where(rows, lambda row: row.writable) for node, rows in samples.items()}
     for node, address in (addresses or {}).items():
         others = (rows for name, rows in samples.items() if name != node)
-        followed = (spans(rows, partial(replicates, address)) for rows in others)
-        accepted[node] = common(accepted[node], union([spans(samples[node], lambda row: row.alone), *followed]))
+        followed = (spans_where(rows, partial(replicates_from, address)) for rows in others)
+        accepted[node] = intersection(
+            accepted[node], union([spans_where(samples[node], lambda row: row.alone), *followed])
+        )
     return sum(
-        end - begin for one, other in combinations(accepted.values(), 2) for begin, end in common(one, other)
+        end - begin for one, other in combinations(accepted.values(), 2) for begin, end in intersection(one, other)
     )
 
 
-def replicates(address: str, sample: Sample) -> bool:
-    """Return whether the server of a sample replicated from an address."""
+def replicates_from(address: str, sample: Sample) -> bool:
+    """Return whether the sampled server replicated from `address`."""
     return sample.source == address
 
 
-def spans(samples: list[Sample], true: Callable[[Sample], bool]) -> Spans:
+def spans_where(samples: list[Sample], condition: Callable[[Sample], bool]) -> Spans:
     """Return the periods between two consecutive samples that both meet a condition."""
     return [
         (first.ended, second.began)
         for first, second in pairwise(samples)
-        if true(first) and true(second) and first.ended < second.began <= first.ended + LONGEST_GAP
+        if condition(first) and condition(second) and first.ended < second.began <= first.ended + MAX_GAP_SECONDS
     ]
 
 
-def common(one: Spans, other: Spans) -> Spans:
+def intersection(one: Spans, other: Spans) -> Spans:
     """Return the overlaps of two sorted lists of spans. Within each list, no spans overlap."""
-    found, i, j = [], 0, 0
+    overlaps, i, j = [], 0, 0
     while i < len(one) and j < len(other):
         begin, end = max(one[i][0], other[j][0]), min(one[i][1], other[j][1])
         if begin < end:
-            found.append((begin, end))
+            overlaps.append((begin, end))
         i, j = (i + 1, j) if one[i][1] == end else (i, j + 1)
-    return found
+    return overlaps
 
 
-def union(many: Iterable[Spans]) -> Spans:
+def union(span_lists: Iterable[Spans]) -> Spans:
     """Return the sorted union of several lists of spans."""
-    return list(_merged(sorted(span for each in many for span in each)))
+    return list(_merge_spans(sorted(span for span_list in span_lists for span in span_list)))
 
 
-def _merged(ordered: Spans) -> Iterator[tuple[float, float]]:
+def _merge_spans(ordered: Spans) -> Iterator[tuple[float, float]]:
     """Yield sorted spans, with overlapping ones merged."""
     begin = end = None
     for first, last in ordered:

@@ -1,14 +1,15 @@
-"""Take the steps that a database needs from an operator after a fault.
+"""Recover a database after a fault, with the steps that an operator would normally take.
 
-No operator can take them while a drill holds the cluster's lock. The steps change no configuration, and never
-discard acknowledged writes. A Galera group needs none, because it starts again when all its nodes are back.
+An operator cannot take these steps while a drill holds the cluster's lock. The steps change no configuration, and
+never discard acknowledged writes. A Galera group needs no such steps, because it restarts by itself when all its
+nodes are back.
 """
 
 import time
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases.group_replication import recover
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import Outage
 from cluster_cli.databases.operation import progress_reporter
 from cluster_cli.operations.drills.catalogue import Drill
@@ -22,60 +23,62 @@ from cluster_node.base.majority import majority_of
 # boot.
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 RECOVERY = "recovery"  # the value of "what" in a leftover that asks the guard to recover a database
-KEY = "writes of {}"  # the key of that leftover, with the name of the database
-DOWN_SECONDS = 5.0  # how long a group must be down, because it also seems down while it elects a primary
+RECOVERY_KEY = "writes of {}"  # the guard's key for that leftover; the placeholder is the database's name
+DOWN_SECONDS = 5.0  # wait this long before restarting a group, as it also seems down while it elects a primary
 
 
-def recovery(name: str, failed: int) -> dict[str, str]:
-    """Return the leftover for a database of which `failed` nodes have the fault."""
+def recovery_leftover(name: str, failed: int) -> dict[str, str]:
+    """Return the leftover that makes the guard recover a database. `failed` is the number of affected nodes."""
     return {"what": RECOVERY, "database": name, "failed": str(failed)}
 
 
-def recoveries_of(topology: Topology, drill: Drill) -> dict[str, Leftover]:
-    """Return the leftover of each database that may need an operator after a drill, by its key for the guard."""
-    found: dict[str, Leftover] = {}
+def recovery_leftovers(topology: Topology, drill: Drill) -> dict[str, Leftover]:
+    """Return a leftover for each database that may need a recovery after a drill, under its guard key."""
+    leftovers: dict[str, Leftover] = {}
     for name, database in topology.databases.items():
         shared = len(set(database.nodes) & set(drill.target.nodes))
         if shared and database.mode != "galera":
-            found[KEY.format(name)] = recovery(name, failed=min(shared, drill.fault.nodes or shared))
-    return found
+            leftovers[RECOVERY_KEY.format(name)] = recovery_leftover(
+                name, failed=min(shared, drill.fault.nodes or shared)
+            )
+    return leftovers
 
 
 def recover_databases(run: Run, drill: Drill) -> None:
-    """Let the databases on the drill's nodes take writes again. Raises ClusterError if one needs an operator."""
+    """Make the databases on the drill's nodes writable again. Raises ClusterError if one needs an operator."""
     topology = run.workspace.topology
-    for leftover in recoveries_of(topology, drill).values():
+    for leftover in recovery_leftovers(topology, drill).values():
         name = leftover["database"]
-        live = Live(name, topology.databases[name], run.workspace, progress_reporter(run, drill.name))
+        live = LiveDatabase(name, topology.databases[name], run.workspace, progress_reporter(run, drill.name))
         recover_database(live, leftover)
 
 
-def recover_database(live: Live, leftover: Leftover) -> None:
-    """Let a database take writes again, if all its servers are back."""
+def recover_database(live: LiveDatabase, leftover: Leftover) -> None:
+    """Make a database writable again, if all its servers are back."""
     if live.database.mode == "replication":
         resume_primary(live)
     else:
         restart_group(live, int(leftover["failed"]))
 
 
-def restart_group(live: Live, failed: int) -> None:
-    """Do what `cluster recover` does, if a MySQL group stays down although all its servers answer.
+def restart_group(live: LiveDatabase, failed: int) -> None:
+    """Do what `cluster recover` does, if a MySQL group stays down although all its servers respond.
 
     Raises ClusterError if the group should have survived the failure of `failed` nodes.
     """
-    if not outage_of(live):
+    if not group_outage(live):
         return
     time.sleep(DOWN_SECONDS)
-    if not (outage := outage_of(live)):
+    if not (outage := group_outage(live)):
         return
     if len(live.nodes) - failed >= majority_of(len(live.nodes)):
-        why = f"its group is down, although the fault left it a majority; run: cluster recover {live.name}"
-        raise ClusterError(f"database {live.name} needs an operator", why=why)
-    live.tell("", f"{live.name} has lost its majority; starting it again, as `cluster recover` does")
-    recover.start(live, recover.choose(live, outage, without=()))
+        reason = f"its group is down, although the fault spared a majority; run: cluster recover {live.name}"
+        raise ClusterError(f"database {live.name} needs an operator", why=reason)
+    live.report("", f"{live.name} has lost its majority; starting it again, as `cluster recover` does")
+    recover.start_group(live, recover.plan_recovery(live, outage, excluded=()))
 
 
-def outage_of(live: Live) -> Outage | None:
-    """Return the state of the servers if all of them answer, and none is in a working group."""
-    outage = recover.survey(live, without=())
-    return None if outage.hint_if_running or outage.silent else outage
+def group_outage(live: LiveDatabase) -> Outage | None:
+    """Return the servers' state if all servers respond and none is in a healthy group. Otherwise return None."""
+    outage = recover.survey(live, excluded=())
+    return None if outage.hint_if_running or outage.unresponsive else outage

@@ -8,48 +8,48 @@ from cluster_cli.base.errors import Exit
 from cluster_cli.base.files import write_private
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import Settings
-from cluster_cli.operations.drills.drill import perform
+from cluster_cli.operations.drills.drill import run_drill
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.last import FILE
+from cluster_cli.operations.drills.last import RESULTS_FILE
 from cluster_cli.operations.drills.report import to_html
-from cluster_cli.operations.drills.result import FAILED, PASSED, Drilled
+from cluster_cli.operations.drills.result import FAILED, PASSED, DrillResult
 from cluster_cli.runs.run import Run
 
 SCHEMA_VERSION = 1
-PAGE = "drills.html"
-LOG = "not-undone.txt"
+HTML_FILE = "drills.html"
+GUARD_LOG = "not-undone.txt"
 
 
-def run_all(run: Run, chosen: Sequence[Drill], settings: Settings, *, seed: int) -> dict[str, Any]:
+def run_all(run: Run, selected: Sequence[Drill], settings: Settings, *, seed: int) -> dict[str, Any]:
     """Run the drills, but stop if one leaves the cluster broken. Return the document with all results."""
-    found: list[Drilled] = []
-    with Guard(run.workspace, run.folder.path / LOG) as guard:
-        for number, drill in enumerate(chosen, 1):
-            with run.stage(drill.name, drill.fault.what.format(node="a node", unit=drill.target.unit)):
-                found.append(perform(run, drill, guard, settings, is_last=number == len(chosen)))
-            write(run, found, seed)
-            if not found[-1].repaired:
+    results: list[DrillResult] = []
+    with Guard(run.workspace, run.folder.path / GUARD_LOG) as guard:
+        for number, drill in enumerate(selected, 1):
+            with run.stage(drill.name, drill.fault.description.format(node="a node", unit=drill.target.unit)):
+                results.append(run_drill(run, drill, guard, settings, is_last=number == len(selected)))
+            write_results(run, results, seed)
+            if not results[-1].is_repaired:
                 break
-    run.code = exit_code(found)
-    return write(run, found, seed)
+    run.code = exit_code(results)
+    return write_results(run, results, seed)
 
 
-def exit_code(found: Sequence[Drilled]) -> Exit:
-    """Return the exit code: a series fails if a drill failed, or none passed."""
-    verdicts = {each.verdict for each in found}
+def exit_code(results: Sequence[DrillResult]) -> Exit:
+    """Return the exit code of a series. The series fails if any drill failed, or if no drill passed."""
+    verdicts = {result.verdict for result in results}
     return Exit.OK if PASSED in verdicts and FAILED not in verdicts else Exit.FAILED
 
 
-def write(run: Run, found: Sequence[Drilled], seed: int) -> dict[str, Any]:
-    """Store the results in the directory of the run, and return them."""
+def write_results(run: Run, results: Sequence[DrillResult], seed: int) -> dict[str, Any]:
+    """Write the results to the run's directory, as JSON and as HTML. Return the JSON document."""
     document = {
         "schema_version": SCHEMA_VERSION,
         "cluster": run.workspace.topology.name,
         "run": run.folder.name,
         "seed": seed,
         "slo": run.workspace.topology.slo.model_dump(mode="json", exclude={"drills"}),
-        "drills": [each.document() for each in found],
+        "drills": [result.document() for result in results],
     }
-    write_private(run.folder.path / FILE, json.dumps(document, indent=1))
-    write_private(run.folder.path / PAGE, to_html(document))
+    write_private(run.folder.path / RESULTS_FILE, json.dumps(document, indent=1))
+    write_private(run.folder.path / HTML_FILE, to_html(document))
     return document

@@ -1,6 +1,6 @@
 """Check that the destinations of `logs.ship` have acknowledged all records that were written during a drill.
 
-`cluster` cannot read from a destination, so it relies on what the shipper of each receiver reports.
+`cluster` cannot read from a destination, so it relies on the status of the log shipper on each receiver.
 """
 
 import json
@@ -16,59 +16,59 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.services.logs.service import SHIPPER
-from cluster_cli.services.logs.status import QUESTION
+from cluster_cli.services.logs.status import STATE_COMMAND
 
-SECONDS = 120.0  # a shipper waits up to 30 s for an answer, and up to 30 s before it tries again
+TIMEOUT_SECONDS = 120.0  # a shipper waits up to 30 s for a reply, and up to 30 s before it tries again
 Report = Mapping[str, Mapping[str, Any]]  # the status of a shipper, by destination
 
 
-def report_of(host: Host) -> tuple[float, Report]:
-    """Return the time on a receiver's clock, and the status of its shipper. Both are empty without an answer."""
-    answer = ssh.run(host, f"date +%s.%N && {QUESTION}")
-    if answer.rc:
+def shipper_status(host: Host) -> tuple[float, Report]:
+    """Return the time on a receiver's clock, and its shipper's status. If the query fails, return 0 and {}."""
+    reply = ssh.run(host, f"date +%s.%N && {STATE_COMMAND}")
+    if reply.rc:
         return 0.0, {}
-    now, _, status = answer.out.partition("\n")
+    now, _, status = reply.out.partition("\n")
     return float(now), json.loads(status)
 
 
-def shipped_counts(workspace: Workspace, target: DrillTarget) -> dict[str, Report]:
-    """Return the status of the shipper on each receiver; empty unless the shipper is the target."""
+def shipper_statuses(workspace: Workspace, target: DrillTarget) -> dict[str, Report]:
+    """Return the status of the shipper on each receiver, or {} unless the drill targets the shipper."""
     nodes = target.nodes if target.unit == SHIPPER else ()
-    return ssh.on_all(map(workspace.host, nodes), lambda host: report_of(host)[1])
+    return ssh.on_all(map(workspace.host, nodes), lambda host: shipper_status(host)[1])
 
 
-def unshipped(run: Run, stage: str, before: Mapping[str, Report]) -> Iterator[str]:
-    """Wait until the receivers have shipped what they have now, and yield what is missing.
+def shipping_problems(run: Run, stage: str, before: Mapping[str, Report]) -> Iterator[str]:
+    """Wait until the receivers have shipped all their current records, and yield a message for each problem.
 
-    `before` is the result of `shipped_counts` from before the fault.
+    `before` is the result of `shipper_statuses` from before the fault.
     """
     for node, earlier in before.items():
-        goal, report = wait_until_shipped(run.workspace.host(node))
-        found = list(losses(earlier, report, goal)) if report else [f"{SHIPPER} reports no status"]
-        yield from (f"{node}: {text}; see: cluster logs -n {node} -s {SHIPPER}" for text in found)
-        if not found:
+        cutoff, report = wait_until_shipped(run.workspace.host(node))
+        problems = list(shipping_losses(earlier, report, cutoff)) if report else [f"{SHIPPER} reports no status"]
+        yield from (f"{node}: {text}; see: cluster logs -n {node} -s {SHIPPER}" for text in problems)
+        if not problems:
             run.emit(Step(stage, f"{' and '.join(report)} acknowledged all records of {node}", keep=True))
 
 
 def wait_until_shipped(host: Host) -> tuple[float, Report]:
     """Wait for a receiver to ship all records up to now. Return that time, and the shipper's last status."""
-    goal: float = 0
+    cutoff: float = 0
     report: Report = {}
-    for _ in attempts(SECONDS, every=1):
-        now, report = report_of(host)
-        goal = goal or now
-        if report and all(row["until"] >= goal for row in report.values()):
+    for _ in attempts(TIMEOUT_SECONDS, interval=1):
+        now, report = shipper_status(host)
+        cutoff = cutoff or now
+        if report and all(row["until"] >= cutoff for row in report.values()):
             break
-    return goal, report
+    return cutoff, report
 
 
-def losses(before: Report, after: Report, goal: float) -> Iterator[str]:
-    """Yield a reason for each destination that lacks records from before the time `goal`."""
+def shipping_losses(before: Report, after: Report, cutoff: float) -> Iterator[str]:
+    """Yield a reason for each destination that lacks records from before the time `cutoff`."""
     for name, row in after.items():
         earlier = before.get(name, row)
-        if row["until"] < goal:
-            why = row["error"] or "logs arrive faster than they are sent"
-            yield f"{name} has not acknowledged all records after {SECONDS:g} s: {why}"
+        if row["until"] < cutoff:
+            reason = row["error"] or "logs arrive faster than they are sent"
+            yield f"{name} has not acknowledged all records after {TIMEOUT_SECONDS:g} s: {reason}"
         if (refused := row["refused"] - earlier["refused"]) > 0:
             yield f"{name} lacks {count(refused, 'invalid or rejected record')}"
         if (lost := row["lost_bytes"] - earlier["lost_bytes"]) > 0:

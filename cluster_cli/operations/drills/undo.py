@@ -4,101 +4,108 @@ from collections.abc import Callable, Mapping
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import CLIENTS, Live
-from cluster_cli.databases.shell import writer
-from cluster_cli.lab.workspace_lab import lab_of
+from cluster_cli.databases.live import CLIENTS, LiveDatabase
+from cluster_cli.databases.shell import find_writer
+from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.writer_questions import NOT_READ_ONLY, PRIMARY_QUESTIONS
+from cluster_cli.operations.drills.writer_questions import NOT_READ_ONLY, PRIMARY_QUERIES
 from cluster_cli.render.workspace import Workspace
-from cluster_node.drill.fault import FOLDER, REQUEST
+from cluster_node.drill.fault import DRILL_DIR, REQUEST_FILE
 
-# a change to undo: "what" names a function in UNDO, and the other keys are its arguments
+# A leftover describes a change to undo. Its key "what" selects a function in UNDO_FUNCTIONS, and its other keys
+# are that function's arguments.
 Leftover = Mapping[str, str]
 SCHEMA = ACCOUNT = "cluster_drill"
-PROBES = "probes"  # the table for the writes that show whether a node accepts writes
-REMOVE = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
+PROBE_TABLE = "probes"  # the table for test writes, which show whether a node is writable
+REMOVE_SQL = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
 # A timer on the database nodes removes the drill's schema and user if the control machine fails.
-TIMER, LATER_SECONDS = "cluster-drill-rows", 900  # longer than a drill
-END_SECONDS = 60
+TIMER, CLEANUP_DELAY_SECONDS = "cluster-drill-rows", 900  # the delay must be longer than a drill
+TIMEOUT_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
 # Ending a fault deletes its request file. If the file still exists, the last attempt failed, so try again. If the
 # file is missing, no fault is active, and only the directory is removed.
-END_AGAIN = f"if [ -e {REQUEST} ]; then exec python3 -IB {FOLDER}/program end; fi; rm -rf {FOLDER}"
+RETRY_END = f"if [ -e {REQUEST_FILE} ]; then exec python3 -IB {DRILL_DIR}/program end; fi; rm -rf {DRILL_DIR}"
 
 
-def start(workspace: Workspace, leftover: Leftover) -> None:
-    """Start a node of a lab that a drill has stopped."""
-    lab = lab_of(workspace)
+def start_node(workspace: Workspace, leftover: Leftover) -> None:
+    """Start a lab node that a drill has stopped."""
+    lab = open_lab(workspace)
     if lab.states().get(leftover["node"]) != "running":
         lab.start(leftover["node"])
 
 
-def end(workspace: Workspace, leftover: Leftover) -> None:
+def end_fault(workspace: Workspace, leftover: Leftover) -> None:
     """End a fault on a node now, without waiting for its time limit. If an earlier attempt failed, try again."""
     host = workspace.host(leftover["node"])
-    answer = ssh.run(host, STOP, timeout=END_SECONDS)
-    if answer.rc == 0 or "not loaded" in answer.err:
-        answer = ssh.run(host, END_AGAIN, timeout=END_SECONDS)
-    if answer.rc:
-        hint = f"reboot it, which ends every fault: cluster ssh {host.name} -- sudo reboot"
-        raise ClusterError("the fault did not end", where=host.name, why=answer.err.strip(), hint=hint)
+    reply = ssh.run(host, STOP, timeout=TIMEOUT_SECONDS)
+    if reply.rc == 0 or "not loaded" in reply.err:
+        reply = ssh.run(host, RETRY_END, timeout=TIMEOUT_SECONDS)
+    if reply.rc:
+        hint = f"reboot the node to end all faults: cluster ssh {host.name} -- sudo reboot"
+        raise ClusterError("the fault did not end", where=host.name, why=reply.err.strip(), hint=hint)
 
 
-def on_writer(client: str, sql: str, question: str = NOT_READ_ONLY) -> str:
-    """Return a shell command that runs statements only if the server accepts writes, according to `question`.
+def if_writable_command(client: str, sql: str, query: str = NOT_READ_ONLY) -> str:
+    """Return a shell command that runs `sql` only if `query` shows that the server accepts writes.
 
     On a replica, the statements would create errant GTIDs.
     """
-    return f'[ "$({client} -e {ssh.quoted(question)} | cut -f1)" != 1 ] || {client} -e {ssh.quoted(sql)}'
+    return f'[ "$({client} -e {ssh.shell_quote(query)} | cut -f1)" != 1 ] || {client} -e {ssh.shell_quote(sql)}'
 
 
-def removal_question(live: Live) -> str:
-    """Return the query that says whether a server can remove the test user.
+def removal_query(live: LiveDatabase) -> str:
+    """Return the query that checks whether a server can drop the test user.
 
-    A primary needs a replica for that. Otherwise the statement hangs, and on MySQL it blocks all logins.
+    In mode `replication`, the primary needs a replica to confirm the statement. Without a replica, the statement
+    hangs, and on MySQL it also blocks all logins.
     """
-    return PRIMARY_QUESTIONS[live.database.engine] if live.database.mode == "replication" else NOT_READ_ONLY
+    return PRIMARY_QUERIES[live.database.engine] if live.database.mode == "replication" else NOT_READ_ONLY
 
 
 def remove_rows(workspace: Workspace, leftover: Leftover) -> None:
     """Remove the test schema and the test user of a drill from a database."""
     name = leftover["database"]
-    live = active_site(Live(name, workspace.topology.databases[name], workspace))
-    node = writer(live)
-    if live.database.mode == "replication" and live.ask(node, removal_question(live))[0][0] != "1":
-        what, why = f"the test rows of {name} were not removed", "no replica confirms writes"
-        raise ClusterError(what, where=node, why=why, hint="see: cluster status; the next drill removes them")
-    live.ask(node, REMOVE)
+    live = active_site(LiveDatabase(name, workspace.topology.databases[name], workspace))
+    node = find_writer(live)
+    if live.database.mode == "replication" and live.query(node, removal_query(live))[0][0] != "1":
+        message, reason = f"the test rows of {name} were not removed", "no replica confirms writes"
+        raise ClusterError(
+            message, where=node, why=reason, hint="see `cluster status`; the next drill will remove them"
+        )
+    live.query(node, REMOVE_SQL)
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer"))
 
 
-def remove_rows_later(live: Live) -> None:
+def remove_rows_later(live: LiveDatabase) -> None:
     """Start a timer on the database's nodes that removes the test schema and user. `remove_rows` cancels it."""
-    command = on_writer(CLIENTS[live.database.engine], REMOVE, removal_question(live))
-    unit = f"systemd-run --quiet --collect --unit={TIMER} --on-active={LATER_SECONDS} sh -c {ssh.quoted(command)}"
+    command = if_writable_command(CLIENTS[live.database.engine], REMOVE_SQL, removal_query(live))
+    unit = (
+        f"systemd-run --quiet --collect --unit={TIMER} --on-active={CLEANUP_DELAY_SECONDS} "
+        f"sh -c {ssh.shell_quote(command)}"
+    )
     live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer; {unit}"))
 
 
 def remove_copy(workspace: Workspace, leftover: Leftover) -> None:
-    """Stop the restore of a drill on a backup node, and delete the restored copy."""
+    """Stop the restore that a drill started on a backup node, and delete the restored copy."""
     host, name = workspace.host(leftover["node"]), leftover["database"]
     units = f"cluster-backup@restore:{name} cluster-backup-scratch@{name}"
     command = (
         f"systemctl stop {units}; systemctl reset-failed {units}; systemctl start cluster-backup@discard:{name}"
     )
-    if (answer := ssh.run(host, command, timeout=END_SECONDS)).rc:
-        what, hint = f"the restored copy of {name} was not deleted", f"cluster restore {name} --discard"
-        raise ClusterError(what, where=host.name, why=answer.err.strip().split("\n")[-1], hint=hint)
+    if (reply := ssh.run(host, command, timeout=TIMEOUT_SECONDS)).rc:
+        message, hint = f"the restored copy of {name} was not deleted", f"cluster restore {name} --discard"
+        raise ClusterError(message, where=host.name, why=reply.err.strip().split("\n")[-1], hint=hint)
 
 
-UNDO: Mapping[str, Callable[[Workspace, Leftover], None]] = {
-    "start": start,
-    "end": end,
+UNDO_FUNCTIONS: Mapping[str, Callable[[Workspace, Leftover], None]] = {
+    "start": start_node,
+    "end": end_fault,
     "rows": remove_rows,
     "copy": remove_copy,
 }
 
 
 def undo(workspace: Workspace, leftover: Leftover) -> None:
-    """Undo one change. Raises ClusterError if it is not possible now."""
-    UNDO[leftover["what"]](workspace, leftover)
+    """Undo one change. Raises ClusterError if the change cannot be undone at the moment."""
+    UNDO_FUNCTIONS[leftover["what"]](workspace, leftover)

@@ -1,1 +1,1 @@
-"""Databases and services that were on the machines before `cluster` set them up."""
+"""Handle databases and services that already existed before `cluster` set up the machines."""

@@ -8,7 +8,7 @@ from pathlib import Path
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.existing.services import Replaced
+from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.render.workspace import Workspace
 
 PROGRAM = Path(__file__).parent / "on_node" / "accept.py"
@@ -17,17 +17,17 @@ OPTION = "--replace-services"
 
 @dataclass(frozen=True)
 class Consent:
-    """What may be replaced.
+    """The user's consent to replace services.
 
     Attributes:
         everything: Whether the user agreed to all replacements, with --replace-services.
-        shown: The replacements that were shown to the user and confirmed.
+        shown: The replacements that the user saw and confirmed.
     """
 
     everything: bool = False
-    shown: Collection[Replaced] = field(default=())
+    shown: Collection[ReplacedService] = field(default=())
 
-    def covers(self, replaced: Replaced) -> bool:
+    def covers(self, replaced: ReplacedService) -> bool:
         """Return whether this service may be replaced."""
         return self.everything or not replaced.asks or replaced in self.shown
 
@@ -35,42 +35,43 @@ class Consent:
 class ServicesInUseError(ClusterError):
     """Services in use would be replaced without consent."""
 
-    def __init__(self, replaced: Sequence[Replaced]) -> None:
-        number = "a service in use" if len(replaced) == 1 else f"{len(replaced)} services in use"
+    def __init__(self, replaced: Sequence[ReplacedService]) -> None:
+        subject = "a service in use" if len(replaced) == 1 else f"{len(replaced)} services in use"
         super().__init__(
-            f"{number} would be replaced or shut off; nothing was changed",
-            where=", ".join(dict.fromkeys(each.node for each in replaced)),
+            f"{subject} would be replaced, stopped or blocked; nothing was changed",
+            where=", ".join(dict.fromkeys(service.node for service in replaced)),
             why="\n         ".join("\n".join(map(str, replaced)).splitlines()),
-            hint=f"keep them as described, or run `cluster up {OPTION}`; `cluster down` restores them",
+            hint=f"to keep the services, follow the advice above. To replace them, run `cluster up {OPTION}`. "
+            "You can restore them with `cluster down`",
             code=Exit.SERVICES_IN_USE,
         )
         self.replaced = tuple(replaced)
 
 
-def require(consent: Consent, replaced: Sequence[Replaced]) -> None:
-    """Raise ServicesInUseError if consent is missing."""
-    if missing := [each for each in replaced if not consent.covers(each)]:
+def require_consent(consent: Consent, replaced: Sequence[ReplacedService]) -> None:
+    """Raise ServicesInUseError if the consent does not cover all of these services."""
+    if missing := [service for service in replaced if not consent.covers(service)]:
         raise ServicesInUseError(missing)
 
 
-def remember(workspace: Workspace, replaced: Sequence[Replaced]) -> None:
+def record_consent(workspace: Workspace, replaced: Sequence[ReplacedService]) -> None:
     """Record the consent on each node. Raises ClusterError if a node cannot store it."""
-    agreed = [each for each in replaced if each.asks]
-    hosts = [workspace.host(name) for name in dict.fromkeys(each.node for each in agreed)]
+    agreed = [service for service in replaced if service.asks]
+    hosts = [workspace.host(name) for name in dict.fromkeys(service.node for service in agreed)]
 
-    def write(host: Host) -> ssh.Answer:
-        on_host = [each for each in agreed if each.node == host.name]
+    def write(host: Host) -> ssh.CommandResult:
+        on_host = [service for service in agreed if service.node == host.name]
         document = {
-            "keys": [each.key for each in on_host],
-            "makes_way": [each.stop_for_port for each in on_host if each.stop_for_port],
+            "keys": [service.key for service in on_host],
+            "makes_way": [service.stop_for_port for service in on_host if service.stop_for_port],
         }
-        return ssh.run(host, f"python3 -I - {ssh.quoted(json.dumps(document))}", stdin=PROGRAM.read_text())
+        return ssh.run(host, f"python3 -I - {ssh.shell_quote(json.dumps(document))}", stdin=PROGRAM.read_text())
 
-    for node, answer in ssh.on_all(hosts, write).items():
-        if answer.rc != 0:
+    for node, reply in ssh.on_all(hosts, write).items():
+        if reply.rc != 0:
             raise ClusterError(
                 f"{node}: the consent to replace services could not be stored; nothing was changed",
-                why=answer.err.strip(),
+                why=reply.err.strip(),
                 hint="repair the node, then run the same command again",
-                code=answer.exit_code,
+                code=reply.exit_code,
             )

@@ -1,4 +1,4 @@
-"""The content of the data directory of a node's database server."""
+"""Query and describe the content of a node's database data directory."""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -11,7 +11,7 @@ PROGRAM = Path(__file__).parent / "on_node" / "databases.py"
 
 
 @dataclass(frozen=True)
-class Data:
+class DataDirectory:
     """What a node reports about its database's data directory. on_node/databases.py describes the fields."""
 
     directory: str = DIRECTORY
@@ -28,17 +28,17 @@ class Data:
     bytes: int = 0
 
     @property
-    def foreign(self) -> bool:
+    def is_foreign(self) -> bool:
         """Whether the directory has schemas that do not belong to a database managed by `cluster`."""
         return bool(self.schemas) and not self.joined
 
     @property
-    def described(self) -> str:
-        """The schemas with their sizes."""
-        return ", ".join(f"{name} ({megabytes(size)})" for name, size in self.schemas.items())
+    def schema_summary(self) -> str:
+        """The names and sizes of the schemas, as text."""
+        return ", ".join(f"{name} ({format_size(size)})" for name, size in self.schemas.items())
 
     @property
-    def aside(self) -> str:
+    def move_aside_command(self) -> str:
         """The shell command that stops the server and moves its data aside.
 
         A mount point cannot be renamed. Instead, its content is moved to a subdirectory that the database server
@@ -48,23 +48,23 @@ class Data:
         if not self.mounted:
             return f"{stop}mv {self.directory} {self.directory}.old"
         folder = "cluster-aside" if self.engine == "mariadb" else ".cluster-aside"
-        kept = f"{self.directory}/{folder}"
+        destination = f"{self.directory}/{folder}"
         return (
-            f"{stop}mkdir -p -m 700 {kept}/old && find {self.directory} -mindepth 1 -maxdepth 1 "
-            f"! -name {folder} ! -name lost+found -exec mv -t {kept}/old {{}} +"
+            f"{stop}mkdir -p -m 700 {destination}/old && find {self.directory} -mindepth 1 -maxdepth 1 "
+            f"! -name {folder} ! -name lost+found -exec mv -t {destination}/old {{}} +"
         )
 
 
-def question() -> str:
+def report_command() -> str:
     """Return the shell command that prints what the data directory holds."""
     return f"python3 -I -c {quote(PROGRAM.read_text())}"
 
 
-def answer(text: str) -> Data:
-    """Parse the answer of a node. Raises ValueError if it is invalid."""
-    return Data(**json.loads(text))
+def parse_report(text: str) -> DataDirectory:
+    """Parse a node's output of `report_command`. Raises ValueError if the output is invalid."""
+    return DataDirectory(**json.loads(text))
 
 
-def megabytes(size: int) -> str:
-    """Return a size in MB or kB."""
+def format_size(size: int) -> str:
+    """Format a number of bytes in MB or kB."""
     return f"{size / 1_000_000:.0f} MB" if size >= 1_000_000 else f"{max(size, 0) / 1000:.0f} kB"

@@ -1,4 +1,4 @@
-"""Record on the control machine which real (not lab) machines have the data of each database.
+"""Record on the control machine which machines hold the data of each database. Labs need no record.
 
 `cluster` does not contact a machine that was deleted from the topology. Only this record shows that such a machine
 still holds data.
@@ -10,80 +10,86 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.files import replace
-from cluster_cli.operations.existing.data_directory import Data
-from cluster_cli.operations.existing.databases import phrase
+from cluster_cli.operations.existing.data_directory import DataDirectory
+from cluster_cli.operations.existing.databases import join_names
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.problems import did_you_mean
 
 FILE = "data-machines.json"
 
 
-def check(workspace: Workspace, answers: Mapping[str, Mapping[str, Any]]) -> None:
-    """Record the nodes that have data. Raises ClusterError if a database would lose all nodes with data.
+def check_and_record(workspace: Workspace, reports: Mapping[str, Mapping[str, Any]]) -> None:
+    """Record the nodes that have data. Raises ClusterError if a database would lose all such nodes.
 
     Args:
-        answers: The output of on_node/databases.py by node.
+        reports: Each node's output of on_node/databases.py.
     """
-    data = {node: Data(**answer) for node, answer in answers.items()}
-    inspected = {address(workspace, node) for node in data}
-    record = stored(workspace)
+    data = {node: DataDirectory(**report) for node, report in reports.items()}
+    inspected = {node_address(workspace, node) for node in data}
+    record = load_record(workspace)
     for name, database in workspace.topology.databases.items():
-        seen = [data[node] for node in database.nodes if node in data]
-        if not seen or any(each.joined or each.foreign for each in seen):
+        members = [data[node] for node in database.nodes if node in data]
+        if not members or any(member.joined or member.is_foreign for member in members):
             continue
-        left = {node: at for node, at in record.get(name, {}).items() if at not in inspected}
-        if left and not any(address(workspace, node) in left.values() for node in database.nodes):
-            raise left_behind(name, left)
-    remember(workspace, [node for node, content in data.items() if content.joined])
+        old_nodes = {node: ip for node, ip in record.get(name, {}).items() if ip not in inspected}
+        if old_nodes and not any(node_address(workspace, node) in old_nodes.values() for node in database.nodes):
+            raise data_left_behind_error(name, old_nodes)
+    record_data_nodes(workspace, [node for node, content in data.items() if content.joined])
 
 
-def left_behind(name: str, left: Mapping[str, str]) -> ClusterError:
-    """Return the error for a database whose data is on other machines. `left` has their addresses by node."""
-    machines = [f"{node} ({at})" for node, at in left.items()]
+def data_left_behind_error(name: str, old_nodes: Mapping[str, str]) -> ClusterError:
+    """Return the error for a database whose data is on machines that it does not use any more.
+
+    `old_nodes` maps the node names of these machines to their addresses.
+    """
+    machines = [f"{node} ({ip})" for node, ip in old_nodes.items()]
     return ClusterError(
         f"database {name} would start empty, because none of its nodes has data",
         where=f"databases.{name}.nodes in the topology",
-        why=f"its data was last seen on {phrase(machines)}",
+        why=f"its data was last seen on {join_names(machines)}",
         hint="nothing was changed. Add these machines back to `nodes`, and keep them until the new nodes have "
         f"the data. To start empty, for example to restore a backup, run `cluster up --start-empty {name}`",
     )
 
 
-def remember(workspace: Workspace, nodes: Collection[str]) -> None:
-    """Record that these nodes hold the data of their databases. Labs need no record: their nodes can be asked.
+def record_data_nodes(workspace: Workspace, nodes: Collection[str]) -> None:
+    """Record that these nodes hold the data of their databases.
 
-    A database's other nodes stay in the record, because an unreachable node still has its data.
+    A database's other nodes stay in the record, because an unreachable node still has its data. Labs need no
+    record, because a lab node can still be queried after it was removed from the topology.
     """
     if workspace.topology.is_lab:
         return
-    record = stored(workspace)
+    record = load_record(workspace)
     for name, database in workspace.topology.databases.items():
         if any(node in nodes for node in database.nodes):
-            current = {node: address(workspace, node) for node in database.nodes}
-            known = record.get(name, {}).values()
-            record[name] = {node: at for node, at in current.items() if node in nodes or at in known}
-    store(workspace, record)
+            current = {node: node_address(workspace, node) for node in database.nodes}
+            recorded = record.get(name, {}).values()
+            record[name] = {node: ip for node, ip in current.items() if node in nodes or ip in recorded}
+    save_record(workspace, record)
 
 
-def forget(workspace: Workspace, databases: Collection[str]) -> None:
+def forget_databases(workspace: Workspace, databases: Collection[str]) -> None:
     """Forget where the data of these databases is, so that they are allowed to start empty.
 
-    Raises ClusterError (exit 2) if one of them is not in the topology.
+    Raises ClusterError (exit 2) if one of the databases is not in the topology.
     """
-    known = workspace.topology.databases
+    declared = workspace.topology.databases
     for name in databases:
-        if name not in known:
-            raise ClusterError(f'no database "{name}"', hint=did_you_mean(name, list(known)), code=Exit.USAGE)
-    store(workspace, {name: nodes for name, nodes in stored(workspace).items() if name not in databases})
+        if name not in declared:
+            raise ClusterError(f'no database "{name}"', hint=did_you_mean(name, list(declared)), code=Exit.USAGE)
+    save_record(
+        workspace, {name: nodes for name, nodes in load_record(workspace).items() if name not in databases}
+    )
 
 
-def address(workspace: Workspace, node: str) -> str:
-    """Return the address of a node, which identifies its machine; empty for a node that the topology lacks."""
-    found = workspace.topology.nodes.get(node)
-    return str(found.address) if found else ""
+def node_address(workspace: Workspace, node: str) -> str:
+    """Return a node's address, which identifies its machine, or "" if the node is not in the topology."""
+    config = workspace.topology.nodes.get(node)
+    return str(config.address) if config else ""
 
 
-def stored(workspace: Workspace) -> dict[str, dict[str, str]]:
+def load_record(workspace: Workspace) -> dict[str, dict[str, str]]:
     """Return the addresses of the machines with data, by database and node.
 
     Raises ClusterError if the record exists, but cannot be read.
@@ -95,7 +101,7 @@ def stored(workspace: Workspace) -> dict[str, dict[str, str]]:
         return {}
     except (OSError, TypeError, ValueError) as error:
         raise ClusterError(
-            "the record of the machines that hold database data cannot be read",
+            "the record of which machines hold the databases' data cannot be read",
             where=str(path),
             why=str(error),
             hint="check that each database in the topology still lists a node that has its data. Then delete this "
@@ -103,7 +109,7 @@ def stored(workspace: Workspace) -> dict[str, dict[str, str]]:
         ) from None
 
 
-def store(workspace: Workspace, record: Mapping[str, Mapping[str, str]]) -> None:
+def save_record(workspace: Workspace, record: Mapping[str, Mapping[str, str]]) -> None:
     """Write the record if it has changed."""
-    if record != stored(workspace):
+    if record != load_record(workspace):
         replace(workspace.paths.state / FILE, json.dumps(record).encode())

@@ -1,20 +1,20 @@
-"""Decide what happens to databases that the cluster did not create."""
+"""Decide what happens to databases that `cluster` did not create."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.existing.data_directory import DIRECTORY, Data, megabytes
+from cluster_cli.operations.existing.data_directory import DIRECTORY, DataDirectory, format_size
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 
 STAGES = frozenset({"database", "backup", "standby"})  # stages that change a database server
-SPARE_BYTES = 256 << 20  # free space that the server needs in addition to a copy
+SPARE_BYTES = 256 << 20  # free space that the server needs in addition to a copy of the data
 
 
 @dataclass(frozen=True)
-class Begin:
+class InitialData:
     """A database that starts with data that already exists on one of its nodes.
 
     Attributes:
@@ -30,78 +30,85 @@ class Begin:
 
 
 def check_databases(
-    topology: Topology, answers: Mapping[str, Mapping[str, Any]], unread: Sequence[str] = ()
-) -> list[Begin]:
+    topology: Topology, reports: Mapping[str, Mapping[str, Any]], unreachable: Sequence[str] = ()
+) -> list[InitialData]:
     """Return the databases that start with existing data.
 
     Raises ClusterError if data would be lost or become unavailable.
 
     Args:
-        answers: The output of on_node/databases.py by node. It can include nodes that were removed from the
-            topology.
-        unread: The removed nodes that did not answer.
+        reports: Each node's output of on_node/databases.py. Nodes that were removed from the topology can be
+            included.
+        unreachable: The removed nodes that did not respond.
     """
-    data = {node: Data(**answer) for node, answer in answers.items()}
-    refuse_unused(topology, data)
+    data = {node: DataDirectory(**report) for node, report in reports.items()}
+    refuse_unused_data(topology, data)
     for name, database in topology.databases.items():
-        refuse_empty(topology, name, database, data, unread)
-    begins = (begin(name, database, data) for name, database in topology.databases.items())
-    return [each for each in begins if each]
+        refuse_empty_start(topology, name, database, data, unreachable)
+    candidates = (initial_data_of(name, database, data) for name, database in topology.databases.items())
+    return [candidate for candidate in candidates if candidate]
 
 
-def refuse_unused(topology: Topology, data: Mapping[str, Data]) -> None:
+def refuse_unused_data(topology: Topology, data: Mapping[str, DataDirectory]) -> None:
     """Raise ClusterError if a node's server would be stopped, but no database in the topology uses its data."""
     members = {node for database in topology.databases.values() for node in database.nodes}
     fields = {
         node: field
         for node, field in stopped_servers(topology)
-        if node not in members and node in data and data[node].foreign
+        if node not in members and node in data and data[node].is_foreign
     }
     if fields:
         stopped = list(fields)
         raise ClusterError(
-            f"{phrase(stopped)} {'has' if len(stopped) == 1 else 'have'} databases that would be out of service: "
-            "spares, standby and backup nodes run no database server of their own",
-            where=f"{phrase(list(dict.fromkeys(fields.values())))} in the topology",
-            why="; ".join(f"{node}: {data[node].described}" for node in stopped),
-            hint="nothing was changed. Use another node, or stop the server there and keep its data: "
-            f"{data[stopped[0]].aside}",
+            f"{join_names(stopped)} {'has' if len(stopped) == 1 else 'have'} databases that would become "
+            "unavailable, because the existing database server is stopped on spare, standby and backup nodes",
+            where=f"{join_names(list(dict.fromkeys(fields.values())))} in the topology",
+            why="; ".join(f"{node}: {data[node].schema_summary}" for node in stopped),
+            hint="nothing was changed. Use another node, or stop the server on this node and move its data aside: "
+            f"{data[stopped[0]].move_aside_command}",
         )
 
 
-def refuse_empty(
-    topology: Topology, name: str, database: Database, data: Mapping[str, Data], unread: Sequence[str]
+def refuse_empty_start(
+    topology: Topology,
+    name: str,
+    database: Database,
+    data: Mapping[str, DataDirectory],
+    unreachable: Sequence[str],
 ) -> None:
-    """Raise ClusterError if a database would start empty, and its data may be on nodes that it no longer uses."""
-    if any(node not in data or data[node].joined or data[node].foreign for node in database.nodes):
+    """Raise ClusterError if a database would start empty although its data may be on its former nodes."""
+    if any(node not in data or data[node].joined or data[node].is_foreign for node in database.nodes):
         return
-    others = [each for other, each in topology.databases.items() if other != name]
-    elsewhere = {node for each in others for node in (*each.nodes, *each.spares, *each.standby)}
-    groups = {data[node].group for each in others for node in each.nodes if node in data} - {""}
-    left = [
+    others = [config for other, config in topology.databases.items() if other != name]
+    elsewhere = {node for config in others for node in (*config.nodes, *config.spares, *config.standby)}
+    groups = {data[node].group for config in others for node in config.nodes if node in data} - {""}
+    former_nodes = [
         node
         for node, content in data.items()
         if content.joined and content.engine == database.engine
         if node not in elsewhere and content.group not in groups
     ]
-    if not left and not unread:
+    if not former_nodes and not unreachable:
         return
-    why = [f"{node} has the data of a database of this cluster" for node in left]
-    why += [f"{node} does not run, so its data is unknown" for node in unread]
-    hint = f"Add {unread[0]} to the topology again, so that it starts" if unread else ""
-    if left:
-        hint = f"Keep {left[0]} in `nodes` of the database until the new nodes have the data. To begin with an "
-        hint += f"empty database instead, first run this on {phrase(left)}: {data[left[0]].aside}"
+    reasons = [f"{node} has the data of one of this cluster's databases" for node in former_nodes]
+    reasons += [f"{node} is not running, so its data could not be checked" for node in unreachable]
+    hint = f"Add {unreachable[0]} back to the topology, so that the node is started" if unreachable else ""
+    if former_nodes:
+        hint = (
+            f"Keep {former_nodes[0]} in the database's `nodes` until the new nodes have the data. "
+            f"To start with an empty database instead, first run this on {join_names(former_nodes)}: "
+            f"{data[former_nodes[0]].move_aside_command}"
+        )
     raise ClusterError(
         f"database {name} would start empty, because none of its nodes has data",
         where=f"databases.{name}.nodes in the topology",
-        why="; ".join(why),
+        why="; ".join(reasons),
         hint=f"nothing was changed. {hint}",
     )
 
 
 def stopped_servers(topology: Topology) -> Iterator[tuple[str, str]]:
-    """Yield the nodes on which the distribution's database server is stopped, with the field that names them."""
+    """Yield each node on which `cluster` stops the packaged database server, and the field that lists the node."""
     for name, database in topology.databases.items():
         yield from ((node, f"databases.{name}.spares") for node in database.spares)
         yield from ((node, f"databases.{name}.standby") for node in database.standby)
@@ -109,57 +116,58 @@ def stopped_servers(topology: Topology) -> Iterator[tuple[str, str]]:
         yield from ((node, "backup.nodes") for node in topology.backup.nodes)
 
 
-def begin(name: str, database: Database, data: Mapping[str, Data]) -> Begin | None:
+def initial_data_of(name: str, database: Database, data: Mapping[str, DataDirectory]) -> InitialData | None:
     """Return how a database starts with existing data, or None if its nodes have no such data."""
     where = f"databases.{name} in the topology"
     members = {node: data[node] for node in database.nodes if node in data}
     for node, content in members.items():
         refuse_unusable(where, node, content, database.engine)
     groups = {content.group for content in members.values() if content.joined and content.group}
-    foreign = [node for node, content in members.items() if content.foreign and content.group not in groups]
+    foreign = [node for node, content in members.items() if content.is_foreign and content.group not in groups]
     if foreign:
-        refuse_several(where, members, foreign)
+        refuse_different_data(where, members, foreign)
         refuse_running_group(where, members, foreign)
-    refuse_full(where, members)
+    refuse_full_disks(where, members)
     if not foreign:
         return None
     source = foreign[0]
-    refuse_not_copied(where, source, members[source])
+    refuse_uncloneable_tables(where, source, members[source])
     action = f"restart {database.engine}" if members[source].running else ""
-    return Begin(name, source, text(name, source, members[source], database.mode), action)
+    return InitialData(name, source, describe_initial_data(name, source, members[source], database.mode), action)
 
 
-def text(name: str, source: str, data: Data, mode: str) -> str:
-    """Return what happens to the data of a node, as a sentence."""
-    restart = ", and its server is restarted once" if data.running else ""
+def describe_initial_data(name: str, source: str, data: DataDirectory, mode: str) -> str:
+    """Return a sentence for the user that says what will happen to a node's data."""
+    restart = ". The node's server will be restarted once" if data.running else ""
     local = ""
     if mode == "galera" and data.local:
-        local = ". Galera copies these tables now, and does not replicate later writes to them: "
-        local += f"{shortened(data.local)}; convert them with ALTER TABLE ... ENGINE=InnoDB"
-    return f"database {name} starts with the data of {source}: {data.described}{restart}{local}"
+        local = ". Galera will copy these tables once, but will not replicate later writes to them: "
+        local += f"{abbreviate_names(data.local)}. Convert them with `ALTER TABLE ... ENGINE=InnoDB`"
+    return f"database {name} starts with the data of {source}: {data.schema_summary}{restart}{local}"
 
 
-def refuse_several(where: str, members: Mapping[str, Data], foreign: Sequence[str]) -> None:
+def refuse_different_data(where: str, members: Mapping[str, DataDirectory], foreign: Sequence[str]) -> None:
     """Raise ClusterError if the nodes have different data.
 
-    Nodes of one Galera group count as having equal data.
+    Nodes of one Galera group count as having the same data.
     """
-    sets = {members[node].group or node for node in foreign}
+    data_sets = {members[node].group or node for node in foreign}
     joined = [node for node, content in members.items() if content.joined]
-    if len(sets) == 1 and not joined:
+    if len(data_sets) == 1 and not joined:
         return
-    why = [f"{node}: {members[node].described}" for node in foreign]
-    why += [f"{node}: the data of the running database" for node in joined]
+    reasons = [f"{node}: {members[node].schema_summary}" for node in foreign]
+    reasons += [f"{node}: the data of the running database" for node in joined]
     raise ClusterError(
-        f"{phrase([*joined, *foreign])} have different databases, but the nodes of a database need the same data",
+        f"{join_names([*joined, *foreign])} have different data, but all nodes of a database need the same data",
         where=where,
-        why="; ".join(why),
-        hint="nothing was changed. Choose the node whose data the database should keep. If you need schemas of "
-        f"the others, load a dump of them there. Then, on each other node: {members[foreign[-1]].aside}",
+        why="; ".join(reasons),
+        hint="nothing was changed. Choose the node whose data the database should keep. If you need schemas from "
+        "the other nodes, dump them and load them on the chosen node. Then run this on each other node: "
+        f"{members[foreign[-1]].move_aside_command}",
     )
 
 
-def refuse_running_group(where: str, members: Mapping[str, Data], foreign: Sequence[str]) -> None:
+def refuse_running_group(where: str, members: Mapping[str, DataDirectory], foreign: Sequence[str]) -> None:
     """Raise ClusterError if several nodes run in a Galera group that `cluster` did not set up.
 
     `cluster` configures TLS and another group name, so a reconfigured node could not rejoin the remaining nodes.
@@ -167,32 +175,32 @@ def refuse_running_group(where: str, members: Mapping[str, Data], foreign: Seque
     running = [node for node in foreign if members[node].running and not members[node].configured]
     if len(running) > 1:
         raise ClusterError(
-            f"{phrase(running)} are a Galera group in use, which cannot be reconfigured one node at a time",
+            f"{join_names(running)} are a Galera group in use, which cannot be reconfigured one node at a time",
             where=where,
-            why="nodes with and without TLS do not reach each other",
-            hint="nothing was changed. Remove the database from the topology, and the group stays as it is. To "
-            "move its data, load a dump into a new database",
+            why="`cluster` enables TLS, and a node with TLS cannot connect to nodes without TLS",
+            hint="nothing was changed. To leave the group as it is, remove the database from the topology. To "
+            "move the group's data, load a dump into a new database",
         )
 
 
-def refuse_unusable(where: str, node: str, data: Data, engine: str) -> None:
-    """Raise ClusterError for data that the database's server cannot use."""
+def refuse_unusable(where: str, node: str, data: DataDirectory, engine: str) -> None:
+    """Raise ClusterError if the database's server cannot use a node's existing data."""
     if data.joined:
         return
-    if data.foreign and data.engine != engine:
+    if data.is_foreign and data.engine != engine:
         raise ClusterError(
-            f"{node} has databases of {data.engine}, but the topology's database uses {engine}",
+            f"{node} has {data.engine} databases, but the database in the topology uses {engine}",
             where=where,
-            why=data.described,
+            why=data.schema_summary,
             hint=f"nothing was changed. Set `engine: {data.engine}`, or load a dump into a new database",
         )
     if data.directory != DIRECTORY:
         raise ClusterError(
-            f"{node} keeps its databases in {data.directory}, and the cluster expects them in {DIRECTORY}",
+            f"{node} keeps its databases in {data.directory}, but `cluster` expects them in {DIRECTORY}",
             where=where,
-            why=data.described or "`datadir` in the configuration of its server",
+            why=data.schema_summary or "the server's configuration sets `datadir`",
             hint=f"nothing was changed. Stop the server, move the directory to {DIRECTORY}, and remove `datadir` "
-            "from its configuration",
+            "from the server's configuration",
         )
     if data.problem:
         raise ClusterError(
@@ -208,42 +216,42 @@ def refuse_unusable(where: str, node: str, data: Data, engine: str) -> None:
         )
 
 
-def refuse_not_copied(where: str, source: str, data: Data) -> None:
-    """Raise ClusterError for tables that are not copied to other nodes (MySQL, "Clone Plugin Limitations")."""
+def refuse_uncloneable_tables(where: str, source: str, data: DataDirectory) -> None:
+    """Raise ClusterError for tables that MySQL cannot clone (see "Clone Plugin Limitations" in its manual)."""
     if data.engine == "mysql" and data.local:
         raise ClusterError(
-            f"{source} has tables that are not in InnoDB, and MySQL copies no rows of those to other nodes",
+            f"{source} has tables that do not use InnoDB, and MySQL would not copy their rows to other nodes",
             where=where,
-            why=shortened(data.local),
-            hint="nothing was changed. Convert each of them with ALTER TABLE ... ENGINE=InnoDB",
+            why=abbreviate_names(data.local),
+            hint="nothing was changed. Convert each table with `ALTER TABLE ... ENGINE=InnoDB`",
         )
 
 
-def refuse_full(where: str, members: Mapping[str, Data]) -> None:
+def refuse_full_disks(where: str, members: Mapping[str, DataDirectory]) -> None:
     """Raise ClusterError if an empty node has too little disk space for a copy of the data."""
-    with_data = [node for node, content in members.items() if content.joined or content.foreign]
+    with_data = [node for node, content in members.items() if content.joined or content.is_foreign]
     if not with_data:
         return
     source = max(with_data, key=lambda node: members[node].bytes)
-    need = members[source].bytes + SPARE_BYTES
-    full = [node for node, content in members.items() if node not in with_data and content.free < need]
+    needed = members[source].bytes + SPARE_BYTES
+    full = [node for node, content in members.items() if node not in with_data and content.free < needed]
     if full:
         raise ClusterError(
-            f"{phrase(full)} {'has' if len(full) == 1 else 'have'} no room for a copy of the data of {source}",
+            f"{join_names(full)} {'has' if len(full) == 1 else 'have'} no room for a copy of the data of {source}",
             where=where,
-            why=f"the copy needs {megabytes(need)}; "
-            + "; ".join(f"{node} has {megabytes(members[node].free)} free" for node in full),
+            why=f"the copy needs {format_size(needed)}; "
+            + "; ".join(f"{node} has {format_size(members[node].free)} free" for node in full),
             hint="nothing was changed. Free at least "
-            + phrase([f"{megabytes(need - members[node].free)} on {node}" for node in full])
+            + join_names([f"{format_size(needed - members[node].free)} on {node}" for node in full])
             + f", in the file system of {DIRECTORY}",
         )
 
 
-def shortened(names: Sequence[str]) -> str:
+def abbreviate_names(names: Sequence[str]) -> str:
     """Return the first five names, and the number of the remaining ones."""
     return ", ".join(names[:5]) + (f" and {len(names) - 5} more" if len(names) > 5 else "")
 
 
-def phrase(names: Sequence[str]) -> str:
+def join_names(names: Sequence[str]) -> str:
     """Join names as in a sentence, for example "a, b and c"."""
     return " and ".join(filter(None, [", ".join(names[:-1]), names[-1]]))

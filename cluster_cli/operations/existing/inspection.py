@@ -13,10 +13,10 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.operations.existing import data_machines, databases, releases, services
-from cluster_cli.operations.removed_nodes import ask_removed
+from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
-from cluster_cli.runs.node_state.inputs import read_program
+from cluster_cli.runs.node_state.inputs import preload_program_files
 from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services import SERVICES
@@ -24,8 +24,8 @@ from cluster_cli.services import SERVICES
 STAGE, TITLE = "existing", "Look for data and services in use"
 STATE = "state"
 PRECHECKS = {service.name: service.precheck for service in SERVICES if service.precheck}
-PROGRAMS = Path(__file__).parent / "on_node"
-SECONDS = 90
+PROGRAM_DIR = Path(__file__).parent / "on_node"
+TIMEOUT_SECONDS = 90
 RUN_ALL = """
 import contextlib, io, json, sys, traceback
 def run(source, arguments):
@@ -36,8 +36,8 @@ def run(source, arguments):
     except Exception:
         return [1, "", traceback.format_exc()]
     return [0, out.getvalue(), ""]
-json.dump({{name: run(*words) for name, words in json.loads({programs!r}).items()}}, sys.stdout)
-"""  # runs all programs in one process, because starting Python takes longer than most of them
+json.dump({{name: run(*program) for name, program in json.loads({programs!r}).items()}}, sys.stdout)
+"""  # runs all programs in one process, because Python takes longer to start than most of them take to run
 
 
 @dataclass(frozen=True)
@@ -45,95 +45,95 @@ class Inspection:
     """The result of an inspection.
 
     Attributes:
-        replaced: The services in use that the cluster would replace or shut off.
-        begins: The databases that start with existing data.
+        replaced: The services in use that the cluster would replace, stop or block.
+        initial_data: The databases that start with existing data.
         states: For each node, what changed there since the last run (see runs/node_state/program.py).
     """
 
-    replaced: tuple[services.Replaced, ...] = ()
-    begins: tuple[databases.Begin, ...] = ()
+    replaced: tuple[services.ReplacedService, ...] = ()
+    initial_data: tuple[databases.InitialData, ...] = ()
     states: Mapping[str, Any] = field(default_factory=dict)
 
 
-def inspect(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspection:
+def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspection:
     """Inspect these nodes. `stages` has the names of the stages that will run.
 
-    Raises ClusterError if data would be lost, or if a node does not answer.
+    Raises ClusterError if data would be lost, or if a node does not respond.
     """
     workspace = run.workspace
-    # lab nodes have no other services
-    questions = [STATE, "releases", *([] if workspace.topology.is_lab else ["services"])]
+    # A lab node has no pre-existing services, so the probe "services" is skipped in labs.
+    probes = [STATE, "releases", *([] if workspace.topology.is_lab else ["services"])]
     if databases.STAGES & set(stages):
-        questions.append("databases")
-    prechecks = {name: each for name, each in PRECHECKS.items() if name in stages}
-    questions += prechecks
+        probes.append("databases")
+    prechecks = {name: item for name, item in PRECHECKS.items() if name in stages}
+    probes += prechecks
     with run.stage(STAGE, TITLE):
-        reading = read_program(workspace.render().groups())  # runs in the background while the nodes answer
-        answers = ask(run, nodes, questions)
-        reading.join()
-        for node, text in releases.check_releases(workspace.topology, answers["releases"]):
+        reader = preload_program_files(workspace.render().groups())  # runs in the background while the probes run
+        reports = run_probes(run, nodes, probes)
+        reader.join()
+        for node, text in releases.check_releases(workspace.topology, reports["releases"]):
             run.emit(Step(STAGE, text, node, keep=True))
         secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name).entries() if prechecks else {}
-        accepted = {name: secret.valid.values() for name, secret in secrets.items()}
+        accepted = {name: secret.accepted_values.values() for name, secret in secrets.items()}
         for name, precheck in prechecks.items():
-            precheck.check(workspace.topology, answers[name], accepted)
-        begins = check_databases(workspace, answers["databases"]) if "databases" in answers else ()
-        for each in begins:
-            run.emit(Step(STAGE, each.text, each.node, keep=True))
-        in_use = answers.get("services", {})
+            precheck.check(workspace.topology, reports[name], accepted)
+        initial_data = check_databases(workspace, reports["databases"]) if "databases" in reports else ()
+        for item in initial_data:
+            run.emit(Step(STAGE, item.text, item.node, keep=True))
+        in_use = reports.get("services", {})
         replaced = services.replaced(workspace.topology, workspace.render(), in_use, stages)
-        return Inspection(tuple(replaced), begins, answers[STATE])
+        return Inspection(tuple(replaced), initial_data, reports[STATE])
 
 
-def check_databases(workspace: Workspace, answers: Mapping[str, Any]) -> tuple[databases.Begin, ...]:
+def check_databases(workspace: Workspace, reports: Mapping[str, Any]) -> tuple[databases.InitialData, ...]:
     """Return the databases that start with existing data. Also check nodes removed from the topology."""
-    removed = ask_removed(workspace, source("databases"))
-    found = {node: json.loads(text) for node, text in removed.items() if text}
-    unread = [node for node, text in removed.items() if not text]
-    begins = databases.check_databases(workspace.topology, {**answers, **found}, unread)
-    data_machines.check(workspace, answers)
-    return tuple(begins)
+    removed = run_on_removed_nodes(workspace, probe_source("databases"))
+    removed_reports = {node: json.loads(text) for node, text in removed.items() if text}
+    unreachable = [node for node, text in removed.items() if not text]
+    initial_data = databases.check_databases(workspace.topology, {**reports, **removed_reports}, unreachable)
+    data_machines.check_and_record(workspace, reports)
+    return tuple(initial_data)
 
 
-def ask(run: Run, nodes: Sequence[str], questions: Sequence[str]) -> dict[str, dict[str, Any]]:
-    """Run these programs on all nodes. Return the answers by question, then by node."""
+def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[str, dict[str, Any]]:
+    """Run the probes with these names on the nodes. Return the results by probe, then by node."""
     topology = run.workspace.topology
 
     def program(node: str, name: str) -> tuple[str, Sequence[str]]:
         if name == STATE:
-            return work.SOURCE, [work.request(topology, node)]
+            return work.SOURCE, [work.build_state_request(topology, node)]
         if name in PRECHECKS:
             return PRECHECKS[name].request(topology, node)
-        return source(name), releases.packages(topology, node) if name == "releases" else []
+        return probe_source(name), releases.packages_to_check(topology, node) if name == "releases" else []
 
     outcomes = ssh.on_all(
         map(run.workspace.host, nodes),
-        lambda host: run_all(host, {name: program(host.name, name) for name in questions}),
+        lambda host: run_programs(host, {name: program(host.name, name) for name in probes}),
     )
-    return {name: {node: answer(node, name, outcomes[node]) for node in outcomes} for name in questions}
+    return {name: {node: parse_probe_output(node, name, outcomes[node]) for node in outcomes} for name in probes}
 
 
-def run_all(host: Host, programs: Mapping[str, tuple[str, Sequence[str]]]) -> dict[str, Outcome]:
+def run_programs(host: Host, programs: Mapping[str, tuple[str, Sequence[str]]]) -> dict[str, Outcome]:
     """Run Python programs with arguments as root on a node. Return the outcomes by name."""
     script = RUN_ALL.format(programs=json.dumps(programs))
-    outcome = sessions.run(host, script, timeout=SECONDS)
+    outcome = sessions.run(host, script, timeout=TIMEOUT_SECONDS)
     if outcome.rc != 0:
         return dict.fromkeys(programs, Outcome(outcome.rc, "", outcome.err))
     return {name: Outcome(*row) for name, row in json.loads(outcome.out).items()}
 
 
 @cache
-def source(question: str) -> str:
-    """Return the program that answers a question on a node."""
-    return (PROGRAMS / f"{question}.py").read_text()
+def probe_source(probe: str) -> str:
+    """Return the source code of a probe, which is a program in the directory on_node."""
+    return (PROGRAM_DIR / f"{probe}.py").read_text()
 
 
-def answer(node: str, question: str, outcomes: Mapping[str, Outcome]) -> Any:
-    """Return the parsed answer of a node. Raises ClusterError if there is none."""
-    outcome = outcomes[question]
+def parse_probe_output(node: str, probe: str, outcomes: Mapping[str, Outcome]) -> Any:
+    """Return the parsed output of a probe on a node. Raises ClusterError if the probe failed."""
+    outcome = outcomes[probe]
     if outcome.rc != 0:
         raise ClusterError(
-            f"{node} could not be inspected ({question})",
+            f"{node} could not be inspected ({probe})",
             why=outcome.stderr.strip().splitlines()[-1] if outcome.stderr.strip() else f"exit code {outcome.rc}",
             hint="nothing was changed; repair the node, then run the same command again",
             code=Exit.UNREACHABLE if outcome.rc == 255 else Exit.FAILED,

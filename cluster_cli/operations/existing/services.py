@@ -1,4 +1,4 @@
-"""Find services in use that a run would replace or shut off, and how to keep each of them."""
+"""Find services in use that a run would replace, stop or block, and advise how to keep each of them."""
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import asdict, dataclass
@@ -11,21 +11,23 @@ from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.topology.model import Topology
 
-# Ports of Debian's default installation and of clients. Closing them affects no service.
+# These ports belong to Debian's default installation or to client programs. Closing them affects no service, so
+# they are not reported.
 UNUSED_PORTS = {("udp", port) for port in (68, 111, 123, 323, 546, 5353, 5355)} | {("tcp", 111), ("tcp", 5355)}
-DATABASES = ("mariadbd", "mysqld")
-DATABASE_ROLES = {"galera", "replication", "group_replication", "standby", "spare", "backup"}  # see databases.py
+DATABASE_PROCESSES = ("mariadbd", "mysqld")
+# on nodes with these roles, databases.py checks the existing database server, so its port is not reported here
+DATABASE_ROLES = {"galera", "replication", "group_replication", "standby", "spare", "backup"}
 # before these programs are configured, any other service on their ports is stopped
-NEED_PORTS = ("haproxy", "nginx", "apache2")
+PORT_CLAIMING_PROGRAMS = ("haproxy", "nginx", "apache2")
 TIME_SERVERS = ("chrony", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
 
 
 @dataclass(frozen=True)
-class Replaced:
-    """A service that the cluster would replace or shut off.
+class ReplacedService:
+    """A service that the cluster would replace, stop or block.
 
     Attributes:
-        stage: The stage of `cluster up` that would do so.
+        stage: The stage of `cluster up` that would affect the service.
         consequence: A sentence for the user that says what would happen.
         keep: Advice on how to keep the service.
         ports: The affected ports.
@@ -49,60 +51,62 @@ class Replaced:
 
     @property
     def key(self) -> str:
-        """The id that records the consent on the node."""
+        """The id under which the node records the user's consent."""
         return " ".join([self.stage, self.service, *map(str, self.ports), *self.files])
 
     def __str__(self) -> str:
         return f"{self.node}: {self.consequence}\n    to keep it: {self.keep}"
 
     def document(self) -> dict[str, Any]:
-        """Return the entry of `plan -o json`."""
+        """Return this service's entry in the output of `plan -o json`."""
         entry = asdict(self)
         del entry["stop_for_port"], entry["protocol"]
         return entry
 
 
 def replaced(
-    topology: Topology, inventory: Inventory, answers: Mapping[str, Mapping[str, Any]], stages: Collection[str]
-) -> Iterator[Replaced]:
-    """Yield what these stages would replace, except what the user accepted in an earlier run.
+    topology: Topology, inventory: Inventory, reports: Mapping[str, Mapping[str, Any]], stages: Collection[str]
+) -> Iterator[ReplacedService]:
+    """Yield the services that these stages would replace, unless the user agreed to that in an earlier run.
 
     Args:
-        answers: The output of on_node/services.py by node.
+        reports: Each node's output of on_node/services.py.
         stages: The names of the stages that will run.
     """
-    for node, answer in answers.items():
+    for node, report in reports.items():
         host = inventory.host(node)
-        for service in replaced_on_node(topology, host, answer):
-            if service.stage in stages and service.key not in answer["accepted"]:
+        for service in replaced_on_node(topology, host, report):
+            if service.stage in stages and service.key not in report["accepted"]:
                 yield service
 
 
-def replaced_on_node(topology: Topology, host: Host, answer: Mapping[str, Any]) -> Iterator[Replaced]:
+def replaced_on_node(topology: Topology, host: Host, report: Mapping[str, Any]) -> Iterator[ReplacedService]:
     """Yield everything that would be replaced on one node."""
-    software = software_of(topology, host.name)
-    yield from replaced_configs(topology, host, answer, software)
-    yield from replaced_time(host, answer)
-    others = [each for each in answer["sockets"] if each["unit"] not in software]
-    taken = list(taken_ports(topology, host.name, others))
+    units = configured_units(topology, host.name)
+    yield from replaced_configs(topology, host, report, units)
+    yield from replaced_time_services(host, report)
+    other_sockets = [item for item in report["sockets"] if item["unit"] not in units]
+    taken = list(taken_ports(topology, host.name, other_sockets))
     yield from taken
-    if host.vars.get("firewall_enabled") and not answer["filtered"]:
-        reported = {(each.service, port) for each in taken for port in each.ports}
-        yield from closed_ports(host, [each for each in others if (name_of(each), each["port"]) not in reported])
-        if answer["units"].get("keepalived") and "keepalived" not in software:
+    if host.vars.get("firewall_enabled") and not report["filtered"]:
+        reported = {(item.service, port) for item in taken for port in item.ports}
+        yield from closed_ports(
+            host, [item for item in other_sockets if (service_name(item), item["port"]) not in reported]
+        )
+        if report["units"].get("keepalived") and "keepalived" not in units:
             yield blocked_vrrp(host.name)
-        yield from other_firewalls(host.name, answer["firewalls"])
-    for name in answer["passwords"]:
-        yield Replaced(
+        yield from other_firewalls(host.name, report["firewalls"])
+    for name in report["passwords"]:
+        yield ReplacedService(
             host.name,
             "ssh",
             "ssh_trust",
-            f"{name} can no longer log in over SSH, because {name} has a password and no key",
+            f"user `{name}` will no longer be able to log in over SSH, because the user has a password but no key",
             f"add a key to ~{name}/.ssh/authorized_keys",
         )
 
 
-def software_of(topology: Topology, node: str) -> dict[str, str]:
+def configured_units(topology: Topology, node: str) -> dict[str, str]:
     """Return the units that the cluster configures on a node, with their stages. Time services are left out."""
     cluster = cluster_of(topology)
     return {
@@ -115,133 +119,144 @@ def software_of(topology: Topology, node: str) -> dict[str, str]:
 
 
 def replaced_configs(
-    topology: Topology, host: Host, answer: Mapping[str, Any], software: Mapping[str, str]
-) -> Iterator[Replaced]:
+    topology: Topology, host: Host, report: Mapping[str, Any], units: Mapping[str, str]
+) -> Iterator[ReplacedService]:
     """Yield services whose configuration the cluster replaces."""
-    for unit, stage in software.items():
-        config, sites = answer["configs"].get(unit), answer["sites"].get(unit, ())
-        if unit not in answer["units"] or not (config or sites):
+    for unit, stage in units.items():
+        config, sites = report["configs"].get(unit), report["sites"].get(unit, ())
+        if unit not in report["units"] or not (config or sites):
             continue
-        ports = tuple(sorted({each["port"] for each in answer["sockets"] if each["unit"] == unit}))
+        ports = tuple(sorted({socket["port"] for socket in report["sockets"] if socket["unit"] == unit}))
         files = (*([config] if config else []), *sites)
-        yield Replaced(
+        yield ReplacedService(
             host.name,
             unit,
             stage,
-            f"{unit} no longer uses {', '.join(files)}{serving(ports)}, because the cluster configures {unit}",
+            f"{unit} will stop using {', '.join(files)}{ports_text(ports)}, because the cluster configures {unit}",
             how_to_declare(topology, host.name, unit),
             ports,
             files,
         )
 
 
-def serving(ports: Collection[int]) -> str:
+def ports_text(ports: Collection[int]) -> str:
     """Return the ports of a service as part of a sentence."""
     return f" (port {', '.join(map(str, ports))})" if ports else ""
 
 
 def how_to_declare(topology: Topology, node: str, unit: str) -> str:
     """Return advice on which topology field can take over what a service does now."""
-    balancers = [name for name, each in topology.load_balancers.items() if node in each.nodes]
-    sites = [name for name, each in topology.web.items() if node in each.nodes]
+    balancers = [name for name, config in topology.load_balancers.items() if node in config.nodes]
+    sites = [name for name, config in topology.web.items() if node in config.nodes]
     if unit == "keepalived" and balancers:
         return f"add its addresses to `load_balancers.{balancers[0]}.virtual_ips`"
     if unit in ("nginx", "apache2") and sites:
-        return f"set its pages as `site`, or its application as `upstream`, in `web.{sites[0]}` or another entry"
+        return f"in `web.{sites[0]}` or another entry, set `site` to its pages, or `upstream` to its application"
     if balancers:
         return f"declare what it serves in `load_balancers.{balancers[0]}.frontends` and `backends`"
-    return f"take {node} out of the section that configures {unit}"
+    return f"remove {node} from the topology section that configures {unit}"
 
 
-def replaced_time(host: Host, answer: Mapping[str, Any]) -> Iterator[Replaced]:
-    """Yield time services with custom settings, which chrony replaces."""
+def replaced_time_services(host: Host, report: Mapping[str, Any]) -> Iterator[ReplacedService]:
+    """Yield the time services that have custom settings and that chrony would replace."""
     if "ntp" not in host.groups:
         return
     for unit in TIME_SERVERS:
-        config = answer["configs"].get(unit)
-        if unit in answer["units"] and (config or unit in ("ntp", "openntpd")):
+        config = report["configs"].get(unit)
+        if unit in report["units"] and (config or unit in ("ntp", "openntpd")):
             used = f" with {config}" if config else ""
-            yield Replaced(
+            yield ReplacedService(
                 host.name,
                 unit,
                 "ntp",
-                f"{unit}{used} no longer sets the clock, because the cluster configures chrony",
+                f"{unit}{used} will no longer set the clock, because the cluster configures chrony",
                 "add its servers to `time.upstream`",
                 files=(config,) if config else (),
                 asks=False,
             )
 
 
-def taken_ports(topology: Topology, node: str, others: list[dict[str, Any]]) -> Iterator[Replaced]:
+def taken_ports(topology: Topology, node: str, other_sockets: list[dict[str, Any]]) -> Iterator[ReplacedService]:
     """Yield services on a port that a load balancer or web server of the cluster needs."""
     needed = {
-        (each.protocol, each.port): each
-        for each in cluster_of(topology).listeners_by_node().get(node, ())
-        if each.is_managed
+        (item.protocol, item.port): item
+        for item in cluster_of(topology).listeners_by_node().get(node, ())
+        if item.is_managed
     }
-    for each in others:
-        listener = needed.get((each["protocol"], each["port"]))
-        if listener and listener.process in NEED_PORTS and each["unit"] and collide(each, listener):
-            name, port = name_of(each), each["port"]
-            yield Replaced(
+    for item in other_sockets:
+        listener = needed.get((item["protocol"], item["port"]))
+        if (
+            listener
+            and listener.process in PORT_CLAIMING_PROGRAMS
+            and item["unit"]
+            and is_conflict(item, listener)
+        ):
+            name, port = service_name(item), item["port"]
+            yield ReplacedService(
                 node,
                 name,
                 "web" if listener.path[0] == "web" else "load_balancer",
-                f"{name} is stopped, because {listener.description} needs port {port}",
-                f"let {name} use another port, and open it in `firewall.open`",
+                f"{name} will be stopped, because {listener.description} needs port {port}",
+                f"move {name} to another port, and add that port to `firewall.open`",
                 (port,),
-                stop_for_port=(f"{each['unit']}.service", CONFIGS[listener.process]),
+                stop_for_port=(f"{item['unit']}.service", CONFIGS[listener.process]),
             )
 
 
-def collide(socket: Mapping[str, Any], listener: Listener) -> bool:
+def is_conflict(socket: Mapping[str, Any], listener: Listener) -> bool:
     """Return whether a program's socket prevents the cluster's service from listening."""
     return listener.address is None or socket["address"] in ("", str(listener.address))
 
 
-def closed_ports(host: Host, others: list[dict[str, Any]]) -> Iterator[Replaced]:
+def closed_ports(host: Host, other_sockets: list[dict[str, Any]]) -> Iterator[ReplacedService]:
     """Yield services on ports that the firewall would close."""
-    opened = {(rule["protocol"], rule["port"]) for rule in host.vars["firewall_rules"]}
-    for each in {(each["protocol"], each["port"]): each for each in others}.values():
-        port, name = (each["protocol"], each["port"]), name_of(each)
-        if port in opened | UNUSED_PORTS or (each["process"] in DATABASES and DATABASE_ROLES & {*host.groups}):
+    open_ports = {(rule["protocol"], rule["port"]) for rule in host.vars["firewall_rules"]}
+    for socket in {(socket["protocol"], socket["port"]): socket for socket in other_sockets}.values():
+        port, name = (socket["protocol"], socket["port"]), service_name(socket)
+        if port in open_ports | UNUSED_PORTS or (
+            socket["process"] in DATABASE_PROCESSES and DATABASE_ROLES & {*host.groups}
+        ):
             continue
-        opening = f"port: {each['port']}{', protocol: udp' if each['protocol'] == 'udp' else ''}"
-        yield Replaced(
+        opening = f"port: {socket['port']}{', protocol: udp' if socket['protocol'] == 'udp' else ''}"
+        yield ReplacedService(
             host.name,
             name,
             "firewall",
-            f"{name} can no longer be reached on port {each['port']}, because the firewall closes it",
+            f"{name} will become unreachable on port {socket['port']}, because the firewall closes it",
             f"add to the topology: `firewall: {{open: [{{{opening}, nodes: [{host.name}]}}]}}`",
-            (each["port"],),
-            protocol=each["protocol"],
+            (socket["port"],),
+            protocol=socket["protocol"],
         )
 
 
-def blocked_vrrp(node: str) -> Replaced:
-    """Return the entry for a keepalived that the cluster does not configure. VRRP has no port."""
-    return Replaced(
+def blocked_vrrp(node: str) -> ReplacedService:
+    """Return the entry for a keepalived that the cluster does not configure.
+
+    VRRP has no port, so `closed_ports` does not find this conflict.
+    """
+    return ReplacedService(
         node,
         "keepalived",
         "firewall",
-        "keepalived takes its virtual IPs even while another machine holds them, because the firewall drops VRRP",
+        "keepalived will claim its virtual IPs even while another machine holds them, because the firewall "
+        "drops VRRP",
         "add its addresses to `virtual_ips` of a load balancer, or set `firewall: {enabled: false}`",
     )
 
 
-def name_of(socket: Mapping[str, Any]) -> str:
-    """Return the name of a service: its unit or program. NFS and WireGuard have neither."""
+def service_name(socket: Mapping[str, Any]) -> str:
+    """Return the name of a service: its unit or program. NFS and WireGuard run in the kernel, and have neither."""
     return str(socket["unit"] or socket["process"] or "a server in the kernel")
 
 
-def other_firewalls(node: str, tables: Collection[str]) -> Iterator[Replaced]:
+def other_firewalls(node: str, tables: Collection[str]) -> Iterator[ReplacedService]:
     """Yield a notice for each nftables table of another firewall. Such a table stays active."""
     for table in tables:
-        yield Replaced(
+        yield ReplacedService(
             node,
             "nftables",
             "firewall",
-            f"nftables table {table} stays active; packets that it drops do not reach the cluster's services",
-            "let it accept the ports of the topology, or disable that firewall",
+            f"nftables table {table} stays active, so packets that it drops will not reach the cluster's services",
+            "allow the topology's ports in that table, or disable that firewall",
             asks=False,
         )

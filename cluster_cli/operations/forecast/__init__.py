@@ -1,1 +1,1 @@
-"""Forecasts of when resources run out, from the metrics of monitoring nodes."""
+"""Forecast when resources will run out, based on the metrics of the monitoring nodes."""

@@ -1,1 +1,1 @@
-"""The logs of all nodes, from a log receiver or from their journals."""
+"""Read the logs of all nodes, from a log receiver or from the nodes' journals."""

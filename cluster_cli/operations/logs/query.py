@@ -1,12 +1,12 @@
-"""A query for logs, and the commands that answer it."""
+"""Define a log query, and build the commands that run it."""
 
 from dataclasses import dataclass
 
-from cluster_cli.nodes.ssh import quoted
-from cluster_cli.operations.logs.record import FIELDS
+from cluster_cli.nodes.ssh import shell_quote
+from cluster_cli.operations.logs.record import JOURNAL_FIELDS
 
-TIMES = "use times as for journalctl(1): -1h, today, 2026-11-27 14:03:27"
-READER = "python3 -I /usr/local/lib/cluster/logs"  # installed by role logs
+TIME_FORMAT_HINT = "use a time format of journalctl(1), such as -1h, today or 2026-11-27 14:03:27"
+READER_COMMAND = "python3 -I /usr/local/lib/cluster/logs"  # installed by the role `logs`
 
 
 @dataclass(frozen=True)
@@ -29,23 +29,23 @@ class Query:
     security: bool = False
     follow: bool = False
 
-    def of_receiver(self) -> str:
-        """Return the command for a log receiver."""
-        words = [f"--since={quoted(self.since)}"]
-        words += [f"--until={quoted(self.until)}"] if self.until else []
-        words += [f"--node={quoted(node)}" for node in self.nodes]
-        words += [f"--service={quoted(service)}" for service in self.services]
-        words += ["--security"] if self.security else []
-        words += ["--follow"] if self.follow else []
-        return " ".join([READER, *words])
+    def receiver_command(self) -> str:
+        """Return the command that runs this query on a log receiver."""
+        args = [f"--since={shell_quote(self.since)}"]
+        args += [f"--until={shell_quote(self.until)}"] if self.until else []
+        args += [f"--node={shell_quote(node)}" for node in self.nodes]
+        args += [f"--service={shell_quote(service)}" for service in self.services]
+        args += ["--security"] if self.security else []
+        args += ["--follow"] if self.follow else []
+        return " ".join([READER_COMMAND, *args])
 
-    def of_journal(self) -> str:
-        """Return the command for a node's journal."""
-        words = ["journalctl", "--no-pager", "-q", "-o", "json", f"--output-fields={','.join(FIELDS)}"]
-        words += ["--all"]  # otherwise, a message of more than 4096 bytes is null
-        words += [f"--since={quoted(self.since)}"]
-        words += [f"--until={quoted(self.until)}"] if self.until else []
-        words += [f"-u {quoted(service)}" for service in self.services]
-        words += ["--facility=auth,authpriv"] if self.security else []
-        words += ["-f", "-n", "20"] if self.follow else []
-        return " ".join(words)
+    def journal_command(self) -> str:
+        """Return the command that runs this query on a node's journal."""
+        args = ["journalctl", "--no-pager", "-q", "-o", "json", f"--output-fields={','.join(JOURNAL_FIELDS)}"]
+        args += ["--all"]  # without this option, journalctl prints null for a message of more than 4096 bytes
+        args += [f"--since={shell_quote(self.since)}"]
+        args += [f"--until={shell_quote(self.until)}"] if self.until else []
+        args += [f"-u {shell_quote(service)}" for service in self.services]
+        args += ["--facility=auth,authpriv"] if self.security else []
+        args += ["-f", "-n", "20"] if self.follow else []
+        return " ".join(args)

@@ -1,4 +1,4 @@
-"""A log record, in the formats of log receivers and of journals."""
+"""Parse log records from log receivers and journals, and format them for output."""
 
 import json
 import re
@@ -10,7 +10,7 @@ from typing import Any
 SCHEMA_VERSION = 1
 SEVERITIES = ("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug")  # RFC 5424, section 6.2.1
 PRIORITIES = {str(number): name for number, name in enumerate(SEVERITIES)}
-FIELDS = (  # the journal fields that are read; see systemd.journal-fields(7)
+JOURNAL_FIELDS = (  # the journal fields that are read; see systemd.journal-fields(7)
     "MESSAGE",
     "PRIORITY",
     "SYSLOG_IDENTIFIER",
@@ -25,8 +25,8 @@ RECEIVER_LINE = re.compile(
     r"(?P<at>\S+) (?P<node>\S+) (?P<service>\S+) (?P<severity>\S+) (?P<uid>\S+) "
     r"(?P<speaker>\S+)\[(?P<pid>[^\]]*)\]: ?(?P<message>.*)"
 )
-PART = r"[0-9.]*[A-Za-z_][A-Za-z0-9_.]*"
-UNIT = re.compile(rf"({PART}(?:-{PART})*)(-[0-9]+)*(@.*)?\.service")
+UNIT_NAME_PART = r"[0-9.]*[A-Za-z_][A-Za-z0-9_.]*"
+UNIT_PATTERN = re.compile(rf"({UNIT_NAME_PART}(?:-{UNIT_NAME_PART})*)(-[0-9]+)*(@.*)?\.service")
 
 
 @dataclass(frozen=True, order=True)
@@ -59,40 +59,40 @@ class Record:
         return json.dumps({"schema_version": SCHEMA_VERSION, **asdict(self)})
 
 
-def from_line(line: str) -> Record | None:
+def parse_receiver_line(line: str) -> Record | None:
     """Parse a line of a log receiver. Return None if it is invalid."""
     match = RECEIVER_LINE.fullmatch(line.rstrip("\n"))
     return Record(**match.groupdict()) if match else None
 
 
-def from_journal(node: str, row: Mapping[str, Any]) -> Record:
+def parse_journal_entry(node: str, row: Mapping[str, Any]) -> Record:
     """Convert a journal entry in JSON to a record."""
     seconds = int(row["__REALTIME_TIMESTAMP"]) / 1e6
     return Record(
         at=datetime.fromtimestamp(seconds, UTC).isoformat(timespec="microseconds"),
         node=node,
-        service=service(row),
-        severity=PRIORITIES.get(text_of(row.get("PRIORITY")), "info"),
+        service=service_name(row),
+        severity=PRIORITIES.get(field_text(row.get("PRIORITY")), "info"),
         uid=str(row.get("_UID", "-")),
-        speaker=text_of(row.get("SYSLOG_IDENTIFIER") or row.get("_COMM") or "-"),
+        speaker=field_text(row.get("SYSLOG_IDENTIFIER") or row.get("_COMM") or "-"),
         pid=str(row.get("_PID", "-")),
-        message=text_of(row.get("MESSAGE")),
+        message=field_text(row.get("MESSAGE")),
     )
 
 
-def text_of(value: Any) -> str:
+def field_text(value: Any) -> str:
     """Return the text of a journal field.
 
     journalctl prints a value that is not UTF-8 as a list of bytes, and a repeated field as a list of values.
     """
     if not isinstance(value, list):
         return "" if value is None else str(value)
-    if all(isinstance(each, int) for each in value):
+    if all(isinstance(item, int) for item in value):
         return bytes(value).decode(errors="replace")
-    return " ".join(map(text_of, value))
+    return " ".join(map(field_text, value))
 
 
-def service(row: Mapping[str, Any]) -> str:
+def service_name(row: Mapping[str, Any]) -> str:
     """Return the service that logged a journal entry, or the service that an entry from systemd is about.
 
     The rules match those in the template sender.conf.j2 of the role `logs`.
@@ -107,5 +107,5 @@ def service(row: Mapping[str, Any]) -> str:
             return kind
     if row.get("_SYSTEMD_UNIT") == "init.scope" and not unit.endswith(".service"):
         return "systemd"
-    match = UNIT.fullmatch(unit)
+    match = UNIT_PATTERN.fullmatch(unit)
     return match[1] if match else "other"

@@ -9,15 +9,15 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 
-def lines(hosts: Sequence[Host], command: str) -> Iterator[tuple[str, str]]:
-    """Run a command on all hosts, and yield its output as (node, line) until all end or the caller stops."""
+def stream_lines(hosts: Sequence[Host], command: str) -> Iterator[tuple[str, str]]:
+    """Run a command on all hosts. Yield its output as (node, line) until all commands exit or the caller stops."""
     queue: Queue[tuple[str, str] | None] = Queue()
     commands = [[*ssh.argv(host), ssh.as_root(host, command)] for host in hosts]
     processes = [
-        subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) for words in commands
+        subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) for argv in commands
     ]
     for host, process in zip(hosts, processes, strict=True):
-        threading.Thread(target=pump, args=(host.name, process, queue), daemon=True).start()
+        threading.Thread(target=enqueue_output, args=(host.name, process, queue), daemon=True).start()
     try:
         running = len(processes)
         while running:
@@ -30,8 +30,8 @@ def lines(hosts: Sequence[Host], command: str) -> Iterator[tuple[str, str]]:
             process.terminate()
 
 
-def pump(name: str, process: "subprocess.Popen[str]", queue: "Queue[tuple[str, str] | None]") -> None:
-    """Pass the lines of a process to a queue, and None at the end."""
+def enqueue_output(name: str, process: "subprocess.Popen[str]", queue: "Queue[tuple[str, str] | None]") -> None:
+    """Put each output line of a process into the queue. When the output ends, put None into the queue."""
     for line in process.stdout or ():
         queue.put((name, line.rstrip("\n")))
     queue.put(None)

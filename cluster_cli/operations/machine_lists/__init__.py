@@ -1,1 +1,1 @@
-"""Lists of machines that other tools keep: Ansible inventories and Terraform state files."""
+"""Read the machine lists of other tools: Ansible inventories and Terraform state files."""

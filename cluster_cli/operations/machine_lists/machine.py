@@ -1,12 +1,12 @@
-"""A machine in an Ansible inventory or a Terraform state, with its SSH settings."""
+"""Describe a machine from an Ansible inventory or a Terraform state, with its SSH settings."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
-class Listed:
-    """A machine from a list.
+class ListedMachine:
+    """A machine from an Ansible inventory or a Terraform state.
 
     Attributes:
         host: The host name or address to which SSH connects.
@@ -23,17 +23,17 @@ class Listed:
     groups: tuple[str, ...] = ()
 
 
-def ssh_config(machines: Iterable[Listed]) -> str:
+def ssh_config(machines: Iterable[ListedMachine]) -> str:
     """Return an ssh_config with a `Host` block for each machine. The user's own configuration is included."""
     blocks = []
-    for each in machines:
-        rows = {
-            "HostName": each.host,
-            "User": each.user,
-            "Port": each.port,
-            "IdentityFile": f'"{each.key}"' if each.key else "",
-            "ProxyJump": each.jump,
+    for machine in machines:
+        options = {
+            "HostName": machine.host,
+            "User": machine.user,
+            "Port": machine.port,
+            "IdentityFile": f'"{machine.key}"' if machine.key else "",
+            "ProxyJump": machine.jump,
         }
-        lines = [f"  {name} {value}" for name, value in rows.items() if value]
-        blocks.append("\n".join([f"Host {each.name}", *lines]))
+        lines = [f"  {name} {value}" for name, value in options.items() if value]
+        blocks.append("\n".join([f"Host {machine.name}", *lines]))
     return "\n".join([*blocks, "Match all", "  Include ~/.ssh/config", "  Include /etc/ssh/ssh_config", ""])

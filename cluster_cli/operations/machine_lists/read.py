@@ -1,4 +1,4 @@
-"""Read a list of machines, whatever its format is."""
+"""Read a list of machines in any supported format."""
 
 import json
 from collections import Counter
@@ -7,46 +7,54 @@ from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.machine_lists import ansible_inventory, terraform_state
-from cluster_cli.operations.machine_lists.machine import Listed
+from cluster_cli.operations.machine_lists.machine import ListedMachine
 
-LARGEST = 64 << 20
+MAX_STATE_BYTES = 64 << 20
 
 
-def read(path: Path, wanted: Sequence[str] = ()) -> list[Listed]:
+def read_machine_list(path: Path, selectors: Sequence[str] = ()) -> list[ListedMachine]:
     """Return the machines in an Ansible inventory or a Terraform state. Raises ClusterError if there are none.
 
-    `wanted` selects machines by their names or by the names of their groups. By default, all are returned.
+    `selectors` selects machines by their names or by the names of their groups. By default, all are returned.
     """
-    state = terraform(path)
-    found = ansible_inventory.machines(path) if state is None else terraform_state.machines(state)
-    chosen = [each for each in found if not wanted or {each.name, *each.groups} & set(wanted)]
-    known = {name for each in found for name in (each.name, *each.groups)}
-    if unknown := [name for name in wanted if name not in known]:
+    state = load_terraform_state(path)
+    all_machines = ansible_inventory.read_machines(path) if state is None else terraform_state.read_machines(state)
+    selected = [
+        machine for machine in all_machines if not selectors or {machine.name, *machine.groups} & set(selectors)
+    ]
+    known_names = {name for machine in all_machines for name in (machine.name, *machine.groups)}
+    if unknown := [name for name in selectors if name not in known_names]:
         raise ClusterError(
             f"{path} has no machine or group {', '.join(unknown)}",
-            hint=f"it has {', '.join(sorted(known)[:20])}",
+            hint=f"choose from: {', '.join(sorted(known_names)[:20])}",
             code=Exit.USAGE,
         )
-    if not chosen:
-        types = ", ".join(terraform_state.ADDRESSES)
-        raise ClusterError(f"{path} has no machines with an address", why=f"known types: {types}", code=Exit.USAGE)
-    refuse_equal_names(path, chosen)
-    return chosen
-
-
-def refuse_equal_names(path: Path, machines: Sequence[Listed]) -> None:
-    """Raise ClusterError if several machines would become the same node. Names of nodes are in lower case."""
-    if equal := [name for name, count in Counter(each.name.lower() for each in machines).items() if count > 1]:
+    if not selected:
+        types = ", ".join(terraform_state.ADDRESS_ATTRIBUTES)
         raise ClusterError(
-            f"{path} has several machines named {', '.join(equal)}",
+            f"{path} has no machines with an address",
+            why=f"the supported resource types are {types}",
+            code=Exit.USAGE,
+        )
+    refuse_duplicate_names(path, selected)
+    return selected
+
+
+def refuse_duplicate_names(path: Path, machines: Sequence[ListedMachine]) -> None:
+    """Raise ClusterError if several machines would become the same node. Node names are always lower case."""
+    if duplicates := [
+        name for name, count in Counter(machine.name.lower() for machine in machines).items() if count > 1
+    ]:
+        raise ClusterError(
+            f"{path} has several machines named {', '.join(duplicates)}",
             hint="give each machine its own name, or write these nodes into the topology by hand",
             code=Exit.USAGE,
         )
 
 
-def terraform(path: Path) -> dict[str, object] | None:
-    """Return the content of a Terraform state file; None for other files."""
-    if not path.is_file() or path.stat().st_size > LARGEST:
+def load_terraform_state(path: Path) -> dict[str, object] | None:
+    """Return the content of a Terraform state file, or None if the file is something else."""
+    if not path.is_file() or path.stat().st_size > MAX_STATE_BYTES:
         return None
     try:
         document = json.loads(path.read_bytes())  # also accepts UTF-16 and a byte order mark

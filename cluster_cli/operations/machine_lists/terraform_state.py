@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from cluster_cli.operations.machine_lists.machine import Listed
+from cluster_cli.operations.machine_lists.machine import ListedMachine
 
 # For each resource type, the attributes with the machine's private address and with its public address.
-ADDRESSES = {
+ADDRESS_ATTRIBUTES = {
     "aws_instance": ("private_ip", "public_ip"),
     "azurerm_linux_virtual_machine": ("private_ip_address", "public_ip_address"),
     "digitalocean_droplet": ("ipv4_address_private", "ipv4_address"),
@@ -21,27 +21,30 @@ ADDRESSES = {
     "vsphere_virtual_machine": ("default_ip_address", ""),
     "vultr_instance": ("internal_ip", "main_ip"),
 }
-NAMES = ("tags.Name", "name", "hostname", "label")
-Index = int | str | None  # of an instance: a number with `count`, a key with `for_each`
+NAME_ATTRIBUTES = ("tags.Name", "name", "hostname", "label")
+Index = int | str | None  # an instance's index is a number with `count`, and a key with `for_each`
 
 
-def machines(state: Mapping[str, Any]) -> list[Listed]:
-    """Return the machines of a state that have an address.
+def read_machines(state: Mapping[str, Any]) -> list[ListedMachine]:
+    """Return the machines in a Terraform state. Machines without an address are skipped.
 
-    Instances of `count` or `for_each` that share a name get their index as a suffix, and the name as a group.
+    If instances of `count` or `for_each` share a name, each instance's index is appended to its name, and the
+    shared name becomes a group.
     """
-    found = []
-    for kind, label, index, attributes in resources(state):
-        own, outside = (value(attributes, path) for path in ADDRESSES.get(kind, ("", "")))
-        if own or outside:
-            name = next(filter(None, (value(attributes, path) for path in NAMES)), label)
-            found.append((Listed(name, outside or own, own, groups=(label,)), index))
-    counts = Counter(each.name for each, _ in found)
-    return [numbered(each, index) if counts[each.name] > 1 else each for each, index in found]
+    entries = []
+    for resource_type, label, index, attributes in resources(state):
+        private_ip, public_ip = (
+            string_at_path(attributes, path) for path in ADDRESS_ATTRIBUTES.get(resource_type, ("", ""))
+        )
+        if private_ip or public_ip:
+            name = next(filter(None, (string_at_path(attributes, path) for path in NAME_ATTRIBUTES)), label)
+            entries.append((ListedMachine(name, public_ip or private_ip, private_ip, groups=(label,)), index))
+    counts = Counter(machine.name for machine, _ in entries)
+    return [append_index(machine, index) if counts[machine.name] > 1 else machine for machine, index in entries]
 
 
-def numbered(machine: Listed, index: Index) -> Listed:
-    """Return a machine with its index in its name. Without an index, it is unchanged."""
+def append_index(machine: ListedMachine, index: Index) -> ListedMachine:
+    """Return the machine with the index appended to its name. If the index is None, return it unchanged."""
     if index is None:
         return machine
     groups = tuple(dict.fromkeys((*machine.groups, machine.name)))
@@ -50,23 +53,23 @@ def numbered(machine: Listed, index: Index) -> Listed:
 
 def resources(state: Mapping[str, Any]) -> Iterator[tuple[str, str, Index, Mapping[str, Any]]]:
     """Yield the type, name, index and attributes of each resource in a state or in `terraform show -json`."""
-    for each in state.get("resources", ()):
-        for instance in each.get("instances", ()) if each.get("mode") == "managed" else ():
-            yield each["type"], each["name"], instance.get("index_key"), instance.get("attributes") or {}
+    for resource in state.get("resources", ()):
+        for instance in resource.get("instances", ()) if resource.get("mode") == "managed" else ():
+            yield resource["type"], resource["name"], instance.get("index_key"), instance.get("attributes") or {}
     modules = [state.get("values", {}).get("root_module", {})]
     while modules:
         module = modules.pop(0)
         modules += module.get("child_modules", ())
-        for each in module.get("resources", ()):
-            if each.get("mode") == "managed":
-                yield each["type"], each["name"], each.get("index"), each.get("values") or {}
+        for resource in module.get("resources", ()):
+            if resource.get("mode") == "managed":
+                yield resource["type"], resource["name"], resource.get("index"), resource.get("values") or {}
 
 
-def value(attributes: Any, path: str) -> str:
+def string_at_path(attributes: Any, path: str) -> str:
     """Return the first string at a dotted path, or "" if there is none. In a list, each item is searched."""
     if isinstance(attributes, list):
-        return next(filter(None, (value(each, path) for each in attributes)), "")
+        return next(filter(None, (string_at_path(item, path) for item in attributes)), "")
     if not path:
         return attributes if isinstance(attributes, str) else ""
     first, _, rest = path.partition(".")
-    return value(attributes.get(first), rest) if isinstance(attributes, dict) else ""
+    return string_at_path(attributes.get(first), rest) if isinstance(attributes, dict) else ""

@@ -1,5 +1,6 @@
-"""Commands on databases and shares with two sites. Each has the functions `make_plan` and `carry_out`.
+"""Implement the commands for databases and shares with two sites.
 
-The commands only change the record that names the active site, and wait. The nodes do the rest by themselves
-(cluster_node/sites), so an interrupted command can always be finished by running it again.
+Each command has the functions `make_plan` and `carry_out`. The commands only change the record that names the
+active site, and then wait. The nodes do the rest by themselves (see cluster_node/sites), so an interrupted command
+can always be finished by running it again.
 """

@@ -1,101 +1,114 @@
 """Replace the data of a site with a copy from the active site.
 
 One node, the "seed", receives the copy while its server keeps running. Then all servers of the receiving site
-are stopped, and their data is moved aside. The other nodes get the data from the seed. During a copy,
-the nodes keep a note with the name of the seed and the start time.
+are stopped, and their data is moved aside. The other nodes get the data from the seed. During a copy, the nodes
+keep a note with the seed's name and the start time, so that an interrupted copy can be continued.
 """
 
 import time
 from collections.abc import Sequence
 
-from cluster_cli.base.counts import size
-from cluster_cli.contract.site_reports import REPORTS, Reports
+from cluster_cli.base.counts import format_size
+from cluster_cli.contract.site_reports import REPORT_DIRECTORY, Reports
 from cluster_cli.databases.background import run_with_progress
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.plan import refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.plan import refusal_error
 from cluster_cli.operations.backups.stages import mark_new_history, start_full_backups
-from cluster_cli.operations.sites.nodes import evidence, pair, step, wait_until
-from cluster_cli.topology.database_copies import backed_up
-from cluster_node.sites.decisions import preferred
+from cluster_cli.operations.sites.nodes import describe_nodes, run_step, site_pair, wait_until
+from cluster_cli.topology.database_copies import backed_up_databases
+from cluster_node.sites.decisions import preferred_sources
 
 COPY_SECONDS = 86400.0
 FOLLOW_SECONDS = 60.0
 
 
-def copy_site(live: Live, reports: Reports, *, afresh: bool = False) -> None:
+def copy_site(live: LiveDatabase, reports: Reports, *, start_over: bool = False) -> None:
     """Copy the data of the active site to the passive site `live`, or finish an interrupted copy."""
-    seed = replace_data(live, reports, afresh=afresh)
-    live.tell(seed, "sends the data to the other nodes")
+    seed = replace_data(live, reports, start_over=start_over)
+    live.report(seed, "sending the data to the other nodes")
     live.apply(live.database.voters, {})
-    if live.name in backed_up(live.workspace.topology):
+    if live.name in backed_up_databases(live.workspace.topology):
         start_full_backups(live)
     for node in live.database.standby:
-        live.tell("", f"the standby on {node} needs the new data too: cluster rejoin {node} {live.name}")
+        live.report("", f"the standby on {node} needs the new data too: cluster rejoin {node} {live.name}")
 
 
-def replace_data(live: Live, reports: Reports, *, afresh: bool = False) -> str:
+def replace_data(live: LiveDatabase, reports: Reports, *, start_over: bool = False) -> str:
     """Start one node with the data of the active site, and return that node.
 
-    An interrupted copy is continued. It starts over if `afresh` is set, or if the seed node has been rebuilt.
-    Nodes that do not run cluster-sites.service are left out: they are new, and have no data.
+    An interrupted copy is continued. The copy starts over if `start_over` is set, or if the seed has been rebuilt.
+    Nodes that do not run cluster-sites.service are left out, because they are new and have no data.
     """
-    nodes, notes = [node for node in live.nodes if node in reports.states], reports.notes_at(live.nodes)
-    seed = next((node for node, note in notes.items() if note["seed"] == node and not afresh), None)
+    nodes, notes = [node for node in live.nodes if node in reports.states], reports.copy_notes(live.nodes)
+    seed = next((node for node, note in notes.items() if note["seed"] == node and not start_over), None)
     if seed:
-        began = notes[seed]["began"]
+        started_at = notes[seed]["began"]
     else:
-        seed, began = nodes[0], time.strftime("%Y%m%dT%H%M%S", time.gmtime())
-        fetch(live, reports, seed)
-    start_seed(live, nodes, seed, began)
+        seed, started_at = nodes[0], time.strftime("%Y%m%dT%H%M%S", time.gmtime())
+        copy_to_seed(live, reports, seed)
+    start_seed(live, nodes, seed, started_at)
     return seed
 
 
-def fetch(live: Live, reports: Reports, seed: str) -> None:
-    """Copy the data to the seed from the active site's least preferred node, which rarely takes the writes."""
+def copy_to_seed(live: LiveDatabase, reports: Reports, seed: str) -> None:
+    """Copy the data to the seed from the active site's least preferred node, which is rarely the writer."""
     active = reports.record.active
-    members = preferred([state for state in reports.at(active) if state.member and state.owns_history])
+    members = preferred_sources(
+        [state for state in reports.states_at(active) if state.member and state.owns_history]
+    )
     if not members:
-        hint = f"start it, then run the same command again; see: cluster recover {active} --dry-run"
-        raise refused(f"{active} cannot send a copy to {live.name}", "it is not working:", hint, evidence(reports))
+        hint = f"start the site, then run the same command again; see: cluster recover {active} --dry-run"
+        raise refusal_error(
+            f"{active} cannot send a copy to {live.name}",
+            "the site has no healthy node:",
+            hint,
+            describe_nodes(reports),
+        )
     source = members[-1].node
 
     def show_progress() -> None:
-        if (received := live.run(seed, f"cat {REPORTS}/copy-progress").out.strip()).isdigit():
-            live.tell(seed, f"{size(int(received))} received from {source}")
+        if (received := live.run(seed, f"cat {REPORT_DIRECTORY}/copy-progress").out.strip()).isdigit():
+            live.report(seed, f"{format_size(int(received))} received from {source}")
 
     result = run_with_progress(
-        lambda: step(live, seed, "fetch", pair(live).first, source, seconds=COPY_SECONDS), show_progress
+        lambda: run_step(live, seed, "fetch", site_pair(live).first, source, seconds=COPY_SECONDS), show_progress
     )
-    live.tell("", f"{seed} has received {size(result['bytes'])} from {source}")
+    live.report("", f"{seed} has received {format_size(result['bytes'])} from {source}")
 
 
-def start_seed(live: Live, nodes: Sequence[str], seed: str, began: str) -> None:
-    """Stop all servers, move their data aside, and start the seed on the copy. Every step can be repeated."""
-    name = pair(live).first
+def start_seed(live: LiveDatabase, nodes: Sequence[str], seed: str, started_at: str) -> None:
+    """Stop all servers, move their data aside, and start the seed with the copy. Every step can be repeated."""
+    name = site_pair(live).first
     if arbiter := live.database.arbiter:
         live.run(arbiter, "systemctl stop garb", seconds=60)  # the arbiter would keep the old group alive
-    live.tell(seed, "stopping the servers")
-    live.on_all(nodes, lambda node: step(live, node, "stop", name, seed, began))
-    if live.name in backed_up(live.workspace.topology):
-        mark_new_history(live, f"a copy of {pair(live).other(live.name)}", seed)
-    aside = live.on_all(nodes, lambda node: step(live, node, "put", name, "seed" if node == seed else "other"))
-    live.tell("", f"the previous data is in {aside[seed]['aside']} on each node of {live.name}")
-    live.tell(seed, "starts with the copy")
-    step(live, seed, "begin", name)
-    live.on_all([node for node in nodes if node != seed], lambda node: step(live, node, "release", name))
-    step(live, seed, "release", name)  # last, because the seed's note is needed to continue an interrupted copy
+    live.report(seed, "stopping the servers")
+    live.on_all(nodes, lambda node: run_step(live, node, "stop", name, seed, started_at))
+    if live.name in backed_up_databases(live.workspace.topology):
+        mark_new_history(live, f"a copy of {site_pair(live).other(live.name)}", seed)
+    results = live.on_all(
+        nodes, lambda node: run_step(live, node, "put", name, "seed" if node == seed else "other")
+    )
+    live.report("", f"the previous data is in {results[seed]['aside']} on each node of {live.name}")
+    live.report(seed, "starting with the copied data")
+    run_step(live, seed, "begin", name)
+    live.on_all([node for node in nodes if node != seed], lambda node: run_step(live, node, "release", name))
+    run_step(
+        live, seed, "release", name
+    )  # last, because the seed's note is needed to continue an interrupted copy
 
 
-def wait_until_following(live: Live, reports: Reports) -> None:
-    """Wait until a site follows the active one. Raises ClusterError with the reason if it does not."""
-    active = pair(live).other(live.name)
+def wait_until_following(live: LiveDatabase, reports: Reports) -> None:
+    """Wait until a site replicates from the active site. Raises ClusterError with the reason if it does not."""
+    active = site_pair(live).other(live.name)
 
-    def follows(now: Reports) -> bool:
-        return bool(now.receiver(live.name)) and not now.record.alone and now.delay(live.name) is not None
+    def is_following(current: Reports) -> bool:
+        return (
+            bool(current.receiver(live.name)) and not current.record.alone and current.delay(live.name) is not None
+        )
 
-    reports = wait_until(live, reports, follows, FOLLOW_SECONDS, lambda _: "starting replication")
+    reports = wait_until(live, reports, is_following, FOLLOW_SECONDS, lambda _: "starting replication")
     if not reports.receiver(live.name):
-        why = f"{reports.problem(live.name) or 'replication does not start'}:"
-        hint = f"cluster logs -s cluster-sites; then again: cluster site rejoin {live.name}"
-        raise refused(f"{live.name} does not follow {active}", why, hint, evidence(reports))
-    live.tell("", f"{live.name} follows {active}{'' if follows(reports) else ', but is still catching up'}")
+        reason = f"{reports.problem(live.name) or 'replication does not start'}:"
+        hint = f"read `cluster logs -s cluster-sites`, then run `cluster site rejoin {live.name}` again"
+        raise refusal_error(f"{live.name} does not follow {active}", reason, hint, describe_nodes(reports))
+    live.report("", f"{live.name} follows {active}{'' if is_following(reports) else ', but is still catching up'}")

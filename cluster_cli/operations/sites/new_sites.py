@@ -1,85 +1,92 @@
-"""The extra step of `cluster up` for databases with two sites: copy the data to a site that is still empty."""
+"""Copy the data to a site that is still empty. `cluster up` runs this extra step for databases with two sites."""
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.operation import progress_reporter, role_applier
 from cluster_cli.operations.backups.stages import wait_for_full_backups
 from cluster_cli.operations.sites import copy, promote
-from cluster_cli.operations.sites.nodes import is_open, read_reports, wait_until
+from cluster_cli.operations.sites.nodes import accepts_writes, read_reports, wait_until
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
-from cluster_cli.topology.database_copies import backed_up
+from cluster_cli.topology.database_copies import backed_up_databases
 from cluster_cli.topology.site_pairs import pairs
 from cluster_node.sites.state import NodeState, shares_history
 
 STAGE = "site-copy"
 SETTLE_SECONDS = 20.0
-# Time limit for the first backup. Near its end, a Galera node serves no reads, which would fail the verification.
+# How long `up` waits for the first backup. Near the end of a backup, a Galera node serves no reads, so the
+# verification would fail if it ran at that time.
 BACKUP_SECONDS = 60
-TABLES = """SELECT COUNT(*) FROM information_schema.tables
+COUNT_TABLES_SQL = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"""
 
 
 def finish_copies(run: Run, reachable: Collection[str]) -> None:
     """Finish interrupted copies. The servers of a site cannot start while its copy is unfinished."""
     for live, reports in passive_sites(run, reachable):
-        if reports.notes_at(live.nodes) and reports.at(live.name):
+        if reports.copy_notes(live.nodes) and reports.states_at(live.name):
             with run.stage(STAGE, f"Finish the copy of the data to {live.name}"):
                 copy.replace_data(with_progress(run, live), reports)
 
 
 def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
-    """Copy the data to each passive site that has no tables. Wait briefly until the others replicate."""
-    for live, first in passive_sites(run, reachable):
-        reports = wait_until(live, first, is_settled, SETTLE_SECONDS, lambda _: "")
-        own, source = reports.latest(live.name), reports.latest(reports.record.active)
-        if own and source and source.owns_history and not shares_history(own, source) and is_empty(live, own):
+    """Copy the data to each passive site that has no tables. Wait briefly until the other sites replicate."""
+    for live, initial_reports in passive_sites(run, reachable):
+        reports = wait_until(live, initial_reports, is_settled, SETTLE_SECONDS, lambda _: "")
+        site_state, source = reports.latest_member(live.name), reports.latest_member(reports.record.active)
+        if (
+            site_state
+            and source
+            and source.owns_history
+            and not shares_history(site_state, source)
+            and is_empty(live, site_state)
+        ):
             with run.stage(STAGE, f"Copy the data to {live.name}"):
                 copy.copy_site(with_progress(run, live), reports)
                 copy.wait_until_following(with_progress(run, live), reports)
-                if live.name in backed_up(run.workspace.topology):
+                if live.name in backed_up_databases(run.workspace.topology):
                     wait_for_full_backups(with_progress(run, live), BACKUP_SECONDS)
 
 
-def is_empty(live: Live, own: NodeState) -> bool:
+def is_empty(live: LiveDatabase, site_state: NodeState) -> bool:
     """Return whether a site has no tables."""
-    return live.ask(own.node, TABLES) == [["0"]]
+    return live.query(site_state.node, COUNT_TABLES_SQL) == [["0"]]
 
 
 def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> None:
     """In a rebuilt cluster, make the second site active if it is `restorable` and the first site is not."""
     for pair in pairs(workspace.topology).values():
         if pair.second in restorable and pair.first not in restorable:
-            live = Live(pair.second, workspace.topology.databases[pair.second], workspace)
+            live = LiveDatabase(pair.second, workspace.topology.databases[pair.second], workspace)
             reports = read_reports(live)
             if reports.record.active != live.name:
-                promote.take_writes(live, reports, promote.Protection.FENCE)
+                promote.activate_site(live, reports, promote.Protection.FENCE)
 
 
 def is_settled(reports: Reports) -> bool:
     """Return whether the nodes have finished the steps that they take by themselves after starting."""
     active = reports.record.active
-    passive, source = reports.pair.other(active), reports.latest(active)
-    if not is_open(reports, active):
+    passive, source = reports.pair.other(active), reports.latest_member(active)
+    if not accepts_writes(reports, active):
         return reports.needs_copy(active) or "fenced" in reports.problem(active)
-    follows = reports.receiver(passive) and reports.delay(passive) is not None
-    return bool(source and source.owns_history and (follows or reports.needs_copy(passive)))
+    is_following = reports.receiver(passive) and reports.delay(passive) is not None
+    return bool(source and source.owns_history and (is_following or reports.needs_copy(passive)))
 
 
-def passive_sites(run: Run, reachable: Collection[str]) -> Iterator[tuple[Live, Reports]]:
-    """Yield the passive site of each pair with its reports, if all its nodes are part of the run."""
+def passive_sites(run: Run, reachable: Collection[str]) -> Iterator[tuple[LiveDatabase, Reports]]:
+    """Yield the passive site of each pair with its reports, if all of the site's nodes are part of the run."""
     workspace = run.workspace
     databases = workspace.topology.databases
     for pair in pairs(workspace.topology).values():
-        reports = read_reports(Live(pair.first, databases[pair.first], workspace), reachable)
+        reports = read_reports(LiveDatabase(pair.first, databases[pair.first], workspace), reachable)
         name = pair.other(reports.record.active)
         if reports.records and set(databases[name].nodes) <= set(reachable):
-            yield Live(name, databases[name], workspace), reports
+            yield LiveDatabase(name, databases[name], workspace), reports
 
 
-def with_progress(run: Run, live: Live) -> Live:
+def with_progress(run: Run, live: LiveDatabase) -> LiveDatabase:
     """Return a copy of `live` that reports progress and applies roles as part of this run."""
-    return replace(live, tell=progress_reporter(run, STAGE), apply=role_applier(run))
+    return replace(live, report=progress_reporter(run, STAGE), apply=role_applier(run))

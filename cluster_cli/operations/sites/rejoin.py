@@ -1,89 +1,103 @@
-"""Make a site follow the active one again. If it has writes that the active site lacks, save them first."""
+"""Make a database's site follow the active site again. Writes that the active site lacks are saved first."""
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import Live
-from cluster_cli.databases.plan import Plan, Preparation, refused
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.databases.plan import Plan, Preparation, refusal_error
 from cluster_cli.operations.sites import copy
-from cluster_cli.operations.sites.extra_writes import summary
-from cluster_cli.operations.sites.nodes import evidence, read_reports, step, wait_until
+from cluster_cli.operations.sites.extra_writes import summary_lines
+from cluster_cli.operations.sites.nodes import describe_nodes, read_reports, run_step, wait_until
 from cluster_node.mysql import positions
-from cluster_node.sites.state import last_common, shares_history
+from cluster_node.sites.state import last_common_position, shares_history
 
 START_SECONDS = 15.0
 
 
-def make_plan(live: Live, clone: bool) -> Plan:
-    """Return the plan. Raises ClusterError if the other site is not active, or if a node here does not answer."""
+def make_plan(live: LiveDatabase, clone: bool) -> Plan:
+    """Return the plan of `cluster site rejoin`.
+
+    Raises ClusterError if the other site is not active and healthy, or if a node of this site does not respond.
+    """
     reports = read_reports(live)
-    lines, active = evidence(reports), reports.pair.other(live.name)
-    source, own = reports.latest(active), reports.latest(live.name)
+    lines, active = describe_nodes(reports), reports.pair.other(live.name)
+    source, site_state = reports.latest_member(active), reports.latest_member(live.name)
     if reports.record.active != active:
         hint = f"to let the other site follow it: cluster site rejoin {active}"
-        raise refused(f"{live.name} is the active site", "state of the nodes:", hint, lines)
+        raise refusal_error(f"{live.name} is the active site", "state of the nodes:", hint, lines)
     if source is None or reports.record.moving or not source.owns_history:
-        raise refused(
-            f"the active site {active} is not working", "state of the nodes:", "see: cluster status", lines
+        raise refusal_error(
+            f"the active site {active} is not healthy", "state of the nodes:", "see: cluster status", lines
         )
-    if silent := [node for node in live.nodes if node not in reports.states]:
-        raise refused(
-            f"{', '.join(silent)} did not report",
+    if unresponsive := [node for node in live.nodes if node not in reports.states]:
+        raise refusal_error(
+            f"{', '.join(unresponsive)} sent no status report",
             "state of the nodes:",
             "start the nodes and their services: cluster up",
             lines,
         )
     details = {"reports": reports, "clone": clone}
-    if reports.notes_at(live.nodes):
-        return Plan("", f"finish the copy of {active} to {live.name}", lines, details=details | {"copy": True})
-    if own is None and clone:
-        stake = f"the data of {live.name} is moved aside, and writes that {active} lacks are not listed"
-        return Plan("", f"copy all data of {active} to {live.name}", lines, stake, details | {"copy": True})
-    if own is None:
-        return Plan("", "", lines, first=Preparation(f"start the group of {live.name}", start_group))
-    if not clone and shares_history(own, source) and not reports.needs_copy(live.name):
+    if reports.copy_notes(live.nodes):
+        return Plan("", f"finish copying {active} to {live.name}", lines, details=details | {"copy": True})
+    if site_state is None and clone:
+        warning = f"the data of {live.name} will be moved aside; writes that {active} lacks will not be listed"
+        return Plan("", f"copy all data of {active} to {live.name}", lines, warning, details | {"copy": True})
+    if site_state is None:
+        return Plan("", "", lines, preparation=Preparation(f"start the group of {live.name}", start_group))
+    if not clone and shares_history(site_state, source) and not reports.needs_copy(live.name):
         return Plan("", f"let {live.name} follow {active}", lines, details=details)
-    fork = last_common(own, source)
-    if extra := positions.distance(own.position, fork) if fork else 0:
-        lines += (f"{live.name} has {count(extra, 'transaction')} after {fork} that {active} lacks",)
+    fork = last_common_position(site_state, source)
+    if extra_count := positions.distance(site_state.position, fork) if fork else 0:
+        lines += (f"{live.name} has {count(extra_count, 'transaction')} after {fork} that {active} lacks",)
         details |= {"fork": fork}
-    elif why := reports.problem(live.name):
-        lines += (f"{live.name} cannot follow: {why}",)
-    will = ("save those transactions, then " if extra else "") + f"copy all data of {active} to {live.name}"
-    stake = f"the servers of {live.name} are stopped, and their data is moved aside"
-    return Plan("", will, lines, stake, details | {"copy": True})
+    elif reason := reports.problem(live.name):
+        lines += (f"{live.name} cannot follow {active}: {reason}",)
+    description = (
+        "save those transactions, then " if extra_count else ""
+    ) + f"copy all data of {active} to {live.name}"
+    warning = f"the servers of {live.name} will be stopped, and their data will be moved aside"
+    return Plan("", description, lines, warning, details | {"copy": True})
 
 
-def start_group(live: Live) -> None:
-    """Start the servers of a site. They stay read-only."""
+def start_group(live: LiveDatabase) -> None:
+    """Start the site's database servers. They stay read-only."""
     live.apply(live.database.voters, {})
-    wait_until(live, read_reports(live), lambda now: now.latest(live.name), START_SECONDS, lambda _: "starting")
+    wait_until(
+        live,
+        read_reports(live),
+        lambda current: current.latest_member(live.name),
+        START_SECONDS,
+        lambda _: "starting",
+    )
 
 
-def carry_out(live: Live, plan: Plan) -> None:
-    """Save the extra writes and copy the data if that is needed. Then wait until the site follows."""
-    if plan.first:
-        hint = f"cluster up; or replace its data: cluster site rejoin {live.name} --clone"
-        raise refused(f"the group of {live.name} does not start", "state of the nodes:", hint, plan.evidence)
+def carry_out(live: LiveDatabase, plan: Plan) -> None:
+    """If necessary, save the writes that the active site lacks and copy its data. Then wait for replication."""
+    if plan.preparation:
+        hint = f"run `cluster up`, or replace the site's data: cluster site rejoin {live.name} --clone"
+        raise refusal_error(f"the group of {live.name} does not start", "state of the nodes:", hint, plan.evidence)
     reports: Reports = plan.details["reports"]
     if fork := plan.details.get("fork"):
         save_extra_writes(live, reports, fork, required=not plan.details["clone"])
     if plan.details.get("copy"):
-        copy.copy_site(live, reports, afresh=plan.details["clone"])
-    elif not all(state.member for state in reports.at(live.name)):
+        copy.copy_site(live, reports, start_over=plan.details["clone"])
+    elif not all(state.member for state in reports.states_at(live.name)):
         start_group(live)
     copy.wait_until_following(live, reports)
 
 
-def save_extra_writes(live: Live, reports: Reports, fork: str, *, required: bool) -> None:
-    """Save the transactions after `fork` on a node that has them. If `required`, a failure raises an error."""
-    latest, failures = reports.latest(live.name), []
+def save_extra_writes(live: LiveDatabase, reports: Reports, fork: str, *, required: bool) -> None:
+    """Save the transactions after the position `fork`, on a node that has them.
+
+    If no node can save them, raise ClusterError if `required` is set, and otherwise only report the failure.
+    """
+    latest, failures = reports.latest_member(live.name), []
     assert latest
     assert latest.history
-    for state in reports.at(live.name):
+    for state in reports.states_at(live.name):
         if state.member and positions.reaches(state.position, latest.position):
             try:
-                saved = step(
+                saved = run_step(
                     live,
                     state.node,
                     "save",
@@ -95,11 +109,11 @@ def save_extra_writes(live: Live, reports: Reports, fork: str, *, required: bool
             except ClusterError as error:
                 failures.append(f"{state.node}: {error.why}")
                 continue
-            for line in summary(state.node, saved):
-                live.tell("", line)
-            live.tell("", f"to read them: cluster site writes {live.name}")
+            for line in summary_lines(state.node, saved):
+                live.report("", line)
+            live.report("", f"to read them: cluster site writes {live.name}")
             return
     if required:
-        hint = f"to continue without the list (the old data is kept): cluster site rejoin {live.name} --clone"
-        raise refused(f"the extra writes of {live.name} could not be saved", "; ".join(failures), hint)
-    live.tell("", f"the extra writes are only in the old data: {'; '.join(failures)}")
+        hint = f"to continue without saving them (the old data is kept): cluster site rejoin {live.name} --clone"
+        raise refusal_error(f"the extra writes of {live.name} could not be saved", "; ".join(failures), hint)
+    live.report("", f"the extra writes were not saved, and remain only in the old data: {'; '.join(failures)}")

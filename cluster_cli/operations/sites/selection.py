@@ -1,4 +1,4 @@
-"""Find the sites of databases, shares and caches that a command names."""
+"""Resolve the site name in a command to the databases, shares and caches at that site."""
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.services.caches.sites import nodes_by_site
@@ -12,34 +12,39 @@ def caches_at(topology: Topology, site: str) -> list[str]:
     return [name for name, cache in topology.caches.items() if site in nodes_by_site(topology, cache)]
 
 
-def named_sites(topology: Topology, name: str, *, or_caches: bool = False) -> list[str]:
-    """Return the database or share with this name, or else all with two sites whose nodes have `site: NAME`.
+def resolve_site_name(topology: Topology, name: str, *, allow_caches: bool = False) -> list[str]:
+    """Return the names of the two-site databases and shares that `name` refers to.
 
-    Raises ClusterError (exit 2) if there is none, unless `or_caches` is set and a cache has that site.
+    `name` is either the name of one database or share, or the `site` setting of their nodes. Raises ClusterError
+    (exit 2) if nothing matches. If `allow_caches` is set and only a cache is at that site, the result is empty.
     """
-    places = {site: place_of(topology, pair, site) for pair in all_pairs(topology) for site in pair.sites}
-    if name in places:
+    site_settings = {
+        site: site_setting(topology, pair, site) for pair in all_pairs(topology) for site in pair.sites
+    }
+    if name in site_settings:
         return [name]
-    found = [site for site, place in places.items() if place == name]
-    if both := [pair for pair in all_pairs(topology) if set(pair.sites) <= set(found)]:
-        what = f"both {both[0].first} and {both[0].second} are at site {name}"
-        raise ClusterError(what, hint="name one of them", code=Exit.USAGE)
-    if found or (or_caches and caches_at(topology, name)):
-        return found
-    cached = [site for cache in topology.caches.values() if or_caches for site in nodes_by_site(topology, cache)]
-    if not places and not cached:
+    matches = [site for site, setting in site_settings.items() if setting == name]
+    if ambiguous := [pair for pair in all_pairs(topology) if set(pair.sites) <= set(matches)]:
+        message = f"both {ambiguous[0].first} and {ambiguous[0].second} are at site {name}"
+        raise ClusterError(message, hint="name one of them", code=Exit.USAGE)
+    if matches or (allow_caches and caches_at(topology, name)):
+        return matches
+    cache_sites = [
+        site for cache in topology.caches.values() if allow_caches for site in nodes_by_site(topology, cache)
+    ]
+    if not site_settings and not cache_sites:
         hint = "add one with `second_site`; see docs/how-to/second-site.md"
         raise ClusterError("no database or share of this cluster has a second site", hint=hint, code=Exit.USAGE)
-    known = list(dict.fromkeys([*places, *filter(None, places.values()), *cached]))
-    hint = did_you_mean(name, known) or f"choose from: {', '.join(known)}"
-    kinds = dict.fromkeys([*(pair.kind for pair in all_pairs(topology)), *(["cache"] if cached else [])])
+    choices = list(dict.fromkeys([*site_settings, *filter(None, site_settings.values()), *cache_sites]))
+    hint = did_you_mean(name, choices) or f"choose from: {', '.join(choices)}"
+    kinds = dict.fromkeys([*(pair.kind for pair in all_pairs(topology)), *(["cache"] if cache_sites else [])])
     raise ClusterError(f'"{name}" is not a site of a {" or ".join(kinds)}', hint=hint, code=Exit.USAGE)
 
 
-def place_of(topology: Topology, pair: Pair, name: str) -> str | None:
-    """Return the `site` that all nodes with data have; None if they have none, or different ones."""
-    places = {
+def site_setting(topology: Topology, pair: Pair, name: str) -> str | None:
+    """Return the `site` setting of a database's or share's data nodes; None if it is not set or differs."""
+    site_settings = {
         topology.nodes[node].site
         for node in (topology.shares if pair.is_share else topology.databases)[name].nodes
     }
-    return places.pop() if len(places) == 1 else None
+    return site_settings.pop() if len(site_settings) == 1 else None

@@ -1,1 +1,1 @@
-"""The current health of a cluster, from the running services."""
+"""Determine the current health of a cluster by querying its running services."""

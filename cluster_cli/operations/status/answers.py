@@ -1,27 +1,27 @@
-"""Parse the answers of nodes for the status."""
+"""Parse the nodes' output of the general status queries."""
 
 from typing import Any
 
 from cluster_cli.base.outcome import Outcome
 
 
-def system(outcome: Outcome) -> dict[str, Any]:
-    """Return load, uptime in seconds, usage of the root disk, and whether updates need a reboot.
+def parse_system(outcome: Outcome) -> dict[str, Any]:
+    """Return the load, the uptime in seconds, the root disk's usage, and whether updates need a reboot.
 
-    `outcome` is the result of the command `questions.SYSTEM`.
+    `outcome` is the result of the command `SYSTEM_QUERY` in questions.py.
     """
-    rows = outcome.stdout.split()
-    if outcome.rc or len(rows) < 3:
+    fields = outcome.stdout.split()
+    if outcome.rc or len(fields) < 3:
         return {}
     return {
-        "load": float(rows[0]),
-        "uptime_seconds": int(float(rows[1])),
-        "disk_percent": int(rows[2].rstrip("%")),
-        "needs_reboot": "reboot" in rows,
+        "load": float(fields[0]),
+        "uptime_seconds": int(float(fields[1])),
+        "disk_percent": int(fields[2].rstrip("%")),
+        "needs_reboot": "reboot" in fields,
     }
 
 
-def units(outcome: Outcome) -> dict[str, str]:
-    """Return the state of each unit."""
+def parse_units(outcome: Outcome) -> dict[str, str]:
+    """Return the state of each systemd unit."""
     rows = (line.split() for line in outcome.stdout.splitlines())
     return {row[0]: row[1] for row in rows if len(row) == 2}

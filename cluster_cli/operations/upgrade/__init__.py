@@ -1,1 +1,1 @@
-"""Change the software or the machine of nodes, one node at a time, while the others serve the clients."""
+"""Upgrade or replace nodes one at a time, while the other nodes continue to serve clients."""

@@ -1,4 +1,4 @@
-"""The updates of packages that the nodes can install."""
+"""List and install package updates on the nodes."""
 
 import json
 import math
@@ -9,21 +9,21 @@ from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.node_programs import text_of
+from cluster_cli.base.node_programs import program_script
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from cluster_node.upgrade.packages import RUNNING
+from cluster_node.upgrade.packages import RUNNING_MARKER
 
 LIST_SECONDS = 180
 INSTALL_SECONDS = 3600
 RESTART_SECONDS = 600
 RECONNECT_SECONDS = 300
-PERIOD = 2.0
+RETRY_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
 class Update:
-    """An update of a package.
+    """A package update.
 
     Attributes:
         held: Whether an administrator keeps the old version with `apt-mark hold`.
@@ -39,14 +39,14 @@ class Update:
 
 
 @dataclass(frozen=True)
-class System:
-    """The software of a node.
+class NodeUpdates:
+    """A node's Debian release and pending updates.
 
     Attributes:
         release: The name of the node's Debian release.
         updates: The updates that the node could install.
-        upgrading: The name of the new release during an unfinished release upgrade, when the node has packages of
-            both releases. Otherwise it is empty.
+        upgrading: The name of the new release if a release upgrade is unfinished, so that the node has packages
+            from both releases. Otherwise it is empty.
     """
 
     release: str
@@ -54,26 +54,29 @@ class System:
     upgrading: str = ""
 
 
-def available(hosts: Sequence[Host]) -> dict[str, System]:
+def query_updates(hosts: Sequence[Host]) -> dict[str, NodeUpdates]:
     """Return the release and the updates of each node. Raises ClusterError if a node cannot list them."""
-    answers = ssh.on_all(hosts, lambda host: request(host, {"step": "list"}, LIST_SECONDS))
+    replies = ssh.on_all(hosts, lambda host: send_request(host, {"step": "list"}, LIST_SECONDS))
     return {
-        node: System(answer["release"], [Update(**row) for row in answer["updates"]], answer["upgrading"])
-        for node, answer in answers.items()
+        node: NodeUpdates(reply["release"], [Update(**row) for row in reply["updates"]], reply["upgrading"])
+        for node, reply in replies.items()
     }
 
 
 def wait_for_installation(host: Host) -> None:
-    """Wait until an installation on a node has ended. That can take longer than the timeout of `available`."""
+    """Wait until a running installation on a node has finished.
+
+    An installation can take longer than the timeout of `query_updates`, so this wait is a separate request.
+    """
     with suppress(ClusterError):  # the next request reports the error
-        persistent_request(host, {"step": "wait"})
+        request_with_retries(host, {"step": "wait"})
 
 
-def selected(updates: Sequence[Update], names: Sequence[str], *, everything: bool) -> list[Update]:
+def select_updates(updates: Sequence[Update], names: Sequence[str], *, everything: bool) -> list[Update]:
     """Return the updates to install.
 
-    These are the updates of the packages in `names`. Without names, they are all updates if `everything` is set,
-    and otherwise only the security updates.
+    If `names` is not empty, only the updates of these packages are selected. Otherwise the security updates are
+    selected, or all updates if `everything` is set.
     """
     if names:
         return [update for update in updates if update.name in names]
@@ -81,53 +84,54 @@ def selected(updates: Sequence[Update], names: Sequence[str], *, everything: boo
 
 
 def install(host: Host, versions: Mapping[str, str]) -> bool:
-    """Install these versions on a node. Return whether it needs a reboot."""
-    return carry_out(host, {"step": "install", "versions": versions})
+    """Install these versions on a node. Return whether the node needs a reboot."""
+    return change_packages(host, {"step": "install", "versions": versions})
 
 
 def upgrade_release(host: Host, old: str, new: str) -> bool:
-    """Upgrade a machine to another Debian release. Return whether it needs a reboot."""
-    return carry_out(host, {"step": "release", "old": old, "new": new})
+    """Upgrade a machine to another Debian release. Return whether the machine needs a reboot."""
+    return change_packages(host, {"step": "release", "old": old, "new": new})
 
 
-def carry_out(host: Host, step: Mapping[str, Any]) -> bool:
+def change_packages(host: Host, step: Mapping[str, Any]) -> bool:
     """Change packages, and restart services that still use replaced files. Return whether a reboot is needed."""
-    answer = persistent_request(host, step)
-    program = text_of("hardening.restart_outdated")
-    done = ssh.run(host, "python3 -IB -", stdin=program, timeout=RESTART_SECONDS)
-    if done.rc:
-        why, hint = (done.out + done.err).strip(), f"see: cluster logs -n {host.name}"
-        raise ClusterError(f"{host.name}: a service did not restart", why=why, hint=hint)
-    return bool(answer["reboot"])
+    reply = request_with_retries(host, step)
+    program = program_script("hardening.restart_outdated")
+    result = ssh.run(host, "python3 -IB -", stdin=program, timeout=RESTART_SECONDS)
+    if result.rc:
+        reason, hint = (result.out + result.err).strip(), f"see: cluster logs -n {host.name}"
+        raise ClusterError(f"{host.name}: a service did not restart", why=reason, hint=hint)
+    return bool(reply["reboot"])
 
 
-def persistent_request(host: Host, step: Mapping[str, Any]) -> Mapping[str, Any]:
+def request_with_retries(host: Host, step: Mapping[str, Any]) -> Mapping[str, Any]:
     """Send a request, and repeat it if the connection is lost. Raises ClusterError if it fails.
 
-    The installation continues on the node. The repeated request waits for it, then finds nothing to install.
+    Repeating is safe. The installation continues on the node without the connection, and the repeated request
+    waits for it and then finds nothing to install.
     """
     deadline = math.inf
     while True:
         try:
-            return request(host, step, INSTALL_SECONDS)
+            return send_request(host, step, INSTALL_SECONDS)
         except ClusterError as error:
             deadline = min(deadline, time.monotonic() + RECONNECT_SECONDS)
             if error.code != Exit.UNREACHABLE or time.monotonic() >= deadline:
                 raise
-        time.sleep(PERIOD)
+        time.sleep(RETRY_SECONDS)
 
 
-def request(host: Host, step: Mapping[str, Any], seconds: float) -> Mapping[str, Any]:
-    """Send a request to the program on a node, and return its answer. Raises ClusterError if it fails."""
-    # The shell waits for a running installation, because Python may not start while its packages are replaced.
-    command = f"while [ -e {RUNNING} ]; do sleep 1; done; python3 -IB - {ssh.quoted(json.dumps(step))}"
-    answer = ssh.run(host, command, stdin=text_of("upgrade.packages"), timeout=seconds)
-    if answer.rc == 0:
-        found: Mapping[str, Any] = json.loads(answer.out)
-        return found
-    what = f"{host.name}: {'the updates are unknown' if step['step'] == 'list' else 'the installation failed'}"
-    why = answer.err.strip().replace("\n", "\n         ") or f"exit code {answer.rc}"
+def send_request(host: Host, step: Mapping[str, Any], seconds: float) -> Mapping[str, Any]:
+    """Send a request to cluster_node/upgrade/packages.py. Return its reply, or raise ClusterError."""
+    # The shell waits for a running installation, because Python may be broken while its packages are replaced.
+    command = f"while [ -e {RUNNING_MARKER} ]; do sleep 1; done; python3 -IB - {ssh.shell_quote(json.dumps(step))}"
+    result = ssh.run(host, command, stdin=program_script("upgrade.packages"), timeout=seconds)
+    if result.rc == 0:
+        reply: Mapping[str, Any] = json.loads(result.out)
+        return reply
+    message = f"{host.name}: {'cannot list the updates' if step['step'] == 'list' else 'the installation failed'}"
+    reason = result.err.strip().replace("\n", "\n         ") or f"exit code {result.rc}"
     hint = (
         f"wait if an installation is still running; its output is in /var/log/cluster-upgrade.log on {host.name}"
     )
-    raise ClusterError(what, why=why, hint=hint, code=answer.exit_code)
+    raise ClusterError(message, why=reason, hint=hint, code=result.exit_code)

@@ -1,4 +1,4 @@
-"""What an upgrade does with each node, as text and for scripts."""
+"""Describe what an upgrade will do on each node, as text for users and as data for JSON output."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -6,20 +6,20 @@ from dataclasses import dataclass, field
 from cluster_cli.base.counts import count
 from cluster_cli.operations.upgrade.packages import Update
 
-MOST = 8  # the most packages that are listed for one node
+MAX_PACKAGES_SHOWN = 8  # packages per node
 
 
 @dataclass(frozen=True)
 class NodePlan:
-    """The change of one node.
+    """The planned change of one node.
 
     Attributes:
         updates: The updates to install.
         held: The updates that are skipped because an administrator holds the packages.
-        versions: Only for a release upgrade. Texts with the old and new versions of the system and its services.
+        versions: The old and new versions of Debian and of the node's services. Set only for a release upgrade.
         effects: What clients notice.
         losses: The data that is deleted with the node.
-        continues: Whether an earlier change of this node was interrupted and is now continued.
+        continues: Whether an earlier change of this node was interrupted and will be resumed.
     """
 
     node: str
@@ -46,7 +46,7 @@ class UpgradePlan:
     """The plan of an upgrade.
 
     Attributes:
-        nodes: The changes of the nodes, in their order.
+        nodes: The plan of each node, in the order in which the nodes are changed.
         kept: The nodes that are not changed, each with the reason.
         no_return: A text that says from which point the upgrade cannot be undone.
     """
@@ -56,17 +56,21 @@ class UpgradePlan:
     no_return: str = ""
 
 
-def lines(plan: UpgradePlan) -> Iterator[str]:
-    """Yield the plan as lines for people."""
-    for number, each in enumerate(plan.nodes, 1):
-        what = ", ".join(each.versions) or count(len(each.updates), "package")
-        yield f"{number}. {each.node}: {what}{' (continues an interrupted change)' if each.continues else ''}"
-        yield from (f"     {update.name}  {update.old} -> {update.new}" for update in each.updates[:MOST])
-        if len(each.updates) > MOST:
-            yield f"     and {len(each.updates) - MOST} more"
-        yield from (f"     on hold: {update.name} stays at {update.old}" for update in each.held)
-        yield f"     clients: {'; '.join(each.effects) or 'notice nothing'}"
-        yield from (f"     lost: {data}" for data in each.losses)
-    yield from (f"not changed: {node}, {why}" for node, why in plan.kept.items())
+def plan_lines(plan: UpgradePlan) -> Iterator[str]:
+    """Yield the plan as lines of text for the user."""
+    for number, node_plan in enumerate(plan.nodes, 1):
+        summary = ", ".join(node_plan.versions) or count(len(node_plan.updates), "package")
+        suffix = " (continues an interrupted change)" if node_plan.continues else ""
+        yield f"{number}. {node_plan.node}: {summary}{suffix}"
+        yield from (
+            f"     {update.name}  {update.old} -> {update.new}"
+            for update in node_plan.updates[:MAX_PACKAGES_SHOWN]
+        )
+        if len(node_plan.updates) > MAX_PACKAGES_SHOWN:
+            yield f"     and {len(node_plan.updates) - MAX_PACKAGES_SHOWN} more"
+        yield from (f"     on hold: {update.name} stays at {update.old}" for update in node_plan.held)
+        yield f"     clients: {'; '.join(node_plan.effects) or 'notice nothing'}"
+        yield from (f"     you will lose: {data}" for data in node_plan.losses)
+    yield from (f"not changed: {node}, {reason}" for node, reason in plan.kept.items())
     if plan.nodes:
         yield f"point of no return: {plan.no_return}"

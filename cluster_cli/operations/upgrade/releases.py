@@ -1,4 +1,7 @@
-"""The versions in a new Debian release, and the lab nodes that cannot be upgraded. No function does I/O."""
+"""Describe a Debian release upgrade: the new versions, the data at risk, and the point of no return.
+
+This module does no I/O.
+"""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
@@ -6,8 +9,8 @@ from typing import Any
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.model import Topology
 
-NUMBERS = {"bookworm": "Debian 12", "trixie": "Debian 13", "sid": "Debian unstable"}
-ORDER = tuple(NUMBERS)
+RELEASE_NAMES = {"bookworm": "Debian 12", "trixie": "Debian 13", "sid": "Debian unstable"}
+RELEASE_ORDER = tuple(RELEASE_NAMES)
 # For each role, the name of its software and the versions in Debian 12 and in Debian 13.
 VERSIONS = {
     "galera": ("MariaDB", "10.11", "11.8"),
@@ -19,44 +22,44 @@ VERSIONS = {
 }
 
 
-def versions(old: str, new: str, roles: Sequence[str]) -> Iterator[str]:
-    """Yield the old and the new version of the system, and of the services of a node."""
-    yield f"{NUMBERS[old]} -> {NUMBERS[new]}" if old != new else NUMBERS[new]
+def version_changes(old: str, new: str, roles: Sequence[str]) -> Iterator[str]:
+    """Yield the old and new versions of Debian and of the software that these roles install."""
+    yield f"{RELEASE_NAMES[old]} -> {RELEASE_NAMES[new]}" if old != new else RELEASE_NAMES[new]
     if (old, new) == ("bookworm", "trixie"):
-        found = (VERSIONS[role] for role in roles if role in VERSIONS)
-        yield from dict.fromkeys(f"{name} {before} -> {after}" for name, before, after in found)
+        software = (VERSIONS[role] for role in roles if role in VERSIONS)
+        yield from dict.fromkeys(f"{name} {before} -> {after}" for name, before, after in software)
 
 
-def only_copy(topology: Topology, document: Mapping[str, Any], node: str) -> str:
-    """Return the data that would be lost when a lab node is re-created, or "" if other nodes have all of it.
+def describe_data_at_risk(topology: Topology, document: Mapping[str, Any], node: str) -> str:
+    """Describe the data that would be lost if a lab node were re-created. Return "" if nothing would be lost.
 
-    Backups always count as lost, even with two backup nodes: the second one would be re-created before the first
-    one has made new backups.
+    Backups always count as lost, even with two backup nodes, because the second node would be re-created before
+    the first has made new backups.
     """
     if any(node in runs for runs in document["backups"].values()):
         return "its backups"
-    groups = (group for group in cluster_of(topology).members() if group.copies and group.nodes == (node,))
+    groups = (group for group in cluster_of(topology).members() if group.has_replicas and group.nodes == (node,))
     return next((f"the data of {group.title}" for group in groups), "")
 
 
-def no_return(topology: Topology, order: Sequence[str], old: Collection[str]) -> str:
+def describe_point_of_no_return(topology: Topology, order: Sequence[str], old_nodes: Collection[str]) -> str:
     """Return a text that says from which point the upgrade cannot be undone.
 
     Args:
         order: The nodes to upgrade, in their order.
-        old: All nodes that have the old release.
+        old_nodes: All nodes that have the old release.
     """
     if not topology.is_lab:
-        return "the first node; a machine can only be rolled back from its own backup or snapshot"
+        return "the first node; to roll a machine back, you need its own backup or snapshot"
     points = []
     for name, database in topology.databases.items():
         changing = [node for node in order if node in database.nodes]
-        if database.engine == "mariadb" and changing and not set(database.nodes) & set(old) - set(order):
+        if database.engine == "mariadb" and changing and not set(database.nodes) & set(old_nodes) - set(order):
             points.append(f"{changing[-1]}, the last node of database {name} with the old MariaDB")
     if not points:
-        return "none; each node can get its old release again"
-    backup = " Make a backup first: cluster backup run." if topology.backup else ""
+        return "none; each node can be rolled back to its old release"
+    backup = " Make a backup first with `cluster backup run`." if topology.backup else ""
     return (
-        f"the change of {', and of '.join(points)}, which cannot read newer data."
-        f"{backup} Do not change schemas or database users until the upgrade has ended"
+        f"the upgrade of {', and of '.join(points)}, which cannot read newer data."
+        f"{backup} Do not change schemas or database users until the upgrade is complete"
     )

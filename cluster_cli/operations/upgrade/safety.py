@@ -1,64 +1,66 @@
-"""Decide whether a node can be stopped now, and whether it works again afterwards. No function does I/O."""
+"""Decide whether a node can be stopped now, and whether it is healthy afterwards. This module does no I/O."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.contract.members import Members, answers, majority
+from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.operations.upgrade.losses import refuse_only_backups
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.model import Topology
 
-STATUS = "see: cluster status"
+STATUS_HINT = "see: cluster status"
 
 
-def refuse_needed(topology: Topology, document: Mapping[str, Any], node: str, *, replacing: bool) -> None:
+def refuse_needed_node(topology: Topology, document: Mapping[str, Any], node: str, *, replacing: bool) -> None:
     """Raise ClusterError if a service or its data would be lost without the node.
 
-    `replacing` means that the node's data is deleted too. If it is false, interrupting a service that has only
-    this node is allowed.
+    `replacing` means that the node's data will be deleted too. If `replacing` is false, a service that runs only
+    on this node is no reason to refuse, although it will be interrupted.
     """
     for group in cluster_of(topology).members():
-        if node in group.nodes and (why := reason(group, document, node, replacing=replacing)):
+        if node in group.nodes and (explanation := reason_needed(group, document, node, replacing=replacing)):
             hint = (
-                STATUS if len(group.nodes) > 1 else f"add another one first: cluster node add NAME --like {node}"
+                STATUS_HINT
+                if len(group.nodes) > 1
+                else f"add another node first: cluster node add NAME --like {node}"
             )
             raise ClusterError(
-                f"{node} cannot be {'replaced' if replacing else 'changed'} now", why=why, hint=hint
+                f"{node} cannot be {'replaced' if replacing else 'changed'} now", why=explanation, hint=hint
             )
     if replacing:
         refuse_only_backups(document, node)
 
 
-def reason(group: Members, document: Mapping[str, Any], node: str, *, replacing: bool) -> str:
+def reason_needed(group: Members, document: Mapping[str, Any], node: str, *, replacing: bool) -> str:
     """Return why a service needs the node now; empty if it does not."""
     if not group.needed:
         return ""
-    others = group.working(document) - {node}
+    others = group.healthy_nodes(document) - {node}
     missing = sorted({*group.nodes} - others - {node})
-    if replacing and group.copies and not others:
+    if replacing and group.has_replicas and not others:
         return f"no other node has all data of {group.title}"
-    if group.to_copy(document):
-        return f"the copies of {group.title} are not yet the same"
+    if group.backlog(document):
+        return f"the replicas of {group.title} are not yet in sync"
     if len(group.nodes) > 1 and not others:
-        return f"no other node serves {group.title}: {' and '.join(missing)} must work first"
+        return f"no other node serves {group.title}: {' and '.join(missing)} must be healthy first"
     if missing and len(others) < group.needed:
-        what = "lose its majority" if group.needed == majority(group.nodes) else "have too few nodes"
+        consequence = "lose its majority" if group.needed == majority(group.nodes) else "have too few nodes"
         verb = "is" if len(missing) == 1 else "are"
-        return f"{group.title} would {what}, because {' and '.join(missing)} {verb} down"
+        return f"{group.title} would {consequence}, because {' and '.join(missing)} {verb} down"
     return ""
 
 
-def waiting_for(topology: Topology, document: Mapping[str, Any], node: str) -> Iterator[str]:
-    """Yield what does not work yet on a changed node; nothing if all its services work."""
-    if not answers(document, node):
+def unhealthy_reasons(topology: Topology, document: Mapping[str, Any], node: str) -> Iterator[str]:
+    """Yield the reasons why a changed node is not healthy yet. Yield nothing if all its services are healthy."""
+    if not is_node_healthy(document, node):
         row = document["nodes"][node]
         stopped = [unit for unit, state in row["units"].items() if state != "active"]
-        yield f"{', '.join(stopped)} must start" if row["reachable"] else "it does not answer"
+        yield f"{', '.join(stopped)} must be running" if row["reachable"] else "it does not answer"
     for group in cluster_of(topology).members():
         # skip load-balanced services, because the node is still drained
         if node in group.nodes and group.needed and not group.balanced:
-            if not group.works(document, node):
+            if not group.is_healthy(document, node):
                 yield f"it does not serve {group.title} yet"
-            elif group.to_copy(document):
-                yield f"the copies of {group.title} are not yet the same"
+            elif group.backlog(document):
+                yield f"the replicas of {group.title} are not yet in sync"

@@ -7,15 +7,15 @@ from cluster_cli.runs.history import past_runs
 def has_unapplied_changes(workspace: Workspace) -> bool:
     """Return whether the file changed since the last complete, successful `cluster up`; False if none has run."""
     state = workspace.paths.state
-    ended = past_runs.records(state, "ended")
+    ended = past_runs.records_by_run(state, "ended")
     applied = [
         row["topology_sha256"]
-        for run, row in past_runs.records(state, "started").items()
-        if row["verb"] == "up" and ended.get(run, {}).get("code") == 0 and is_complete(row.get("args", {}))
+        for run, row in past_runs.records_by_run(state, "started").items()
+        if row["verb"] == "up" and ended.get(run, {}).get("code") == 0 and is_full_run(row.get("args", {}))
     ]
     return bool(applied) and applied[-1] != workspace.sha256
 
 
-def is_complete(arguments: object) -> bool:
-    """Return whether a run applied all stages to all nodes."""
+def is_full_run(arguments: object) -> bool:
+    """Return whether a run with these arguments covered all stages and all nodes."""
     return isinstance(arguments, dict) and not arguments.get("nodes") and not arguments.get("only")

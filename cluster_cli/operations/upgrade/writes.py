@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from cluster_cli.databases.operation import Request, progress_reporter, role_applier, target
+from cluster_cli.databases.operation import Request, progress_reporter, resolve_target, role_applier
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.runs.run import Run
 from cluster_cli.topology.model import Topology
@@ -12,18 +12,18 @@ from cluster_cli.topology.model import Topology
 SWITCHOVER = "switchover"
 
 
-def movable_writes(topology: Topology, document: Mapping[str, Any], node: str) -> list[str]:
-    """Return the databases and caches whose primary is this node, and that have another node."""
+def services_to_switch_over(topology: Topology, document: Mapping[str, Any], node: str) -> list[str]:
+    """Return the databases and caches that have several nodes and whose primary is this node."""
     groups = (group for group in cluster_of(topology).members() if len(group.nodes) > 1)
     return [group.name for group in groups if group.primary(document) == node]
 
 
-def move_writes(run: Run, stage: str, document: Mapping[str, Any], node: str) -> None:
-    """Switch over each database and cache whose primary is this node. Those without another node are skipped.
+def switch_over_primaries(run: Run, stage: str, document: Mapping[str, Any], node: str) -> None:
+    """Switch over each database and cache whose primary is this node. Single-node services are skipped.
 
     Raises ClusterError if no other node can become the primary now.
     """
-    for name in movable_writes(run.workspace.topology, document, node):
-        live, command = target(run.workspace, Request(SWITCHOVER, name, {"to": None}))
-        live = replace(live, tell=progress_reporter(run, stage), apply=role_applier(run))
+    for name in services_to_switch_over(run.workspace.topology, document, node):
+        live, command = resolve_target(run.workspace, Request(SWITCHOVER, name, {"to": None}))
+        live = replace(live, report=progress_reporter(run, stage), apply=role_applier(run))
         command.carry_out(live, command.make_plan(live, to=None))

@@ -1,4 +1,4 @@
-"""Plain values that a drawing is made of, independent of the topology."""
+"""Define the data classes that describe a drawing. They do not depend on the topology model."""
 
 from dataclasses import dataclass
 from typing import Literal
@@ -50,10 +50,11 @@ class Picture:
     """The content of a drawing.
 
     Tiers without connections, such as time servers and monitoring, are drawn at the side. A node can be in several
-    tiers; its edges are drawn in the first one.
+    tiers; its edges are drawn in the first of them.
 
     Attributes:
-        tiers: The title (for example `Web · shop`) and the nodes of each tier, in the order that requests take.
+        tiers: The title (for example `Web · shop`) and the nodes of each tier, in the order in which requests
+            pass through the tiers.
     """
 
     cluster: str

@@ -1,16 +1,22 @@
-"""Add a node to `nodes`, and to every list that names the node it is modelled on."""
+"""Add a node to `nodes`. If it is modelled on an existing node, also add it to every list that has that node."""
 
 import re
 from collections.abc import Mapping
 from dataclasses import replace
 
-from cluster_cli.render.node_edits.references import Reference, nodes_in, numbers_of, references, written
-from cluster_cli.render.node_edits.yaml_text import Element, find, separator, with_entry
+from cluster_cli.render.node_edits.references import (
+    Reference,
+    entry_indexes,
+    find_references,
+    format_pattern,
+    nodes_element,
+)
+from cluster_cli.render.node_edits.yaml_text import Element, find_key, separator, with_entry
 from cluster_cli.topology.ranges import RANGE, add_to_address, as_range, expand
 
-# Settings that belong to one machine.
-OWN = {"address", "ipv6_address", "addresses", "interfaces", "routes", "take_over", "drained"}
-OWN_SSH = {"host", "host_key"}
+# These settings are specific to one machine, so they are not copied to the new node.
+MACHINE_SETTINGS = {"address", "ipv6_address", "addresses", "interfaces", "routes", "take_over", "drained"}
+MACHINE_SSH_SETTINGS = {"host", "host_key"}
 ANCHOR = re.compile(r"&\S+\s+")
 Settings = Mapping[str, str]
 
@@ -19,76 +25,82 @@ def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: b
     """Add a node with these settings.
 
     Args:
-        like: An existing node whose services and remaining settings the new node gets.
-        at_end: Whether to add the node at the end of `nodes`, and not after `like`. A lab assigns addresses in the
-            order of `nodes`, so inserting a node would change the addresses of the nodes after it.
+        like: An existing node. The new node gets its services, and its settings except for those in `settings`.
+        at_end: Whether to add the node at the end of `nodes` instead of after `like`. A lab assigns addresses in
+            the order of `nodes`, so inserting a node would change the addresses of the nodes after it.
     """
-    nodes = nodes_in(text)
-    end = len(nodes.entries) - 1
+    nodes = nodes_element(text)
+    last_index = len(nodes.entries) - 1
     if like is None:
-        return add_entry(text, nodes, end, node, settings)
-    numbers = numbers_of(nodes, like)
-    last = nodes.entries[numbers[-1]]
-    longer = extended(last.name.word, node) if numbers[-1] == end or not at_end else None
-    if longer and continues(last.value, len(expand(last.name.word)), settings):
-        text = text[: last.name.start] + written(longer, nodes) + text[last.name.end :]
+        return add_entry(text, nodes, last_index, node, settings)
+    indexes = entry_indexes(nodes, like)
+    last = nodes.entries[indexes[-1]]
+    longer_range = extend_range(last.name.scalar, node) if indexes[-1] == last_index or not at_end else None
+    if longer_range and range_gives_settings(last.value, len(expand(last.name.scalar)), settings):
+        text = text[: last.name.start] + format_pattern(longer_range, nodes) + text[last.name.end :]
     else:
         all_settings = dict(settings)
-        for number in reversed(numbers):  # the node's own entry has priority over a range
-            all_settings = {**common_settings(text, nodes.entries[number].value), **all_settings}
-        text = add_entry(text, nodes, end if at_end else numbers[-1], node, in_order(all_settings))
-    while found := next((each for each in references(text, like) if lacks(each, node)), None):
-        text = add_beside(text, found, node)
+        for index in reversed(indexes):  # the node's own entry has priority over a range
+            all_settings = {**common_settings(text, nodes.entries[index].value), **all_settings}
+        text = add_entry(text, nodes, last_index if at_end else indexes[-1], node, address_first(all_settings))
+    while reference := next(
+        (candidate for candidate in find_references(text, like) if lacks_node(candidate, node)), None
+    ):
+        text = add_after_reference(text, reference, node)
     return text
 
 
-def lacks(found: Reference, node: str) -> bool:
-    """Return whether a reference is in a list or map of names that does not have the node yet."""
-    return not found.single and not any(node in expand(entry.name.word) for entry in found.parent.entries)
+def lacks_node(reference: Reference, node: str) -> bool:
+    """Return whether a reference is in a list or map of names to which the node still has to be added."""
+    return not reference.single and not any(
+        node in expand(entry.name.scalar) for entry in reference.parent.entries
+    )
 
 
-def add_beside(text: str, found: Reference, node: str) -> str:
-    """Add a node after a reference to another node. In a map, the new node gets the same value."""
-    name, value = found.entry.name, found.entry.value
-    if longer := extended(found.word, node):
-        return text[: name.start] + written(longer, found.parent) + text[name.end :]
-    beside = f": {on_one_line(text, value)}" if found.entry.key else ""
-    return with_entry(text, *found.positions[-1], node + beside)
+def add_after_reference(text: str, reference: Reference, node: str) -> str:
+    """Insert a node after a reference to another node. In a map, the new node gets that node's value."""
+    name, value = reference.entry.name, reference.entry.value
+    if longer_range := extend_range(reference.pattern, node):
+        return text[: name.start] + format_pattern(longer_range, reference.parent) + text[name.end :]
+    value_suffix = f": {format_on_one_line(text, value)}" if reference.entry.key else ""
+    return with_entry(text, *reference.positions[-1], node + value_suffix)
 
 
-def extended(word: str, node: str) -> str | None:
-    """Return the range `word` extended by the node; None if it is not a range that the node continues."""
-    found = as_range([*expand(word), node]) if RANGE.search(word) else []
-    return found[0] if len(found) == 1 else None
+def extend_range(pattern: str, node: str) -> str | None:
+    """Return the range `pattern` extended by the node; None if it is no range, or the node does not come next."""
+    ranges = as_range([*expand(pattern), node]) if RANGE.search(pattern) else []
+    return ranges[0] if len(ranges) == 1 else None
 
 
-def continues(value: Element, count: int, settings: Settings) -> bool:
-    """Return whether the next node of a range of `count` nodes would have these settings."""
+def range_gives_settings(value: Element, count: int, settings: Settings) -> bool:
+    """Return whether extending a range of `count` nodes would give the new node these settings."""
     if value.alias:
         return not settings
-    positions = {key: find(value, key) for key in settings}
-    words = {key: position[0].entries[position[1]].value.word for key, position in positions.items() if position}
-    if "address" in words:
-        words["address"] = add_to_address(words["address"], count)
-    return words == settings and not has_ranges(value)
+    positions = {key: find_key(value, key) for key in settings}
+    values = {
+        key: position[0].entries[position[1]].value.scalar for key, position in positions.items() if position
+    }
+    if "address" in values:
+        values["address"] = add_to_address(values["address"], count)
+    return values == settings and not has_ranges(value)
 
 
 def has_ranges(value: Element) -> bool:
-    """Return whether a setting of a range of nodes is also a range."""
-    return bool(RANGE.search(value.word)) or any(has_ranges(entry.value) for entry in value.entries)
+    """Return whether a setting contains a range in its value, at any depth."""
+    return bool(RANGE.search(value.scalar)) or any(has_ranges(entry.value) for entry in value.entries)
 
 
-def add_entry(text: str, nodes: Element, number: int, node: str, settings: Settings) -> str:
-    """Add an entry to `nodes` after another one, in the same style."""
-    value = nodes.entries[number].value
+def add_entry(text: str, nodes: Element, index: int, node: str, settings: Settings) -> str:
+    """Add an entry to `nodes` after the entry at `index`, in the same YAML style."""
+    value = nodes.entries[index].value
     rows = [f"{key}: {setting}" for key, setting in settings.items()]
     if value.entries and not value.flow and rows:
         indented = separator(text, value, 0)
-        return with_entry(text, nodes, number, f"{node}:{indented}{indented.join(rows)}")
-    return with_entry(text, nodes, number, f"{node}: {{{', '.join(rows)}}}")
+        return with_entry(text, nodes, index, f"{node}:{indented}{indented.join(rows)}")
+    return with_entry(text, nodes, index, f"{node}: {{{', '.join(rows)}}}")
 
 
-def in_order(settings: Settings) -> Settings:
+def address_first(settings: Settings) -> Settings:
     """Return the settings with the address first."""
     return dict(sorted(settings.items(), key=lambda row: row[0] != "address"))
 
@@ -97,23 +109,26 @@ def common_settings(text: str, value: Element) -> dict[str, str]:
     """Return the settings of a node that can be copied to another node."""
     if value.alias:
         return {"<<": text[value.start : value.end]}
-    found = {}
+    settings = {}
     for entry in value.entries:
-        name, setting = entry.name.word, entry.value
+        name, setting = entry.name.scalar, entry.value
         if name == "ssh" and not setting.alias:
-            kept = tuple(each for each in setting.entries if each.name.word not in OWN_SSH)
+            kept = tuple(
+                ssh_entry for ssh_entry in setting.entries if ssh_entry.name.scalar not in MACHINE_SSH_SETTINGS
+            )
             if kept:
-                found[name] = on_one_line(text, replace(setting, entries=kept))
-        elif name not in OWN:
-            found[name] = on_one_line(text, setting)
-    return found
+                settings[name] = format_on_one_line(text, replace(setting, entries=kept))
+        elif name not in MACHINE_SETTINGS:
+            settings[name] = format_on_one_line(text, setting)
+    return settings
 
 
-def on_one_line(text: str, value: Element) -> str:
+def format_on_one_line(text: str, value: Element) -> str:
     """Return a value on one line, without comments and without its anchor."""
     if not value.entries:
         return ANCHOR.sub("", text[value.start : value.end], count=1)
     parts = [
-        (f"{entry.key.word}: " if entry.key else "") + on_one_line(text, entry.value) for entry in value.entries
+        (f"{entry.key.scalar}: " if entry.key else "") + format_on_one_line(text, entry.value)
+        for entry in value.entries
     ]
     return f"{{{', '.join(parts)}}}" if value.is_map else f"[{', '.join(parts)}]"

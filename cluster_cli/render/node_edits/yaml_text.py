@@ -21,15 +21,15 @@ class Element:
     """A YAML value, located at text[start:end].
 
     Attributes:
-        word: The content of a scalar.
+        scalar: The value of a scalar. It is empty for a map, a list or an alias.
         entries: The entries of a map or a list.
         flow: Whether the map or list is written in flow style, in brackets.
-        alias: Only for an alias: the value that it refers to.
+        alias: The value that this element refers to if it is an alias, and otherwise None.
     """
 
     start: int
     end: int
-    word: str = ""
+    scalar: str = ""
     entries: tuple[Entry, ...] = ()
     flow: bool = False
     is_map: bool = False
@@ -37,7 +37,7 @@ class Element:
 
     @property
     def content(self) -> Element:
-        """The value itself, or the one that an alias refers to."""
+        """The value that an alias refers to, or the element itself if it is not an alias."""
         return self.alias or self
 
 
@@ -50,15 +50,15 @@ class Entry:
 
     @property
     def name(self) -> Element:
-        """The key, or the value of an entry of a list."""
+        """The key of a map entry, or the value of a list entry."""
         return self.key or self.value
 
 
-EntryPosition = tuple[Element, int]  # a map or list, and the number of an entry in it
+EntryPosition = tuple[Element, int]  # a map or list, and the index of an entry in it
 
 
 class Reader:
-    """Builds the elements of a valid text from the parser's events."""
+    """Builds the elements of a valid YAML text from the parser's events."""
 
     def __init__(self, text: str) -> None:
         self.text = text
@@ -73,21 +73,21 @@ class Reader:
         """Return the value that starts with this event."""
         start, end = event.start_mark.index, event.end_mark.index
         if isinstance(event, AliasEvent):
-            return Element(start, end, alias=self.anchored(event.anchor))
+            return Element(start, end, alias=self.resolve_anchor(event.anchor))
         if isinstance(event, ScalarEvent):  # the parser may count trailing empty lines as part of a block scalar
-            found = Element(start, start + len(self.text[start:end].rstrip()), word=str(event.value))
+            result = Element(start, start + len(self.text[start:end].rstrip()), scalar=str(event.value))
         else:
-            found = self.collection(event)
+            result = self.collection(event)
         if event.anchor:
-            self.anchors[event.anchor] = found
-        return found
+            self.anchors[event.anchor] = result
+        return result
 
-    def anchored(self, anchor: str) -> Element:
+    def resolve_anchor(self, anchor: str) -> Element:
         """Return the value with this anchor. Raises ClusterError if an edit has removed it."""
         if anchor not in self.anchors:
             raise ClusterError(
                 f"the YAML anchor &{anchor} is still used, but this change would remove it",
-                hint=f"move it to a key such as x-{anchor} at the top of the file, then repeat the command",
+                hint=f"move the anchor to a key such as x-{anchor} at the top of the file, then try again",
                 code=Exit.USAGE,
             )
         return self.anchors[anchor]
@@ -102,81 +102,82 @@ class Reader:
         return Element(event.start_mark.index, end, "", tuple(entries), flow, is_map)
 
 
-def read(text: str) -> Element:
-    """Return the elements of a valid text."""
+def parse_yaml(text: str) -> Element:
+    """Parse a valid YAML text, and return its root element."""
     return Reader(text).document()
 
 
 def merged_maps(entry: Entry) -> tuple[Element, ...]:
-    """Return the maps that an entry merges; none if its key is not `<<`."""
-    if entry.key is None or entry.key.word != MERGE:
+    """Return the maps that a merge entry (`<<`) includes. For any other entry, the result is empty."""
+    if entry.key is None or entry.key.scalar != MERGE:
         return ()
     value = entry.value.content
-    return (value,) if value.is_map else tuple(each.value.content for each in value.entries)
+    return (value,) if value.is_map else tuple(item.value.content for item in value.entries)
 
 
-def find(element: Element, key: str) -> EntryPosition | None:
+def find_key(element: Element, key: str) -> EntryPosition | None:
     """Return the position of a key in a map or in the maps that it merges; None if there is none."""
     entries = element.content.entries
-    for number, entry in enumerate(entries):
-        if entry.key and entry.key.word == key:
-            return element.content, number
-    others = (other for entry in entries for other in merged_maps(entry))
-    return next((position for other in others if (position := find(other, key))), None)
+    for index, entry in enumerate(entries):
+        if entry.key and entry.key.scalar == key:
+            return element.content, index
+    merged = (merged_map for entry in entries for merged_map in merged_maps(entry))
+    return next((position for merged_map in merged if (position := find_key(merged_map, key))), None)
 
 
-def without(text: str, parent: Element, number: int) -> str:
-    """Return the text without one entry of a map or list. It must not be the only entry."""
-    entry, others = parent.entries[number], parent.entries[number + 1 :]
+def without_entry(text: str, parent: Element, index: int) -> str:
+    """Return the text without one entry of a map or list. The map or list must have another entry."""
+    entry, following = parent.entries[index], parent.entries[index + 1 :]
     start, end = entry.name.start, entry.value.end
-    line = text.rfind("\n", 0, start) + 1
+    line_start = text.rfind("\n", 0, start) + 1
     comma = COMMA.match(text, end) if parent.flow else None
     ends_line = not parent.flow or (comma is not None and comma["ends_line"] is not None)
-    if ends_line and text[line:start].strip() == ("" if parent.is_map or parent.flow else "-"):
-        return text[:line] + text[line_end(text, end) + 1 :]
+    if ends_line and text[line_start:start].strip() == ("" if parent.is_map or parent.flow else "-"):
+        return text[:line_start] + text[line_end(text, end) + 1 :]
     after = text.index(",", end) + 1 if comma else end
-    if others:
-        if comma and number and "#" in text[end : others[0].name.start]:  # also about earlier entries of the line
+    if following:
+        # A comment after this entry also applies to the earlier entries on the line, so keep it.
+        if comma and index and "#" in text[end : following[0].name.start]:
             return text[:start].rstrip(" ") + text[after:]
-        return text[:start] + text[others[0].name.start :]
-    before = parent.entries[number - 1].value.end
+        return text[:start] + text[following[0].name.start :]
+    before = parent.entries[index - 1].value.end
     has_comment = "#" in text[before:start]  # the comment belongs to the previous entry, so keep it
     return text[:start] + text[after:] if has_comment else text[:before] + text[end:]
 
 
-def with_entry(text: str, parent: Element, number: int, entry: str) -> str:
-    """Return the text with a new entry after another one."""
-    end = parent.entries[number].value.end
-    at = end if parent.flow else line_end(text, end)
-    return text[:at] + separator(text, parent, number) + entry + text[at:]
+def with_entry(text: str, parent: Element, index: int, entry: str) -> str:
+    """Return the text with a new entry after the entry at `index`."""
+    end = parent.entries[index].value.end
+    position = end if parent.flow else line_end(text, end)
+    return text[:position] + separator(text, parent, index) + entry + text[position:]
 
 
-def with_entries(text: str, parent: Element, number: int, entries: Sequence[str]) -> str:
+def with_entries(text: str, parent: Element, index: int, entries: Sequence[str]) -> str:
     """Return the text with one entry replaced by `entries`."""
-    old = parent.entries[number]
-    return text[: old.name.start] + separator(text, parent, number).join(entries) + text[old.value.end :]
+    old = parent.entries[index]
+    return text[: old.name.start] + separator(text, parent, index).join(entries) + text[old.value.end :]
 
 
 def with_setting(text: str, element: Element, setting: str) -> str:
     """Return the text with a new last entry in a map. The map can be empty or an alias."""
     if element.alias:
-        merging = f"{{{MERGE}: {text[element.start : element.end]}, {setting}}}"
-        return text[: element.start] + merging + text[element.end :]
+        merged = f"{{{MERGE}: {text[element.start : element.end]}, {setting}}}"
+        return text[: element.start] + merged + text[element.end :]
     if element.entries:
         return with_entry(text, element, len(element.entries) - 1, setting)
     return text[: element.end - 1] + setting + text[element.end - 1 :]
 
 
-def separator(text: str, parent: Element, number: int) -> str:
+def separator(text: str, parent: Element, index: int) -> str:
     """Return the text between two entries: a comma, or a line break with the indentation of an entry."""
     if parent.flow:
         return ", "
-    start = parent.entries[number].name.start
+    start = parent.entries[index].name.start
     indentation = text[text.rfind("\n", 0, start) + 1 : start]
     return "\n" + (" " * len(indentation) if parent.is_map else indentation)
 
 
 def line_end(text: str, position: int) -> int:
-    """Return the end of a line, before the line break."""
+    """Return the index at which the line that contains `position` ends, before its line break."""
     end = text.find("\n", position)
     return len(text) if end < 0 else end

@@ -1,1 +1,1 @@
-"""The history of runs: protected records, journals, and durations."""
+"""Store the history of runs: tamper-evident records, journals and durations."""

@@ -1,11 +1,12 @@
-"""The history of a cluster, protected against manipulation: JSON lines, each with the digest of the previous one.
+"""Store a cluster's history as a tamper-evident hash chain. Each JSON line has the digest of the previous line.
 
-Lines are only appended, under a lock, and are written to disk before the work starts. A line has `n` (its number,
-from 1), `previous` (SHA-256 of the previous line, empty in the first), `at` and `what`. The values of `what` are:
+Lines are only appended, under a lock, and are flushed to disk before the work starts. Each line has the keys `n`
+(its number, starting at 1), `previous` (the SHA-256 of the previous line, or "" in the first line), `at` (the
+time) and `what`. The values of `what` are:
 
-started   A run started. The line has its user, origin, arguments and topology.
-ended     A run ended. The line has its exit code, and the digest of its journal.
-reported  The report of a run was written. The line has its digest.
+started   A run started. The line has the run's user, origin, arguments and topology.
+ended     A run ended. The line has the run's exit code and the digest of its journal.
+reported  The report of a run was written. The line has the report's digest.
 pruned    The directories of old runs were deleted.
 """
 
@@ -29,7 +30,7 @@ class Head:
     """The newest record of a chain. The nodes store it, so that records removed from the end are detected.
 
     Attributes:
-        chain: The ID of the chain: the first characters of the digest of its first line.
+        chain: The ID of the chain, which is a prefix of the digest of its first line.
         n: The number of the record.
         digest: The SHA-256 of the record.
     """
@@ -48,58 +49,58 @@ def history_path(state: Path) -> Path:
     return state / FILE_NAME
 
 
-def add(path: Path, what: str, facts: Mapping[str, object]) -> Head:
+def append_record(path: Path, kind: str, details: Mapping[str, object]) -> Head:
     """Append a line, and flush it to disk. Raises OSError if it cannot be written."""
-    with open_locked(path) as file:
-        lines = whole_lines(file)
-        last = parsed(lines[-1]) if lines else None
+    with open_locked(path) as fd:
+        lines = read_and_repair(fd)
+        last_record = parse_record(lines[-1]) if lines else None
         record = {
-            "n": int(last["n"]) + 1 if last else len(lines) + 1,
+            "n": int(last_record["n"]) + 1 if last_record else len(lines) + 1,
             "previous": digest(lines[-1]) if lines else "",
             "at": datetime.now(UTC).isoformat(timespec="milliseconds"),
-            "what": what,
-            **facts,
+            "what": kind,
+            **details,
         }
         line = json.dumps(record, ensure_ascii=False, separators=(",", ":"), default=str).encode()
-        with os.fdopen(file, "ab", closefd=False) as buffered:  # unlike os.write, it writes everything or fails
+        with os.fdopen(fd, "ab", closefd=False) as buffered:  # unlike os.write, this writes all bytes or fails
             buffered.write(line + b"\n")
-        os.fsync(file)
+        os.fsync(fd)
         return Head(chain_id([*lines, line]), int(str(record["n"])), digest(line))
 
 
 @contextmanager
 def open_locked(path: Path) -> Iterator[int]:
-    """Open the file for appending, by one process at a time."""
-    file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC, 0o600)
+    """Open the file for appending, lock it exclusively, and yield its descriptor."""
+    fd = os.open(path, os.O_RDWR | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC, 0o600)
     try:
-        fcntl.flock(file, fcntl.LOCK_EX)
-        yield file
+        fcntl.flock(fd, fcntl.LOCK_EX)
+        yield fd
     finally:
-        os.close(file)
+        os.close(fd)
 
 
-def whole_lines(file: int) -> list[bytes]:
+def read_and_repair(fd: int) -> list[bytes]:
     """Return the lines of the file. If a crash left the last line incomplete, remove that line."""
-    text = os.pread(file, os.fstat(file).st_size, 0)
-    whole = text.rfind(b"\n") + 1
-    if whole < len(text):
-        os.ftruncate(file, whole)
-    return text[:whole].splitlines()
+    data = os.pread(fd, os.fstat(fd).st_size, 0)
+    complete_length = data.rfind(b"\n") + 1
+    if complete_length < len(data):
+        os.ftruncate(fd, complete_length)
+    return data[:complete_length].splitlines()
 
 
-def read(path: Path) -> list[bytes]:
+def read_lines(path: Path) -> list[bytes]:
     """Return the complete lines of the file."""
-    text = path.read_bytes() if path.is_file() else b""
-    return text[: text.rfind(b"\n") + 1].splitlines()
+    data = path.read_bytes() if path.is_file() else b""
+    return data[: data.rfind(b"\n") + 1].splitlines()
 
 
-def parsed(line: bytes) -> Line | None:
-    """Return a line as an object; None if it is invalid."""
+def parse_record(line: bytes) -> Line | None:
+    """Return the record in a line, or None if the line is invalid."""
     try:
-        found = json.loads(line)
+        record = json.loads(line)
     except ValueError:
         return None
-    return found if isinstance(found, dict) and isinstance(found.get("n"), int) and "what" in found else None
+    return record if isinstance(record, dict) and isinstance(record.get("n"), int) and "what" in record else None
 
 
 def digest(text: bytes) -> str:
@@ -107,11 +108,11 @@ def digest(text: bytes) -> str:
     return hashlib.sha256(text).hexdigest()
 
 
-def digest_of(path: Path) -> str:
-    """Return the SHA-256 of a file; empty if it does not exist."""
+def file_digest(path: Path) -> str:
+    """Return the SHA-256 of a file, or "" if the file does not exist."""
     return digest(path.read_bytes()) if path.is_file() else ""
 
 
 def chain_id(lines: list[bytes]) -> str:
-    """Return the id of the chain."""
+    """Return the ID of the chain."""
     return digest(lines[0])[:12] if lines else ""

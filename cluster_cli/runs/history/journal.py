@@ -1,8 +1,8 @@
-"""The journal of a run: one JSON object per line, written immediately, so that it survives a kill -9.
+"""Write and read the journal of a run. Each line is a JSON object, written immediately to survive a kill -9.
 
-Every line has `t` (seconds since the start) and `type` (the event's class name). The first one also has `started`
-(ISO 8601, UTC). Results without changes (ok, skipped) are not written individually: a `TaskSummary` line counts
-them at the end of the task.
+Every line has `t` (seconds since the start) and `type` (the event's class name). The first line also has `started`
+(ISO 8601, UTC). Results without changes (ok, skipped) are not written individually. Instead, a `TaskSummary` line
+counts them at the end of the task.
 """
 
 import json
@@ -54,26 +54,26 @@ class Journal:
     ) -> None:
         self._file = _open_private(path)
         self._clock, self._now = clock, now
-        self._zero = clock()
+        self._start_time = clock()
         self._tasks: dict[str, _OpenTask] = {}
         self._lock = threading.Lock()
 
     def __call__(self, event: Event) -> None:
         """Write the event, or only count it if it is a result without changes."""
         with self._lock:
-            t = round(self._clock() - self._zero, 3)
+            t = round(self._clock() - self._start_time, 3)
             self._close_tasks(t, event)
             self._count(t, event)
-            if not _is_quiet(event):
-                self._write(t, _record(event, self._now))
+            if not _is_unchanged_result(event):
+                self._write(t, _to_record(event, self._now))
 
     def _close_tasks(self, t: float, event: Event) -> None:
         """Write the summary of a task when the next task starts, or when its stage or the run ends."""
         if isinstance(event, TaskStarted | StageEnded):
-            over = [event.stage] if event.stage in self._tasks else []
+            finished = [event.stage] if event.stage in self._tasks else []
         else:
-            over = list(self._tasks) if isinstance(event, RunEnded) else []
-        for stage in over:
+            finished = list(self._tasks) if isinstance(event, RunEnded) else []
+        for stage in finished:
             self._write(t, self._tasks.pop(stage).summary())
 
     def _count(self, t: float, event: Event) -> None:
@@ -108,24 +108,24 @@ def read(path: Path) -> Iterator[Record]:
                 yield record
 
 
-def clip(text: str, limit: int) -> str:
+def truncate_text(text: str, limit: int) -> str:
     """Return the text, shortened to `limit` characters, with a note that says how many were removed."""
-    left_out = len(text) - limit
-    return text if left_out <= 0 else f"{text[:limit]}\n[{left_out} more characters left out]"
+    omitted = len(text) - limit
+    return text if omitted <= 0 else f"{text[:limit]}\n[{omitted} more characters left out]"
 
 
-def _is_quiet(event: Event) -> bool:
+def _is_unchanged_result(event: Event) -> bool:
     return isinstance(event, TaskEnded) and event.status in ("ok", "skipped")
 
 
-def _record(event: Event, now: Callable[[], datetime]) -> Record:
-    """Return the event as a dictionary for JSON. In task results, empty fields are omitted and long texts cut."""
+def _to_record(event: Event, now: Callable[[], datetime]) -> Record:
+    """Return the event as a dictionary for JSON. In task results, omit empty fields and truncate long strings."""
     record: Record = {"type": type(event).__name__, **asdict(event)}
     if isinstance(event, RunStarted):
         record["started"] = now().isoformat(timespec="seconds")
     if isinstance(event, TaskEnded):
-        record["message"] = clip(event.message, MESSAGE_LIMIT)
-        record["diff"] = clip(event.diff, DIFF_LIMIT)
+        record["message"] = truncate_text(event.message, MESSAGE_LIMIT)
+        record["diff"] = truncate_text(event.diff, DIFF_LIMIT)
         record = {key: value for key, value in record.items() if value not in ("", False)}
     return record
 

@@ -5,16 +5,16 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.base.run_results import RECENT_RUNS, result
+from cluster_cli.base.run_results import RECENT_RUNS, result_label
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.history import past_runs
-from cluster_cli.services.monitoring.last_runs import RUNS as PLACE
+from cluster_cli.services.monitoring.last_runs import RUNS_FILE as PLACE
 
-SECONDS, CONNECT_SECONDS = 8, 3
-# The program for a node. It merges the new runs with those on the node, which may be from other control machines,
-# and keeps the newest. It does nothing if the node has no metrics program to read the runs.
-KEEP = """
+TIMEOUT_SECONDS, CONNECT_SECONDS = 8, 3
+# This program runs on a node. It merges the new runs with the stored runs, which may be from other control
+# machines, and keeps the newest. It does nothing if the node has no metrics program to read the runs.
+MERGE_PROGRAM = """
 import json, os
 place, reader, new, kept = json.loads({given!r})
 if os.path.exists(reader):
@@ -30,8 +30,8 @@ if os.path.exists(reader):
         os.fsync(file.fileno())
     os.rename(place + ".new", place)
 """
-READER = "/etc/cluster/metrics.json"  # the settings of the program that reads the runs; missing after `down`
-ABOUT = ("database", "drill", "target")  # arguments that name what a run was about
+METRICS_SETTINGS = "/etc/cluster/metrics.json"  # configures the program that reads the runs; `down` removes it
+SUBJECT_ARGUMENTS = ("database", "drill", "target")  # the arguments that name the subject of a run
 Row = dict[str, Any]
 
 
@@ -42,43 +42,47 @@ def store_on_nodes(workspace: Workspace) -> dict[str, str]:
     function never raises an error, so that it cannot make the run fail.
     """
     try:
-        known = workspace.paths.known_hosts
-        hosts = [host for host in workspace.inventory.group("prometheus") if contact.fingerprints(known, host)]
+        known_hosts = workspace.paths.known_hosts
+        hosts = [
+            host for host in workspace.inventory.group("prometheus") if contact.fingerprints(known_hosts, host)
+        ]
         if not hosts:
             return {}
-        script = program(last_runs(workspace.paths.state))
+        script = build_merge_program(last_runs(workspace.paths.state))
         options = (f"ConnectTimeout={CONNECT_SECONDS}",)
-        answers = ssh.on_all(
+        replies = ssh.on_all(
             hosts,
-            lambda host: ssh.run(host, "exec python3 -I -", stdin=script, timeout=SECONDS, options=options),
+            lambda host: ssh.run(
+                host, "exec python3 -I -", stdin=script, timeout=TIMEOUT_SECONDS, options=options
+            ),
         )
     except Exception as error:  # no failure here may change the result of the run
         return {"": f"{type(error).__name__}: {error}"}
-    return {node: why(answer) for node, answer in answers.items() if answer.rc}
+    return {node: last_error_line(reply) for node, reply in replies.items() if reply.rc}
 
 
-def program(rows: Iterable[Row], place: str = PLACE, reader: str = READER) -> str:
+def build_merge_program(rows: Iterable[Row], place: str = PLACE, reader: str = METRICS_SETTINGS) -> str:
     """Return the program that stores these runs on a node."""
-    return KEEP.format(given=json.dumps([place, reader, list(rows), RECENT_RUNS]))
+    return MERGE_PROGRAM.format(given=json.dumps([place, reader, list(rows), RECENT_RUNS]))
 
 
-def why(answer: ssh.Answer) -> str:
-    """Return the last line of an error."""
-    return answer.err.strip().split("\n")[-1] or f"exit code {answer.rc}"
+def last_error_line(reply: ssh.CommandResult) -> str:
+    """Return the last line of a command's error output, or else its exit code."""
+    return reply.err.strip().split("\n")[-1] or f"exit code {reply.rc}"
 
 
 def last_runs(state: Path) -> list[Row]:
-    """Return the latest runs in a state directory. Of their arguments, only the one named in ABOUT is kept."""
-    started = past_runs.records(state, "started")
+    """Return the latest runs in a state directory. Keep only the argument that names each run's subject."""
+    started = past_runs.records_by_run(state, "started")
     # Commands without stages have no run directory, and are left out.
-    rows = [row for row in past_runs.rows(state, 2 * RECENT_RUNS) if row["kept"]]
-    return [described(row, started.get(row["run"], {}).get("args") or {}) for row in rows[:RECENT_RUNS]]
+    rows = [row for row in past_runs.list_runs(state, 2 * RECENT_RUNS) if row["kept"]]
+    return [describe_run(row, started.get(row["run"], {}).get("args") or {}) for row in rows[:RECENT_RUNS]]
 
 
-def described(row: Mapping[str, Any], arguments: Mapping[str, Any]) -> Row:
+def describe_run(row: Mapping[str, Any], arguments: Mapping[str, Any]) -> Row:
     """Return a run's row from `cluster history`, plus the database, drill or target that it worked on."""
     return {
         **{key: row[key] for key in ("run", "verb", "started", "seconds", "code", "changed", "who")},
-        "about": str(next(filter(None, map(arguments.get, ABOUT)), "")),
-        "result": result(row["code"]),
+        "about": str(next(filter(None, map(arguments.get, SUBJECT_ARGUMENTS)), "")),
+        "result": result_label(row["code"]),
     }

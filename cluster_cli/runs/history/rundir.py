@@ -1,4 +1,4 @@
-"""Run directories: `<state>/runs/<UTC time>-<verb>-<6 hex>/`, mode 0700."""
+"""Manage run directories. Each has the path `<state>/runs/<UTC time>-<verb>-<6 hex digits>/` and mode 0700."""
 
 import json
 import re
@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-STAMP = "%Y%m%dT%H%M%SZ"
+TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 _VERB = re.compile(r"[a-z][a-z0-9-]*")
 # Runs of earlier versions can have a space in the verb.
 _NAME = re.compile(r"(?P<stamp>\d{8}T\d{6}Z)-(?P<verb>[a-z][a-z0-9 -]*)-(?P<hex>[0-9a-f]{6})")
@@ -18,7 +18,7 @@ _NAME = re.compile(r"(?P<stamp>\d{8}T\d{6}Z)-(?P<verb>[a-z][a-z0-9 -]*)-(?P<hex>
 
 @dataclass(frozen=True, order=True)
 class RunDir:
-    """The directory of a run. Sorted by age, oldest first, because its name begins with the time."""
+    """The directory of a run. Instances sort oldest first, because each name begins with the time."""
 
     path: Path
 
@@ -30,12 +30,12 @@ class RunDir:
     @property
     def verb(self) -> str:
         """The command that started the run."""
-        return _NAME.fullmatch(self.name)["verb"]  # type: ignore[index]  # only made from matching names
+        return _NAME.fullmatch(self.name)["verb"]  # type: ignore[index]  # the name always matches
 
     @property
     def started(self) -> datetime:
         """When the run started (UTC, whole seconds)."""
-        return datetime.strptime(self.name.split("-", 1)[0], STAMP).replace(tzinfo=UTC)
+        return datetime.strptime(self.name.split("-", 1)[0], TIMESTAMP_FORMAT).replace(tzinfo=UTC)
 
     @property
     def journal(self) -> Path:
@@ -43,7 +43,7 @@ class RunDir:
         return self.path / "journal.jsonl"
 
     def facts(self) -> dict[str, Any]:
-        """Return the content of `run.json`; empty if it is missing or incomplete."""
+        """Return the content of `run.json`, or {} if the file is missing or incomplete."""
         try:
             facts = json.loads((self.path / "run.json").read_text(encoding="utf-8"))
         except (OSError, ValueError):
@@ -55,7 +55,7 @@ def new_name(verb: str, now: datetime | None = None) -> str:
     """Return a name for a new run. Raises ValueError for an invalid verb."""
     if not _VERB.fullmatch(verb):
         raise ValueError(f"not a verb: {verb!r}")
-    stamp = (now or datetime.now(UTC)).astimezone(UTC).strftime(STAMP)
+    stamp = (now or datetime.now(UTC)).astimezone(UTC).strftime(TIMESTAMP_FORMAT)
     return f"{stamp}-{verb}-{secrets.token_hex(3)}"
 
 
@@ -74,19 +74,19 @@ def newest_first(state: Path) -> list[RunDir]:
     runs = state / "runs"
     if not runs.is_dir():
         return []
-    found = (p for p in runs.iterdir() if _NAME.fullmatch(p.name) and p.is_dir() and not p.is_symlink())
-    return sorted(map(RunDir, found), reverse=True)
+    folders = (p for p in runs.iterdir() if _NAME.fullmatch(p.name) and p.is_dir() and not p.is_symlink())
+    return sorted(map(RunDir, folders), reverse=True)
 
 
 def latest(state: Path, verb: str | None = None) -> RunDir | None:
-    """Return the latest run, or the latest run of the command `verb`; None if there is none."""
+    """Return the latest run, or the latest run of the command `verb`. Return None if there is no such run."""
     return next((run for run in newest_first(state) if verb in (None, run.verb)), None)
 
 
-def outdated(state: Path, *, days: int, keep: int, now: datetime | None = None) -> list[RunDir]:
+def expired_runs(state: Path, *, days: int, keep: int, now: datetime | None = None) -> list[RunDir]:
     """Return the runs that are older than `days`, except that the latest `keep` runs are never returned."""
-    oldest = (now or datetime.now(UTC)) - timedelta(days=days)
-    return [run for run in newest_first(state)[max(keep, 0) :] if run.started < oldest]
+    cutoff = (now or datetime.now(UTC)) - timedelta(days=days)
+    return [run for run in newest_first(state)[max(keep, 0) :] if run.started < cutoff]
 
 
 def remove(runs: Iterable[RunDir]) -> None:

@@ -1,4 +1,4 @@
-"""The duration of stages and tasks of a run, and an estimate for the next run."""
+"""Compute the duration of a run's stages and tasks, and estimate the duration of the next run."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class ReceiptRow:
-    """A row of the receipt, which is the table of where the time of a run went.
+class TimingRow:
+    """A row of the timing table, which shows how long a run's stages and slowest tasks took.
 
     Attributes:
         seconds: The wall time of the stage or task.
-        share: Its fraction of the whole run, from 0 to 1.
+        share: That time as a fraction of the whole run, from 0 to 1.
     """
 
     kind: Literal["stage", "task"]
@@ -53,29 +53,29 @@ def task_seconds(records: Iterable[Record]) -> dict[tuple[str, str], float]:
     sums: dict[tuple[str, str], float] = defaultdict(float)
     for r in records:
         if r["type"] == "TaskSummary":
-            sums[r["stage"], label(r["role"], r["task"])] += float(r["seconds"])
+            sums[r["stage"], task_label(r["role"], r["task"])] += float(r["seconds"])
     return dict(sorted(sums.items(), key=lambda item: -item[1]))
 
 
-def label(role: str, task: str) -> str:
-    """Return the name of a task for users."""
+def task_label(role: str, task: str) -> str:
+    """Return the display name of a task."""
     return f"{role} : {task}" if role else task
 
 
-def receipt_rows(records: Sequence[Record], top: int = 5) -> list[ReceiptRow]:
+def timing_rows(records: Sequence[Record], top: int = 5) -> list[TimingRow]:
     """Return all stages, longest first, then the `top` longest tasks."""
     stages = stage_seconds(records)
-    whole = _whole(records, stages) or 1.0
+    total = _total_seconds(records, stages) or 1.0
     longest = sorted(stages.items(), key=lambda item: -item[1])
     tasks = list(task_seconds(records).items())[:top]
     return [
-        *(ReceiptRow("stage", name, name, took, took / whole) for name, took in longest),
-        *(ReceiptRow("task", stage, name, took, took / whole) for (stage, name), took in tasks),
+        *(TimingRow("stage", name, name, seconds, seconds / total) for name, seconds in longest),
+        *(TimingRow("task", stage, name, seconds, seconds / total) for (stage, name), seconds in tasks),
     ]
 
 
-def receipt_table(rows: Sequence[ReceiptRow]) -> Table:
-    """Return the receipt as a table, without the stages that were skipped."""
+def timing_table(rows: Sequence[TimingRow]) -> Table:
+    """Return the timing table, without the stages that were skipped."""
     from rich.padding import Padding
     from rich.table import Table
     from rich.text import Text
@@ -93,12 +93,12 @@ def receipt_table(rows: Sequence[ReceiptRow]) -> Table:
     return table
 
 
-def _task_name(row: ReceiptRow) -> str:
-    """Return the name of a task with its stage. Omit the stage if it has the same name as the task's role."""
+def _task_name(row: TimingRow) -> str:
+    """Return the name of a task with its stage. Omit the stage if the task's role has the same name."""
     return row.name if row.name.startswith(f"{row.stage} :") else f"{row.stage}  {row.name}"
 
 
-def estimate(runs: Iterable[Iterable[Record]]) -> dict[str, float]:
+def estimate_stage_seconds(runs: Iterable[Iterable[Record]]) -> dict[str, float]:
     """Return the seconds per stage of the last successful `up`, given the journals of past runs, newest first."""
     for run in runs:
         records = list(run)
@@ -109,7 +109,7 @@ def estimate(runs: Iterable[Iterable[Record]]) -> dict[str, float]:
     return {}
 
 
-def _whole(records: Sequence[Record], stages: dict[str, float]) -> float:
+def _total_seconds(records: Sequence[Record], stages: dict[str, float]) -> float:
     """Return the wall time of the run in seconds, or the sum of its stages if it did not end."""
     ended = [float(r["seconds"]) for r in records if r["type"] == "RunEnded"]
     return ended[-1] if ended else sum(stages.values())

@@ -1,1 +1,1 @@
-"""The state of each node after the last run, so that the next run applies only the required roles."""
+"""Record the state of each node after a run, so that the next run applies only the required roles."""

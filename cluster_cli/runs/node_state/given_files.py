@@ -1,4 +1,4 @@
-"""Fingerprints of files and directories on this machine that roles and playbooks copy to nodes.
+"""Compute fingerprints of the local files and directories that roles and playbooks copy to nodes.
 
 A fingerprint is computed from metadata and not from content, so that thousands of files take little time. Every
 write updates the change time (ctime), which programs cannot set, so no change of content is missed. Symbolic links
@@ -14,10 +14,10 @@ from stat import S_ISDIR
 from cluster_cli.topology.files import exists, resolve_path
 from cluster_cli.topology.model import Topology
 
-MAX_FILES = 200_000  # a larger tree is not compared: every run regards it as changed
+MAX_FILES = 200_000  # a larger tree is not compared, so every run regards it as changed
 
 
-class GivenFiles:
+class LocalFiles:
     """The local files whose paths appear in variables. Each path is read once, for all nodes.
 
     Args:
@@ -27,54 +27,60 @@ class GivenFiles:
 
     def __init__(self, folders: Collection[Path]) -> None:
         self.folders = folders
-        self.known: dict[str, str] = {}
+        self.cache: dict[str, str] = {}
 
     @classmethod
-    def of(cls, topology: Topology, path: Path) -> "GivenFiles":
-        """Return the files that a topology can name, given the path of the topology file."""
+    def from_topology(cls, topology: Topology, path: Path) -> "LocalFiles":
+        """Return an instance for the files that a topology can refer to. `path` is the topology file."""
         sites = (resolve_path(path, web.site) for web in topology.web.values() if web.site)
         return cls([path.parent, *sites])
 
     def fingerprints(self, value: object) -> Iterator[str]:
-        """Yield the fingerprints of all files that a value names: certificates, keys, and pages of web sites."""
+        """Yield the fingerprints of all files that a value refers to, such as certificates, keys and web pages."""
         if isinstance(value, Mapping):
             value = list(value.values())
         if isinstance(value, list | tuple):
-            for each in value:
-                yield from self.fingerprints(each)
+            for item in value:
+                yield from self.fingerprints(item)
         elif isinstance(value, str) and value.startswith("/") and len(value) < 4096 and "\n" not in value:
-            if value not in self.known:
-                self.known[value] = self.fingerprint(Path(value))
-            yield self.known[value]
+            if value not in self.cache:
+                self.cache[value] = self.fingerprint(Path(value))
+            yield self.cache[value]
 
     def fingerprint(self, path: Path) -> str:
-        """Return the fingerprint of a file or directory; empty for other paths."""
-        is_given = any(path.is_relative_to(folder) for folder in self.folders)
-        return fingerprint(path) if exists(path, folder=False) or (is_given and exists(path, folder=True)) else ""
+        """Return the fingerprint of a file, or of a directory within `folders`. Return "" for other paths."""
+        is_in_folders = any(path.is_relative_to(folder) for folder in self.folders)
+        return (
+            fingerprint(path)
+            if exists(path, folder=False) or (is_in_folders and exists(path, folder=True))
+            else ""
+        )
 
 
-def fingerprint(path: Path, without: Collection[str] = ()) -> str:
-    """Return a text that differs after each change of a file, or of anything in a directory.
+def fingerprint(path: Path, ignored: Collection[str] = ()) -> str:
+    """Return a string that changes whenever a file, or anything in a directory, changes.
 
     Args:
-        without: The names or paths in the directory to ignore.
+        ignored: The names or paths in the directory to ignore.
     """
-    found, count, visited, waiting = hashlib.sha256(), 0, set[tuple[int, int]](), [str(path)]
-    while waiting:
-        name, inner = waiting.pop(), list[str]()
+    hasher, count, visited, pending = hashlib.sha256(), 0, set[tuple[int, int]](), [str(path)]
+    while pending:
+        name, children = pending.pop(), list[str]()
         try:
             info = Path(name).stat()
             row: tuple[object, ...] = info.st_ino, info.st_mode
             if not S_ISDIR(info.st_mode):
                 row = *row, info.st_size, info.st_mtime_ns, info.st_ctime_ns
-            elif (info.st_dev, info.st_ino) not in visited:  # links can lead to a directory again
+            elif (info.st_dev, info.st_ino) not in visited:  # symbolic links can lead to a visited directory
                 visited.add((info.st_dev, info.st_ino))
-                inner = sorted(entry.name for entry in os.scandir(name))
-        except OSError as error:  # a link without a target, or no permission
+                children = sorted(entry.name for entry in os.scandir(name))
+        except OSError as error:  # a dangling link, or permission denied
             row = (error.errno,)
-        found.update(os.fsencode(f"{name}\0{row}\0"))
-        waiting += [each for file in inner if file not in without and (each := f"{name}/{file}") not in without]
+        hasher.update(os.fsencode(f"{name}\0{row}\0"))
+        pending += [
+            child for file in children if file not in ignored and (child := f"{name}/{file}") not in ignored
+        ]
         count += 1
         if count > MAX_FILES:
             return os.urandom(16).hex()
-    return found.hexdigest()
+    return hasher.hexdigest()

@@ -1,6 +1,6 @@
 """Find the paths on this machine that a playbook copies from outside of its own directory.
 
-A playbook can compute paths in any way, so this is a guess. It prefers too many paths to too few.
+A playbook can compute paths in any way, so this is a heuristic. It errs on the side of finding too many paths.
 """
 
 import re
@@ -11,54 +11,63 @@ from cluster_cli.topology.playbook_files import PLAYBOOK_DIR
 
 # Where Ansible looks for files, relative to the directory of a task file.
 ROLE_FOLDERS = ("", "files", "templates", "../files", "../templates", "..")
-# The value of `src` and of loops over files: quoted, after a colon, or after an equals sign.
-SOURCE = re.compile(
+# Matches the value of `src` or of a loop over files. It follows a colon or an equals sign, and may be quoted.
+SOURCE_ARGUMENT = re.compile(
     r"""\b(?:src|script|with_file|with_fileglob|with_filetree|with_first_found)["']?\s*"""
     r"""(?::\s*(?:-\s+)?(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"'][^,}\n]*))|=\s*["']?((?:\{\{.*?\}\}|[^\s"'])+))"""
 )
-PATTERN = re.compile(r"""^\s*-\s+["']?([^"'\n:]*[*?][^"'\n:]*)""", re.MULTILINE)  # in a list, as for with_fileglob
-# The arguments of lookups that read files.
-LOOKUP = re.compile(
-    r"""\b(?:lookup|query|q)\(\s*["'](?:[\w.]+\.)?(?:file|fileglob|template|unvault|first_found|ini|csvfile)["']\s*,"""
-    r"""\s*(?:(["'])([^"'\n]*)\1\s*[,)])?"""
+GLOB_ITEM = re.compile(
+    r"""^\s*-\s+["']?([^"'\n:]*[*?][^"'\n:]*)""", re.MULTILINE
+)  # in a list, as for with_fileglob
+# Matches the argument of a lookup that reads files.
+FILE_LOOKUP = re.compile(
+    r"""\b(?:lookup|query|q)\(\s*["'](?:[\w.]+\.)?(?:file|fileglob|template|unvault|first_found|ini|csvfile)"""
+    r"""["']\s*,\s*(?:(["'])([^"'\n]*)\1\s*[,)])?"""
 )
-PATH = re.compile(r"~?[\w.@+-]*(?:/[\w.@+-]+)+")  # any other word that can be the path of a file
+PATH_LIKE = re.compile(r"~?[\w.@+-]*(?:/[\w.@+-]+)+")  # any other word that can be the path of a file
 ROLE_PATH = re.compile(r"\{\{\s*role_path\s*\}\}")
 
 
 def paths_outside(file: Path, text: str, playbook: Path) -> Iterator[Path | None]:
-    """Yield each path that a playbook's file mentions, if it exists; None for a path that cannot be known."""
+    """Yield each existing path that a playbook's file mentions, and None for a path that cannot be determined."""
     text = PLAYBOOK_DIR.sub(lambda _: str(playbook.parent), text)
     text = ROLE_PATH.sub(lambda _: str(file.parent.parent), text)
-    names = [match[2] for match in LOOKUP.finditer(text)]
+    names = [match[2] for match in FILE_LOOKUP.finditer(text)]
     if file.suffix in (".yml", ".yaml"):
-        names += [next(filter(None, match.groups()), "") for match in SOURCE.finditer(text)]
+        names += [next(filter(None, match.groups()), "") for match in SOURCE_ARGUMENT.finditer(text)]
         yield from (
-            path for name in set(PATH.findall(text)) for path in places(name, file, playbook) if is_file(path)
+            path
+            for name in set(PATH_LIKE.findall(text))
+            for path in candidate_paths(name, file, playbook)
+            if is_file(path)
         )
-        names += PATTERN.findall(text)
+        names += GLOB_ITEM.findall(text)
     for name in dict.fromkeys(names):
-        if (path := known_part(name or "")) is None:
+        if (path := constant_part(name or "")) is None:
             yield None
         else:
-            yield from (each for each in places(path, file, playbook) if is_file(each) or is_directory(each))
+            yield from (
+                candidate
+                for candidate in candidate_paths(path, file, playbook)
+                if is_file(candidate) or is_directory(candidate)
+            )
 
 
-def known_part(name: str) -> str | None:
+def constant_part(name: str) -> str | None:
     """Return the constant part of a path: all of it, or the directory before its first template or wildcard.
 
     Return None if not even a directory is known.
     """
-    known = re.split(r"\{[{%]|[*?\[]", name)[0]
-    if known == name:
+    prefix = re.split(r"\{[{%]|[*?\[]", name)[0]
+    if prefix == name:
         return name.split(" #")[0].strip() or None
-    folder = known.rpartition("/")[0]
-    is_unknown = name.startswith("{") or ".." in name or (known.startswith("/") and not folder)
+    folder = prefix.rpartition("/")[0]
+    is_unknown = name.startswith("{") or ".." in name or (prefix.startswith("/") and not folder)
     return None if is_unknown else folder
 
 
-def places(name: str, file: Path, playbook: Path) -> Iterator[Path]:
-    """Yield the paths outside the playbook's directory that a name can mean."""
+def candidate_paths(name: str, file: Path, playbook: Path) -> Iterator[Path]:
+    """Yield the paths outside the playbook's directory that a name can refer to."""
     if name.startswith(("/", "~")):
         try:
             yield Path(name).expanduser()
@@ -71,7 +80,7 @@ def places(name: str, file: Path, playbook: Path) -> Iterator[Path]:
 
 
 def is_file(path: Path) -> bool:
-    """Return whether this file exists, as far as this user can see."""
+    """Return whether a path is a file. Return False if the current user cannot access the path."""
     try:
         return path.is_file()
     except OSError:
@@ -79,7 +88,7 @@ def is_file(path: Path) -> bool:
 
 
 def is_directory(path: Path) -> bool:
-    """Return whether this directory exists, as far as this user can see."""
+    """Return whether a path is a directory. Return False if the current user cannot access the path."""
     try:
         return path.is_dir()
     except OSError:

@@ -1,18 +1,18 @@
 """Detect on a node whether anything has changed since the last successful run.
 
-The argument is a request as JSON. The state covers everything that roles may have written or started, with one
-digest for each kind:
+The argument is a JSON request. The state covers everything that roles may have written or started. There is one
+digest for each kind of state:
 
 files      owner, mode, size and change time of configuration files, programs and users' SSH keys
-units      services: since when they run, whether they start at boot, and their files
+units      for each service: when it started, whether it starts at boot, and its unit files
 packages   time of the last change by dpkg
 firewall   loaded rules of the cluster's table
 kernel     values of all configured settings
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
 databases  settings, accounts, schemas and members of database servers; standby copies and backup repositories
 
-If only `databases` differs, only the roles of databases are applied. Any other difference applies all roles, even
-a difference in something that no role manages.
+If only `databases` differs, only the database roles are applied. After any other difference, all roles are
+applied, even if no role manages the thing that changed.
 """
 
 import hashlib
@@ -31,15 +31,17 @@ from typing import Any
 from cluster_cli.nodes.systemd import properties
 
 FOLDER = Path("/var/lib/cluster")
-RECORD = FOLDER / "state.json"
-PREVIOUS = Path("/run/cluster/previous")  # previous versions of files, for services that fail with the new ones
+RECORD_FILE = FOLDER / "state.json"
+PREVIOUS_FOLDER = Path(
+    "/run/cluster/previous"
+)  # old file versions, kept in case a service fails with the new files
 TREES = ("/etc", "/usr/local", "/root/.ssh", "/var/spool/cron")
 WRITTEN_BY_OTHERS = {"/etc/resolv.conf", "/etc/mtab", "/etc/adjtime"}
 PROPERTIES = "Unit.Id", "Unit.ActiveState", "Unit.UnitFileState", "Unit.InvocationID", "Service.Type"
 UNIT_FOLDERS = "/run/systemd/system", "/usr/lib/systemd/system"  # besides /etc
-ENDED = {("enabled", "inactive"), ("enabled", "failed"), ("enabled", "deactivating")}
-SERVERS = Path("/run/mysqld")
-DATABASES = """SHOW GLOBAL VARIABLES
+STOPPED_STATES = {("enabled", "inactive"), ("enabled", "failed"), ("enabled", "deactivating")}
+SOCKET_FOLDER = Path("/run/mysqld")
+DATABASE_QUERIES = """SHOW GLOBAL VARIABLES
 WHERE Variable_name NOT LIKE '%gtid%' AND Variable_name != 'wsrep_start_position';
 SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_state');
 SHOW DATABASES;
@@ -56,43 +58,43 @@ Row = dict[str, Any]
 
 
 def main(request: Row) -> None:
-    """Print the current state and the last successful run's record. With `roles`, write a new record instead."""
+    """Print the current state and the last successful run's record. If the request has `roles`, write a record."""
     if "roles" in request:
-        remember(request)
+        write_record(request)
         return
-    print(json.dumps({"state": state(request), "record": document(RECORD), "now": time.time()}))
+    print(json.dumps({"state": state_digests(request), "record": read_document(RECORD_FILE), "now": time.time()}))
 
 
-def remember(request: Row) -> None:
+def write_record(request: Row) -> None:
     """Write the record of a successful run.
 
-    No record is written if a file differs from what a role wrote, or if a service that a role started is not
-    running. The request's `at` is the time when all roles were last applied; 0 means now.
+    No record is written if a file has changed since a role wrote it, or if a service that a role started is not
+    running. The request's `at` is the time when all roles were last applied, or 0 for the current time.
     """
-    shutil.rmtree(PREVIOUS, ignore_errors=True)
-    RECORD.unlink(missing_ok=True)
-    if not changed_files() and not ended_services():
-        draft = RECORD.with_suffix(".new")
-        record = {"at": request["at"] or time.time(), "roles": request["roles"], "state": state(request)}
-        draft.write_text(json.dumps(record))
-        draft.rename(RECORD)
+    shutil.rmtree(PREVIOUS_FOLDER, ignore_errors=True)
+    RECORD_FILE.unlink(missing_ok=True)
+    if not changed_files() and not stopped_services():
+        temp_file = RECORD_FILE.with_suffix(".new")
+        record = {"at": request["at"] or time.time(), "roles": request["roles"], "state": state_digests(request)}
+        temp_file.write_text(json.dumps(record))
+        temp_file.rename(RECORD_FILE)
 
 
-def state(request: Row) -> dict[str, str]:
+def state_digests(request: Row) -> dict[str, str]:
     """Return the digest of each kind of state.
 
     In the request, `trees` lists further directories to cover, and `virtual` lists the virtual IPs, which are
     ignored because they move between nodes.
     """
-    ledger = document(FOLDER / "ledger.json")
+    ledger = read_document(FOLDER / "ledger.json")
     return {
-        "files": digest([*files({*TREES, *homes(), *request["trees"]}), *elsewhere(ledger)]),
-        "units": digest(units(ledger.get("services", []))),
-        "packages": digest([described("/var/lib/dpkg/status")]),
-        "firewall": digest([output("nft", "-st", "list", "table", "inet", "cluster")]),
-        "kernel": digest(kernel()),
-        "addresses": digest(addresses(request["virtual"])),
-        "databases": digest([*databases(), *copies()]),
+        "files": digest([*file_rows({*TREES, *ssh_folders(), *request["trees"]}), *other_file_rows(ledger)]),
+        "units": digest(unit_rows(ledger.get("services", []))),
+        "packages": digest([file_attributes("/var/lib/dpkg/status")]),
+        "firewall": digest([command_output("nft", "-st", "list", "table", "inet", "cluster")]),
+        "kernel": digest(sysctl_rows()),
+        "addresses": digest(network_rows(request["virtual"])),
+        "databases": digest([*database_rows(), *data_copy_rows()]),
     }
 
 
@@ -101,34 +103,34 @@ def digest(rows: Iterable[object]) -> str:
     return hashlib.sha256(json.dumps(list(rows)).encode()).hexdigest()[:16]
 
 
-def document(path: Path) -> Row:
-    """Return a JSON document, empty when there is none."""
+def read_document(path: Path) -> Row:
+    """Return the JSON object in a file, or {} if the file is missing or invalid."""
     try:
         return dict(json.loads(path.read_text(encoding="utf-8")))
     except (FileNotFoundError, ValueError):
         return {}
 
 
-def output(*words: str) -> str:
+def command_output(*args: str) -> str:
     """Return the standard output of a program, or "" if it is not installed."""
     try:
-        return subprocess.run(words, capture_output=True, text=True, errors="replace", check=False).stdout
+        return subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout
     except FileNotFoundError:
         return ""
 
 
-def files(trees: Iterable[str]) -> Iterator[object]:
+def file_rows(trees: Iterable[str]) -> Iterator[object]:
     """Yield a row for each file and directory in these trees."""
     for tree in sorted(trees):
-        yield described(tree)
-        for folder, inner, names in os.walk(tree):
-            inner.sort()
-            for name in sorted([*inner, *names]):
+        yield file_attributes(tree)
+        for folder, subfolders, names in os.walk(tree):
+            subfolders.sort()
+            for name in sorted([*subfolders, *names]):
                 if (path := f"{folder}/{name}") not in WRITTEN_BY_OTHERS:
-                    yield described(path)
+                    yield file_attributes(path)
 
 
-def described(path: str) -> object:
+def file_attributes(path: str) -> object:
     """Return a file's attributes. They include the change time (ctime), which changes with every write."""
     try:
         info = os.lstat(path)
@@ -138,13 +140,13 @@ def described(path: str) -> object:
     return access if S_ISDIR(info.st_mode) else [*access, info.st_size, info.st_ctime_ns]
 
 
-def homes() -> list[str]:
+def ssh_folders() -> list[str]:
     """Return the directories with users' SSH keys."""
     rows = (line.split(":") for line in Path("/etc/passwd").read_text(errors="replace").splitlines())
     return [f"{row[5]}/.ssh" for row in rows if len(row) > 6 and row[5].startswith("/home/")]
 
 
-def elsewhere(ledger: Row) -> Iterator[object]:
+def other_file_rows(ledger: Row) -> Iterator[object]:
     """Yield a row for each file that a role wrote outside of TREES.
 
     Args:
@@ -155,39 +157,39 @@ def elsewhere(ledger: Row) -> Iterator[object]:
         *ledger.get("replaced", []),
         *(row[0] for row in ledger.get("modes", [])),
     }
-    yield from (described(path) for path in sorted(written) if not path.startswith(TREES))
+    yield from (file_attributes(path) for path in sorted(written) if not path.startswith(TREES))
 
 
-def units(started: Iterable[str]) -> Iterator[object]:
+def unit_rows(started: Iterable[str]) -> Iterator[object]:
     """Yield a row for each service that a role started or that starts at boot.
 
     For a one-shot service, the row shows whether it failed, but not when it ran.
     """
-    wanted = {path.name for path in Path("/etc/systemd/system").glob("*.wants/*")}
-    for known in shown({*wanted, *started}):
-        if known.get("Type") == "oneshot":
-            known |= {"InvocationID": "", "ActiveState": str(known["ActiveState"] == "failed")}
-        places = [f"{folder}/{known['Id']}" for folder in UNIT_FOLDERS]
-        yield [sorted(known.items()), *files([*places, *(f"{place}.d" for place in places)])]
+    enabled = {path.name for path in Path("/etc/systemd/system").glob("*.wants/*")}
+    for unit in unit_properties({*enabled, *started}):
+        if unit.get("Type") == "oneshot":
+            unit |= {"InvocationID": "", "ActiveState": str(unit["ActiveState"] == "failed")}
+        unit_paths = [f"{folder}/{unit['Id']}" for folder in UNIT_FOLDERS]
+        yield [sorted(unit.items()), *file_rows([*unit_paths, *(f"{unit_path}.d" for unit_path in unit_paths)])]
 
 
-def shown(names: Iterable[str]) -> list[Row]:
+def unit_properties(names: Iterable[str]) -> list[Row]:
     """Return the properties of these units. A name without a suffix means a service."""
-    full = sorted({name if "." in name else f"{name}.service" for name in names})
+    full_names = sorted({name if "." in name else f"{name}.service" for name in names})
     try:
-        return properties(full, PROPERTIES)
+        return properties(full_names, PROPERTIES)
     except OSError:  # the state then differs from the recorded one, and all roles are applied
         return []
 
 
-def ended_services() -> list[str]:
+def stopped_services() -> list[str]:
     """Return the services that are not running, although a role started them and they are enabled at boot."""
-    started = document(FOLDER / "ledger.json").get("services", [])
-    lasting = (each for each in shown(started) if each.get("Type") != "oneshot")
-    return [each["Id"] for each in lasting if (each["UnitFileState"], each["ActiveState"]) in ENDED]
+    started = read_document(FOLDER / "ledger.json").get("services", [])
+    long_running = (unit for unit in unit_properties(started) if unit.get("Type") != "oneshot")
+    return [unit["Id"] for unit in long_running if (unit["UnitFileState"], unit["ActiveState"]) in STOPPED_STATES]
 
 
-def kernel() -> Iterator[object]:
+def sysctl_rows() -> Iterator[object]:
     """Yield the current value of each setting in /etc/sysctl.d."""
     for path in sorted(Path("/etc/sysctl.d").glob("*.conf")):
         for key in re.findall(r"^\s*-?([\w./-]+)\s*=", path.read_text(errors="replace"), re.MULTILINE):
@@ -197,41 +199,47 @@ def kernel() -> Iterator[object]:
                 yield [key]
 
 
-def addresses(virtual: Iterable[str]) -> Iterator[object]:
+def network_rows(virtual_ips: Iterable[str]) -> Iterator[object]:
     """Yield the node's name, its interfaces with their addresses, and its routes."""
     yield os.uname().nodename
-    for row in json.loads(output("ip", "-details", "-json", "address") or "[]"):
+    for row in json.loads(command_output("ip", "-details", "-json", "address") or "[]"):
         link = row.get("linkinfo", {})
         kind = [link.get("info_kind"), *(link.get("info_data", {}).get(key) for key in ("mode", "id"))]
         yield [row["ifname"], row.get("mtu"), row.get("address"), row.get("master"), *kind]
-        yield sorted(each["local"] for each in row["addr_info"] if each["local"] not in virtual)
-    yield sorted(line.strip() for line in output("ip", "route").splitlines())
+        yield sorted(info["local"] for info in row["addr_info"] if info["local"] not in virtual_ips)
+    yield sorted(line.strip() for line in command_output("ip", "route").splitlines())
 
 
-def databases() -> Iterator[object]:
+def database_rows() -> Iterator[object]:
     """Yield the state of each database server on this node, without values that change with every write."""
     client = ("mariadb", "--no-defaults", "--skip-ssl") if shutil.which("mariadb") else ("mysql", "--no-defaults")
-    for path in sorted(SERVERS.glob("*.sock")):
-        if path.name != "mysqlx.sock":  # it uses another protocol
+    for path in sorted(SOCKET_FOLDER.glob("*.sock")):
+        if path.name != "mysqlx.sock":  # that socket uses another protocol
             options = ["--connect-timeout=5", f"--socket={path}", "--force", "--vertical"]
-            said = output(*client, *options, f"--execute={DATABASES}")  # --force skips unsupported statements
-            yield [path.name, [line.strip() for line in said.splitlines() if COMPARED_LINE.fullmatch(line)]]
+            stdout = command_output(
+                *client, *options, f"--execute={DATABASE_QUERIES}"
+            )  # --force skips unsupported statements
+            yield [path.name, [line.strip() for line in stdout.splitlines() if COMPARED_LINE.fullmatch(line)]]
 
 
-def copies() -> Iterator[object]:
+def data_copy_rows() -> Iterator[object]:
     """Yield a row for the repository of a backup node, and for each copy on a standby node."""
-    if store := document(Path("/etc/cluster/backup.json")).get("store"):
-        yield described(f"{store}/config")
-    yield from (described(str(path)) for path in sorted(Path("/var/lib/cluster-standby").glob("*/data/mysql")))
+    if store := read_document(Path("/etc/cluster/backup.json")).get("store"):
+        yield file_attributes(f"{store}/config")
+    yield from (
+        file_attributes(str(path)) for path in sorted(Path("/var/lib/cluster-standby").glob("*/data/mysql"))
+    )
 
 
 def changed_files() -> list[str]:
-    """Return the files that differ from what the roles wrote."""
-    return [path for path, left in document(FOLDER / "files.json").items() if content_digest(path) != left]
+    """Return the files that have changed since the roles wrote them."""
+    return [
+        path for path, expected in read_document(FOLDER / "files.json").items() if content_digest(path) != expected
+    ]
 
 
 def content_digest(path: str) -> str:
-    """Return the SHA-256 of a file, empty when it cannot be read."""
+    """Return the SHA-256 of a file, or "" if the file cannot be read."""
     try:
         return hashlib.sha256(Path(path).read_bytes()).hexdigest()
     except OSError:

@@ -9,21 +9,33 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import STAGES
 from cluster_cli.topology.databases import Database
 
-RECORD_SECONDS = 86400  # roles must be applied once a day, to renew certificates and detect updates
+MAX_RECORD_AGE_SECONDS = 86400  # roles must be applied once a day, to renew certificates and detect updates
 # Later roles depend on the results of these roles. If one of them is applied, all later roles are applied, too.
-SHARED = ("base", "network", "ssh_trust", "firewall", "hardening", "access", "ntp", "certificates", "audit")
-DATABASE = frozenset(role for stage in STAGES if stage.name == "database" for role in stage.roles)
+FOUNDATION_ROLES = (
+    "base",
+    "network",
+    "ssh_trust",
+    "firewall",
+    "hardening",
+    "access",
+    "ntp",
+    "certificates",
+    "audit",
+)
+DATABASE_ROLES = frozenset(role for stage in STAGES if stage.name == "database" for role in stage.roles)
 # The roles that are applied again if the state of the kind `databases` has changed (see program.py).
-WITH_DATA = DATABASE.union(*(stage.roles for stage in STAGES if stage.name in ("sites", "backup", "standby")))
+DATA_ROLES = DATABASE_ROLES.union(
+    *(stage.roles for stage in STAGES if stage.name in ("sites", "backup", "standby"))
+)
 
 
 @dataclass(frozen=True)
-class Known:
+class ValidResults:
     """The results of earlier runs that are still valid on a node.
 
     Attributes:
         valid: The roles whose result is still valid, each with the digest of its inputs.
-        at: When all roles were last applied, by the node's clock; 0 for never.
+        at: When all roles were last applied, according to the node's clock, or 0 if they never were.
         why: If no result is valid, the reason.
     """
 
@@ -32,51 +44,55 @@ class Known:
     why: str = ""
 
 
-NOTHING_KNOWN = Known({})
+NO_VALID_RESULTS = ValidResults({})
 
 
-def known(answer: Mapping[str, Any]) -> Known:
+def valid_results(report: Mapping[str, Any]) -> ValidResults:
     """Return the results that are still valid on a node, from the output of program.py."""
-    record, state = answer["record"], answer["state"]
+    record, state = report["record"], report["state"]
     if not record:
-        return Known({}, why="no successful run is recorded")
-    if not 0 <= answer["now"] - record["at"] < RECORD_SECONDS:
-        return Known({}, why="the last complete check is more than a day old")
+        return ValidResults({}, why="no successful run is recorded")
+    if not 0 <= report["now"] - record["at"] < MAX_RECORD_AGE_SECONDS:
+        return ValidResults({}, why="the last complete check is more than a day old")
     changed = [kind for kind, value in state.items() if record["state"].get(kind) != value]
     if changed == ["databases"]:
-        kept = {role: inputs for role, inputs in record["roles"].items() if role not in WITH_DATA}
-        return Known(kept, record["at"])
+        still_valid = {role: inputs for role, inputs in record["roles"].items() if role not in DATA_ROLES}
+        return ValidResults(still_valid, record["at"])
     if changed:
-        return Known({}, why=f"changed since the last run: {', '.join(changed)}")
-    return Known(record["roles"], record["at"])
+        return ValidResults({}, why=f"changed since the last run: {', '.join(changed)}")
+    return ValidResults(record["roles"], record["at"])
 
 
-def needed(host: Host, inputs: Mapping[str, str], known: Known) -> tuple[str, ...]:
+def roles_to_apply(host: Host, inputs: Mapping[str, str], results: ValidResults) -> tuple[str, ...]:
     """Return the roles to apply on a node, in order."""
-    changed = [role for role in host.groups if known.valid.get(role) != inputs[role]]
-    if any(role in SHARED for role in changed):
+    changed = [role for role in host.groups if results.valid.get(role) != inputs[role]]
+    if any(role in FOUNDATION_ROLES for role in changed):
         return host.groups[host.groups.index(changed[0]) :]
     return tuple(changed)
 
 
-def with_members(
+def extend_to_all_members(
     roles: Mapping[str, tuple[str, ...]], hosts: Iterable[Host], databases: Iterable[Database]
 ) -> dict[str, tuple[str, ...]]:
     """Return the roles to apply by node. If one node of a database needs a database role, all its nodes do."""
-    needing = [
-        each for each in databases if any(DATABASE.intersection(roles.get(node, ())) for node in each.nodes)
+    affected = [
+        database
+        for database in databases
+        if any(DATABASE_ROLES.intersection(roles.get(node, ())) for node in database.nodes)
     ]
-    members = {node for each in needing for node in each.nodes}
+    members = {node for database in affected for node in database.nodes}
     return {
         host.name: tuple(
-            role for role in host.groups if role in roles[host.name] or (host.name in members and role in DATABASE)
+            role
+            for role in host.groups
+            if role in roles[host.name] or (host.name in members and role in DATABASE_ROLES)
         )
         for host in hosts
         if host.name in roles
     }
 
 
-def reduced(inventory: Inventory, roles: Mapping[str, tuple[str, ...]]) -> Inventory:
+def restrict_inventory(inventory: Inventory, roles: Mapping[str, tuple[str, ...]]) -> Inventory:
     """Return the inventory with each node only in the groups of the roles that it needs."""
     hosts = (replace(host, groups=roles.get(host.name, host.groups)) for host in inventory.hosts)
     return replace(inventory, hosts=tuple(hosts))

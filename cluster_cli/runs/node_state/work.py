@@ -13,16 +13,23 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.playbooks import with_playbooks
 from cluster_cli.render.stages import Stage
 from cluster_cli.runs.node_state import program
-from cluster_cli.runs.node_state.given_files import GivenFiles
+from cluster_cli.runs.node_state.given_files import LocalFiles
 from cluster_cli.runs.node_state.inputs import role_digests, variable_digests
 from cluster_cli.runs.node_state.playbook_inputs import playbook_digests
-from cluster_cli.runs.node_state.selection import NOTHING_KNOWN, Known, known, needed, reduced, with_members
+from cluster_cli.runs.node_state.selection import (
+    NO_VALID_RESULTS,
+    ValidResults,
+    extend_to_all_members,
+    restrict_inventory,
+    roles_to_apply,
+    valid_results,
+)
 from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
 
-SOURCE = sessions.importing(systemd, Path(program.__file__).read_text())
-PAGES = "/srv/www"  # directory of web sites, written by role web
+SOURCE = sessions.bundle_module(systemd, Path(program.__file__).read_text())
+WEB_ROOT = "/srv/www"  # the role `web` writes the web sites to this directory
 
 
 @dataclass(frozen=True)
@@ -37,7 +44,7 @@ class Work:
 
     inventory: Inventory
     inputs: Mapping[str, Mapping[str, str]]
-    known: Mapping[str, Known]
+    known: Mapping[str, ValidResults]
 
     def stages(self, stages: Sequence[Stage], nodes: Collection[str]) -> tuple[Stage, ...]:
         """Return the stages that have roles to apply on these nodes."""
@@ -45,14 +52,18 @@ class Work:
         return tuple(stage for stage in stages if groups.intersection(stage.roles))
 
 
-def request(topology: Topology, node: str, **more: object) -> str:
+def build_state_request(topology: Topology, node: str, **extra: object) -> str:
     """Return the argument that makes program.py print the state of a node, or record it if `roles` is given."""
-    virtual = [str(each.address) for balancer in topology.load_balancers.values() for each in balancer.virtual_ips]
-    trees = [PAGES] if any(node in web.nodes for web in topology.web.values()) else []
-    return json.dumps({"virtual": virtual, "trees": trees, **more})
+    virtual = [
+        str(virtual_ip.address)
+        for balancer in topology.load_balancers.values()
+        for virtual_ip in balancer.virtual_ips
+    ]
+    trees = [WEB_ROOT] if any(node in web.nodes for web in topology.web.values()) else []
+    return json.dumps({"virtual": virtual, "trees": trees, **extra})
 
 
-def work_of(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full: bool = False) -> Work:
+def plan_work(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full: bool = False) -> Work:
     """Compare the inputs of all roles, and the state of the nodes, with the last successful run.
 
     Args:
@@ -60,43 +71,49 @@ def work_of(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full: 
         full: Whether to apply every role, even if nothing has changed.
     """
     paths = run.workspace.paths
-    secrets = Secrets.open(paths.secrets, paths.name).plain()
-    found = {name: NOTHING_KNOWN if full else known(answer) for name, answer in states.items()}
+    secrets = Secrets.open(paths.secrets, paths.name).export_plaintext()
+    results = {name: NO_VALID_RESULTS if full else valid_results(report) for name, report in states.items()}
     inventory = with_playbooks(inventory, run.workspace.topology)
     hosts = {host.name: host for host in inventory.hosts if host.name in states}
-    files = GivenFiles.of(run.workspace.topology, paths.topology)
-    shared = variable_digests(inventory.shared, files)
-    own = playbook_digests(run.workspace, run.workspace.render(), secrets, files)
-    inputs = {name: role_digests(host, secrets, files, shared) | own[name] for name, host in hosts.items()}
-    changed = {name: needed(host, inputs[name], found[name]) for name, host in hosts.items()}
-    roles = with_members(changed, hosts.values(), run.workspace.topology.databases.values())
-    return Work(reduced(inventory, roles), inputs, found)
+    files = LocalFiles.from_topology(run.workspace.topology, paths.topology)
+    shared = variable_digests(inventory.shared_vars, files)
+    playbook_inputs = playbook_digests(run.workspace, run.workspace.render(), secrets, files)
+    inputs = {
+        name: role_digests(host, secrets, files, shared) | playbook_inputs[name] for name, host in hosts.items()
+    }
+    changed = {name: roles_to_apply(host, inputs[name], results[name]) for name, host in hosts.items()}
+    roles = extend_to_all_members(changed, hosts.values(), run.workspace.topology.databases.values())
+    return Work(restrict_inventory(inventory, roles), inputs, results)
 
 
-def skip(run: Run, stages: Sequence[Stage]) -> None:
+def report_skipped(run: Run, stages: Sequence[Stage]) -> None:
     """Report these stages as unchanged."""
     for stage in stages:
         run.emit(StageStarted(stage.name, stage.title, needed=False))
         run.emit(StageEnded(stage.name, 0, 0, 0, 0))
 
 
-def record(run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str], *, changed: bool) -> None:
-    """Store on the nodes which roles were applied successfully by a run with these stages."""
+def record_applied_roles(
+    run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str], *, changed: bool
+) -> None:
+    """Record on the nodes which roles a run with these stages has applied successfully."""
     applied = {role for stage in stages for role in stage.roles}
     hosts = [host for host in work.inventory.hosts if host.name in nodes]
-    due = {host.name: host for host in hosts if changed or host.groups}
+    to_update = {host.name: host for host in hosts if changed or host.groups}
 
-    def write(host: Host) -> ssh.Answer:
-        roles = dict(recorded(work, host, applied))
+    def write(host: Host) -> ssh.CommandResult:
+        roles = dict(valid_roles(work, host, applied))
         complete = set(host.groups) == set(work.inputs[host.name])
         at = 0 if complete else work.known[host.name].at
-        argument = request(run.workspace.topology, host.name, roles=roles, at=at)
+        argument = build_state_request(run.workspace.topology, host.name, roles=roles, at=at)
         return sessions.run(host, f"import sys\nsys.argv = {['-c', argument]!r}\n{SOURCE}")
 
-    ssh.on_all(due.values(), write)  # if a node cannot write the record, the next run applies all roles there
+    ssh.on_all(
+        to_update.values(), write
+    )  # if a node cannot write the record, the next run applies all roles there
 
 
-def recorded(work: Work, host: Host, applied: Collection[str]) -> Iterator[tuple[str, str]]:
+def valid_roles(work: Work, host: Host, applied: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield the roles with a valid result after this run, with the digest of their inputs."""
     for role, inputs in work.inputs[host.name].items():
         if role in host.groups and role in applied:
@@ -105,7 +122,7 @@ def recorded(work: Work, host: Host, applied: Collection[str]) -> Iterator[tuple
             yield role, work.known[host.name].valid[role]
 
 
-def forget(run: Run, nodes: Collection[str]) -> None:
+def delete_records(run: Run, nodes: Collection[str]) -> None:
     """Delete the record, so that the next run applies all roles on these nodes."""
     hosts = [host for host in run.workspace.inventory.hosts if host.name in nodes]
-    ssh.on_all(hosts, lambda host: ssh.run(host, f"rm -f {program.RECORD}"))
+    ssh.on_all(hosts, lambda host: ssh.run(host, f"rm -f {program.RECORD_FILE}"))

@@ -1,4 +1,4 @@
-"""Progress of a run on standard error: redrawn on a terminal, otherwise plain lines."""
+"""Show a run's progress on standard error, as a live display on a terminal or otherwise as plain lines."""
 
 import io
 import os
@@ -12,12 +12,12 @@ from cluster_cli.runs.progress.board import Board
 from cluster_cli.runs.progress.lines import Lines
 from cluster_cli.runs.progress.quiet import Quiet
 
-__all__ = ["Board", "Detail", "Lines", "for_stderr"]
+__all__ = ["Board", "Detail", "Lines", "create_progress_listener"]
 
 Detail = Literal["quiet", "verbose"] | None
 
 
-def for_stderr(
+def create_progress_listener(
     estimate: Mapping[str, float] | None = None,
     stage_nodes: Mapping[str, Sequence[str]] | None = None,
     plain: bool = False,
@@ -37,8 +37,8 @@ def for_stderr(
     stream = sys.stderr or io.StringIO()  # sys.stderr is None if the caller closed it
     if detail == "quiet":
         return Quiet(board, stream)
-    dumb = not stream.isatty() or os.environ.get("TERM", "dumb") in ("", "dumb", "unknown")
-    if plain or dumb or detail == "verbose":
+    is_dumb_terminal = not stream.isatty() or os.environ.get("TERM", "dumb") in ("", "dumb", "unknown")
+    if plain or is_dumb_terminal or detail == "verbose":
         return Lines(board, stream, verbose=detail == "verbose")
     from cluster_cli.runs.progress.live import Live  # rich is loaded only if needed
 

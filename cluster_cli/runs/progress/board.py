@@ -1,4 +1,4 @@
-"""The current state of a run, computed from its events. This module reads no clock: callers pass the time."""
+"""Compute the current state of a run from its events. Callers pass the time, so this module reads no clock."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -16,11 +16,11 @@ from cluster_cli.base.events import (
     TaskStarted,
     TestEnded,
 )
-from cluster_cli.runs.history.timing import label
+from cluster_cli.runs.history.timing import task_label
 
 State = Literal["waiting", "running", "done", "failed"]
 
-ENDINGS = {
+EXIT_CODE_TEXTS = {
     0: "done",
     3: "changes pending",
     4: "nodes unreachable",
@@ -109,7 +109,7 @@ class Board:
                 self._stop_running(now)
 
     def stage(self, name: str) -> Stage:
-        """Return the stage of that name. An unplanned stage is added."""
+        """Return the stage with this name. If the stage was not planned, add it first."""
         return self.stages.setdefault(name, Stage(name))
 
     @property
@@ -119,18 +119,18 @@ class Board:
 
     @property
     def verb(self) -> str:
-        """The command of the run; empty before its start."""
+        """The command of the run, or "" if the run has not started."""
         return self.started.verb if self.started else ""
 
     def remaining(self, now: float) -> float | None:
-        """Return the estimated seconds until the end; None if a remaining stage has no estimate."""
-        ahead = [s for s in self.stages.values() if s.state in ("waiting", "running")]
-        if not self.estimate or any(s.name not in self.estimate for s in ahead):
+        """Return the estimated seconds until the run ends, or None if a remaining stage has no estimate."""
+        unfinished = [s for s in self.stages.values() if s.state in ("waiting", "running")]
+        if not self.estimate or any(s.name not in self.estimate for s in unfinished):
             return None
-        return sum(max(self.estimate[s.name] - s.elapsed(now), 0.0) for s in ahead)
+        return sum(max(self.estimate[s.name] - s.elapsed(now), 0.0) for s in unfinished)
 
     def totals(self) -> Counter[str]:
-        """Return the sums of the run: changed, failed, unreachable, passed, tests_failed, skipped."""
+        """Return the totals of the run: changed, failed, unreachable, passed, tests_failed, skipped."""
         sums: Counter[str] = Counter()
         for stage in self.stages.values():
             sums["changed"] += stage.changed
@@ -147,11 +147,11 @@ class Board:
     def verdict(self) -> str:
         """Return the result of the run in one or two words."""
         code = self.ended.code if self.ended else 1
-        return ENDINGS.get(code, "failed")
+        return EXIT_CODE_TEXTS.get(code, "failed")
 
     def _task_started(self, event: TaskStarted) -> None:
         stage = self.stage(event.stage)
-        stage.doing, stage.answered = label(event.role, event.task), 0
+        stage.doing, stage.answered = task_label(event.role, event.task), 0
         expected = self.stage_nodes.get(event.stage, self.seen.get(event.stage, []))
         stage.waits_for = tuple(node for node in dict.fromkeys(expected) if node not in self.lost)
 
@@ -166,12 +166,12 @@ class Board:
         if event.status in ("failed", "unreachable") and not event.ignored:
             self.lost.add(event.node)
             status: Literal["failed", "unreachable"] = "failed" if event.status == "failed" else "unreachable"
-            stage.failures.append(Failure(event.node, label(event.role, event.task), event.message, status))
+            stage.failures.append(Failure(event.node, task_label(event.role, event.task), event.message, status))
 
     def _stage_ended(self, event: StageEnded) -> None:
         stage = self.stage(event.stage)
-        broken = event.failed or event.unreachable or stage.failures
-        stage.state = "failed" if broken else "done"
+        has_failed = event.failed or event.unreachable or stage.failures
+        stage.state = "failed" if has_failed else "done"
         stage.seconds, stage.changed = event.seconds, event.changed
         stage.doing, stage.waits_for = "", ()
 
@@ -184,4 +184,4 @@ class Board:
         stage = self.stage("verify")
         stage.tests[event.outcome] += 1
         if event.outcome == "failed":
-            stage.failures.append(Failure(event.node, label(event.role, event.test), event.message))
+            stage.failures.append(Failure(event.node, task_label(event.role, event.test), event.message))

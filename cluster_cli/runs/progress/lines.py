@@ -1,4 +1,4 @@
-"""Progress as plain lines, for logs and pipes: stages, failures, and a periodic "still running" line."""
+"""Show progress as plain lines, for logs and pipes: stages, failures, and a periodic "still running" line."""
 
 import threading
 import time
@@ -7,17 +7,23 @@ from types import TracebackType
 from typing import TextIO
 
 from cluster_cli.base.events import Event, RunEnded, StageEnded, StageStarted, Step, TaskEnded, TestEnded
-from cluster_cli.runs.history.timing import duration_text, label
+from cluster_cli.runs.history.timing import duration_text, task_label
 from cluster_cli.runs.progress.board import Board, Stage
-from cluster_cli.runs.progress.text import SafeStream, clean, failure_head, name_some, summary
+from cluster_cli.runs.progress.text import (
+    SafeStream,
+    abbreviate_names,
+    failure_heading,
+    strip_controls,
+    summary_line,
+)
 
-HEARTBEAT = 15.0
+HEARTBEAT_SECONDS = 15.0
 
 
 class Lines:
     """A listener that writes lines such as `  12.3s  stage  text`.
 
-    While it is used as a context manager, it also writes a "still running" line after HEARTBEAT silent seconds.
+    As a context manager, it also writes a "still running" line after HEARTBEAT_SECONDS without output.
 
     Args:
         verbose: Whether to also write a line for each change, and a line for each check of `cluster verify`.
@@ -32,77 +38,82 @@ class Lines:
         verbose: bool = False,
     ) -> None:
         self._board, self._out, self._clock, self._verbose = board, SafeStream(stream), clock, verbose
-        self._zero = self._said = clock()
+        self._start_time = self._last_line_at = clock()
         self._lock = threading.RLock()
-        self._over = threading.Event()
+        self._stopped = threading.Event()
 
     def __call__(self, event: Event) -> None:
         """Update the state with an event, and write a line if it is relevant for a log."""
         with self._lock:
-            now = self._clock() - self._zero
+            now = self._clock() - self._start_time
             self._board.take(event, now)
             match event:
                 case StageStarted(needed=True):
-                    self._say(event.stage, event.title)
+                    self._write_line(event.stage, event.title)
                 case Step(node="") | Step(keep=True):
-                    self._say(event.stage, self._board.stage(event.stage).doing)
+                    self._write_line(event.stage, self._board.stage(event.stage).doing)
                 case TaskEnded(status="failed" | "unreachable", ignored=False):
-                    self._say_failure(self._board.stage(event.stage))
+                    self._write_failure(self._board.stage(event.stage))
                 case TaskEnded(status="changed") if self._verbose:
                     action = f" ({event.message})" if event.message else ""
-                    self._say(event.stage, f"{event.node}  {label(event.role, event.task)}{action}")
+                    self._write_line(event.stage, f"{event.node}  {task_label(event.role, event.task)}{action}")
                 case TestEnded(outcome="failed"):  # its message is printed at the end, with the cause
-                    self._say("verify", f"FAILED {failure_head(self._board.stage('verify').failures[-1])}")
+                    self._write_line(
+                        "verify", f"FAILED {failure_heading(self._board.stage('verify').failures[-1])}"
+                    )
                 case TestEnded() if self._verbose and self._board.verb == "verify":
-                    self._say("verify", f"{event.outcome} {event.node}  {label(event.role, event.test)}")
+                    self._write_line(
+                        "verify", f"{event.outcome} {event.node}  {task_label(event.role, event.test)}"
+                    )
                 case StageEnded() if self._board.stage(event.stage).needed:
                     stage = self._board.stage(event.stage)
-                    self._say(event.stage, _ending(stage, self._board.changes(stage.changed)))
+                    self._write_line(event.stage, _stage_result_text(stage, self._board.changes(stage.changed)))
                 case RunEnded():
-                    self._write(f"{summary(self._board, event.seconds)}\n")
+                    self._write(f"{summary_line(self._board, event.seconds)}\n")
 
-    def beat(self) -> None:
-        """Write what the current stage is doing, if nothing was written for a while."""
+    def write_heartbeat(self) -> None:
+        """Write the current stage's activity, if nothing was written for a while."""
         with self._lock:
             stage = self._board.running
-            if stage and self._board.ended is None and self._clock() - self._said >= HEARTBEAT:
-                self._say(stage.name, _busy_with(stage))
+            if stage and self._board.ended is None and self._clock() - self._last_line_at >= HEARTBEAT_SECONDS:
+                self._write_line(stage.name, _heartbeat_text(stage))
 
-    def _say_failure(self, stage: Stage) -> None:
+    def _write_failure(self, stage: Stage) -> None:
         failure = stage.failures[-1]
-        body = "".join(f"\n{'':10}    {line}" for line in clean(failure.message).splitlines())
-        self._say(stage.name, f"FAILED {failure_head(failure)}", body)
+        body = "".join(f"\n{'':10}    {line}" for line in strip_controls(failure.message).splitlines())
+        self._write_line(stage.name, f"FAILED {failure_heading(failure)}", body)
 
-    def _say(self, stage: str, text: str, body: str = "") -> None:
-        self._said = self._clock()
-        self._write(f"{self._said - self._zero:7.1f}s  {stage}  {clean(text).replace(chr(10), ' ')}{body}\n")
+    def _write_line(self, stage: str, text: str, body: str = "") -> None:
+        self._last_line_at = self._clock()
+        elapsed = self._last_line_at - self._start_time
+        self._write(f"{elapsed:7.1f}s  {stage}  {strip_controls(text).replace(chr(10), ' ')}{body}\n")
 
     def _write(self, text: str) -> None:
         self._out.write(text)
         self._out.flush()
 
     def __enter__(self) -> "Lines":
-        threading.Thread(target=self._beat_until_over, name="heartbeat", daemon=True).start()
+        threading.Thread(target=self._heartbeat_loop, name="heartbeat", daemon=True).start()
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self._over.set()
+        self._stopped.set()
 
-    def _beat_until_over(self) -> None:
-        while not self._over.wait(1.0):
-            self.beat()
-
-
-def _busy_with(stage: Stage) -> str:
-    done = f"{sum(stage.tests.values())} checks done" if stage.tests else stage.doing or stage.title
-    waits = f", waiting for {name_some(stage.waits_for, 6)}" if stage.waits_for else ""
-    return f"still running: {done}{waits}"
+    def _heartbeat_loop(self) -> None:
+        while not self._stopped.wait(1.0):
+            self.write_heartbeat()
 
 
-def _ending(stage: Stage, changes: str) -> str:
-    words = "failed after" if stage.state == "failed" else "done in"
+def _heartbeat_text(stage: Stage) -> str:
+    activity = f"{sum(stage.tests.values())} checks done" if stage.tests else stage.doing or stage.title
+    waiting = f", waiting for {abbreviate_names(stage.waits_for, 6)}" if stage.waits_for else ""
+    return f"still running: {activity}{waiting}"
+
+
+def _stage_result_text(stage: Stage, changes: str) -> str:
+    prefix = "failed after" if stage.state == "failed" else "done in"
     counts = [changes] if stage.changed else []
     counts += [f"{count} {outcome}" for outcome, count in sorted(stage.tests.items())]
-    return ", ".join([f"{words} {duration_text(stage.seconds)}", *counts])
+    return ", ".join([f"{prefix} {duration_text(stage.seconds)}", *counts])

@@ -1,4 +1,4 @@
-"""Progress on a terminal: one line per stage, redrawn in place, with failures below their stage."""
+"""Show progress on a terminal: one line per stage, redrawn in place, with failures below their stage."""
 
 import threading
 import time
@@ -13,7 +13,15 @@ from rich.text import Text
 from cluster_cli.base.events import Event, RunEnded
 from cluster_cli.runs.history.timing import duration_text
 from cluster_cli.runs.progress.board import Board, Failure, Stage, State
-from cluster_cli.runs.progress.text import Marks, SafeStream, clean, failure_head, marks_for, name_fitting, summary
+from cluster_cli.runs.progress.text import (
+    SafeStream,
+    Symbols,
+    failure_heading,
+    fit_names,
+    strip_controls,
+    summary_line,
+    symbols_for,
+)
 
 STYLES: dict[State, str] = {"waiting": "dim", "running": "bold cyan", "done": "green", "failed": "bold red"}
 MESSAGE_LINES = 3
@@ -32,9 +40,13 @@ class Live:
         clock: Callable[[], float] = time.monotonic,
         console: Console | None = None,
     ) -> None:
-        self._console = console or Console(file=SafeStream(stream), force_terminal=True, highlight=False)  # type: ignore[arg-type]
-        self._board, self._clock, self._zero = board, clock, clock()
-        self._marks = marks_for(self._console.encoding)
+        self._console = console or Console(
+            file=SafeStream(stream),  # type: ignore[arg-type]
+            force_terminal=True,
+            highlight=False,
+        )
+        self._board, self._clock, self._start_time = board, clock, clock()
+        self._marks = symbols_for(self._console.encoding)
         self._lock = threading.RLock()
         self._live = Redrawn(
             console=self._console,
@@ -46,21 +58,21 @@ class Live:
     def __call__(self, event: Event) -> None:
         """Update the state with an event. The next redraw shows it."""
         with self._lock:
-            self._board.take(event, self._clock() - self._zero)
+            self._board.take(event, self._clock() - self._start_time)
 
     def render(self) -> Group:
-        """Return the current display. Every line is cut to the width of the terminal."""
+        """Return the current display. Every line is truncated to the width of the terminal."""
         with self._lock:
-            now = self._board.ended.seconds if self._board.ended else self._clock() - self._zero
-            lines = list(_picture(self._board, now, self._marks, self._room(), self._console.width))
+            now = self._board.ended.seconds if self._board.ended else self._clock() - self._start_time
+            lines = list(_display_lines(self._board, now, self._marks, self._max_failures(), self._console.width))
         for line in lines:
-            _fit(line, self._console.width, self._marks)
+            _truncate_line(line, self._console.width, self._marks)
         return Group(*lines)
 
-    def _room(self) -> int:
+    def _max_failures(self) -> int:
         """Return how many failures a stage may show: as many as fit on the screen, or all after the run ended."""
-        spare = self._console.height - len(self._board.stages) - 6
-        return 10_000 if self._board.ended else max(spare // (MESSAGE_LINES + 1), 1)
+        free_lines = self._console.height - len(self._board.stages) - 6
+        return 10_000 if self._board.ended else max(free_lines // (MESSAGE_LINES + 1), 1)
 
     def __enter__(self) -> "Live":
         self._live.start()
@@ -72,25 +84,25 @@ class Live:
     ) -> None:
         if self._board.ended is None:
             code = 130 if kind is not None and issubclass(kind, KeyboardInterrupt) else 1
-            self(RunEnded(code, self._clock() - self._zero))
+            self(RunEnded(code, self._clock() - self._start_time))
         self._live.stop()
 
 
-def _picture(board: Board, now: float, marks: Marks, room: int, width: int) -> Iterator[Text]:
+def _display_lines(board: Board, now: float, marks: Symbols, limit: int, width: int) -> Iterator[Text]:
     yield _header(board, now, marks)
-    longest = max([len(name) for name in board.stages], default=0)
+    name_width = max([len(name) for name in board.stages], default=0)
     for stage in board.stages.values():
-        yield _stage_line(stage, now, marks, longest, board.changes(stage.changed))
+        yield _stage_line(stage, now, marks, name_width, board.changes(stage.changed))
         if stage.state == "running":
-            yield from _doing(stage, marks, width)
-        yield from (Text(f"  {clean(note)}", style="dim") for note in stage.notes[:room])
+            yield from _activity_lines(stage, marks, width)
+        yield from (Text(f"  {strip_controls(note)}", style="dim") for note in stage.notes[:limit])
         if not (stage.tests and board.ended):  # failed checks are printed below, by cause
-            yield from _failures(stage.failures, marks, room, MESSAGE_LINES * (not stage.tests))
+            yield from _failure_lines(stage.failures, marks, limit, MESSAGE_LINES * (not stage.tests))
     if board.ended:
-        yield Text(summary(board, now), style="bold green" if board.ended.code == 0 else "bold red")
+        yield Text(summary_line(board, now), style="bold green" if board.ended.code == 0 else "bold red")
 
 
-def _header(board: Board, now: float, marks: Marks) -> Text:
+def _header(board: Board, now: float, marks: Symbols) -> Text:
     run = board.started
     line = Text().append(f"cluster {run.verb}  {run.cluster}" if run else "cluster", style="bold")
     if run and not board.ended:
@@ -101,7 +113,7 @@ def _header(board: Board, now: float, marks: Marks) -> Text:
     return line
 
 
-def _stage_line(stage: Stage, now: float, marks: Marks, width: int, changes: str) -> Text:
+def _stage_line(stage: Stage, now: float, marks: Symbols, width: int, changes: str) -> Text:
     line = Text().append(f"{marks.states[stage.state]} ", style=STYLES[stage.state])
     line.append(f"{stage.name:{width}}  ", style="bold" if stage.state == "running" else "")
     if stage.state == "waiting":
@@ -113,33 +125,33 @@ def _stage_line(stage: Stage, now: float, marks: Marks, width: int, changes: str
         line.append(f"{stage.tests['passed']} passed  ", style="green")
     if stage.tests["failed"]:
         line.append(f"{stage.tests['failed']} failed  ", style="red")
-    line.append(clean(stage.title), style="dim")
+    line.append(strip_controls(stage.title), style="dim")
     return line
 
 
-def _doing(stage: Stage, marks: Marks, width: int) -> Iterator[Text]:
+def _activity_lines(stage: Stage, marks: Symbols, width: int) -> Iterator[Text]:
     if not stage.doing:
         return
-    line = Text("  ").append(" ".join(clean(stage.doing).split()), style="cyan")
+    line = Text("  ").append(" ".join(strip_controls(stage.doing).split()), style="cyan")
     if stage.waits_for:
         head = f"  {marks.dot} waiting for "
-        nodes = name_fitting(stage.waits_for, width - line.cell_len - len(head))
-        _fit(line, width - len(head) - len(nodes), marks)
+        nodes = fit_names(stage.waits_for, width - line.cell_len - len(head))
+        _truncate_line(line, width - len(head) - len(nodes), marks)
         line.append(head + nodes, style="dim")
     yield line
 
 
-def _failures(failures: list[Failure], marks: Marks, room: int, lines: int) -> Iterator[Text]:
-    for failure in failures[:room]:
-        yield Text(f"  {marks.states['failed']} {failure_head(failure)}", style="red")
-        message = [line for line in clean(failure.message).splitlines() if line.strip()]
-        yield from (Text(f"      {line}") for line in message[:lines])
-    if len(failures) > room:
-        yield Text(f"    and {len(failures) - room} more", style="red")
+def _failure_lines(failures: list[Failure], marks: Symbols, limit: int, max_lines: int) -> Iterator[Text]:
+    for failure in failures[:limit]:
+        yield Text(f"  {marks.states['failed']} {failure_heading(failure)}", style="red")
+        message = [line for line in strip_controls(failure.message).splitlines() if line.strip()]
+        yield from (Text(f"      {line}") for line in message[:max_lines])
+    if len(failures) > limit:
+        yield Text(f"    and {len(failures) - limit} more", style="red")
 
 
-def _fit(line: Text, width: int, marks: Marks) -> None:
-    """Cut a line to the width of the terminal. A wrapped line would break the redraw."""
+def _truncate_line(line: Text, width: int, marks: Symbols) -> None:
+    """Truncate a line to the width of the terminal, because a wrapped line would break the redraw."""
     line.no_wrap, line.overflow = True, "crop"
     if line.cell_len > width:
         keep = max(width - len(marks.more), 0)

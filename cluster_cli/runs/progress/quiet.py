@@ -1,4 +1,4 @@
-"""No progress: only one line at the end of the run. The command prints errors."""
+"""Show no progress, and write only one line at the end of the run. The command itself prints any errors."""
 
 import time
 from collections.abc import Callable
@@ -7,7 +7,7 @@ from typing import TextIO
 
 from cluster_cli.base.events import Event, RunEnded
 from cluster_cli.runs.progress.board import Board
-from cluster_cli.runs.progress.text import SafeStream, summary
+from cluster_cli.runs.progress.text import SafeStream, summary_line
 
 
 class Quiet:
@@ -17,10 +17,10 @@ class Quiet:
         self._board, self._out, self._clock = board, SafeStream(stream), clock
 
     def __call__(self, event: Event) -> None:
-        """Update the state with an event. Write the summary after the last one."""
+        """Update the state with an event. Write the summary after the last event."""
         self._board.take(event, self._clock())
         if isinstance(event, RunEnded):
-            self._out.write(f"{summary(self._board, event.seconds)}\n")
+            self._out.write(f"{summary_line(self._board, event.seconds)}\n")
             self._out.flush()
 
     def __enter__(self) -> "Quiet":

@@ -1,4 +1,4 @@
-"""Text for any terminal: no control characters, no characters that its encoding lacks, no long lines."""
+"""Make text safe for any terminal, by removing control characters, unsupported characters and excess length."""
 
 import contextlib
 import io
@@ -15,7 +15,7 @@ _CONTROLS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]
 
 
 @dataclass(frozen=True)
-class Marks:
+class Symbols:
     """The symbols for the states of stages (`states`), for omitted text (`more`), and for a separator (`dot`)."""
 
     states: dict[State, str]
@@ -23,8 +23,8 @@ class Marks:
     dot: str
 
 
-UNICODE = Marks({"waiting": "·", "running": "▸", "done": "✓", "failed": "✗"}, "…", "·")
-ASCII = Marks({"waiting": " ", "running": ">", "done": "+", "failed": "x"}, "...", "-")
+UNICODE = Symbols({"waiting": "·", "running": "▸", "done": "✓", "failed": "✗"}, "…", "·")
+ASCII = Symbols({"waiting": " ", "running": ">", "done": "+", "failed": "x"}, "...", "-")
 
 
 class SafeStream(io.TextIOBase):
@@ -34,7 +34,7 @@ class SafeStream(io.TextIOBase):
         self._target = target
 
     @property
-    def encoding(self) -> str:  # type: ignore[override]  # read-only here is enough
+    def encoding(self) -> str:  # type: ignore[override]  # a read-only property is sufficient here
         """The encoding of the target."""
         return getattr(self._target, "encoding", None) or "ascii"
 
@@ -57,7 +57,7 @@ class SafeStream(io.TextIOBase):
             self._target.flush()
 
 
-def marks_for(encoding: str) -> Marks:
+def symbols_for(encoding: str) -> Symbols:
     """Return symbols that an encoding supports."""
     try:
         "·▸✓✗…".encode(encoding)
@@ -66,52 +66,54 @@ def marks_for(encoding: str) -> Marks:
     return UNICODE
 
 
-def clean(text: str) -> str:
+def strip_controls(text: str) -> str:
     """Return the text without escape sequences and control characters. Tabs become spaces; line ends are kept."""
     plain = _ESCAPES.sub("", text.replace("\r\n", "\n").replace("\t", "    "))
     return _CONTROLS.sub("", plain).strip()
 
 
-def name_some(names: tuple[str, ...], shown: int) -> str:
+def abbreviate_names(names: tuple[str, ...], shown: int) -> str:
     """Return the first `shown` names, and how many more there are.
 
-    >>> name_some(("a", "b", "c"), 2)
+    >>> abbreviate_names(("a", "b", "c"), 2)
     'a, b and 1 more'
     """
-    left_out = len(names) - shown
-    return ", ".join(names) if left_out <= 0 else f"{', '.join(names[:shown])} and {left_out} more"
+    omitted = len(names) - shown
+    return ", ".join(names) if omitted <= 0 else f"{', '.join(names[:shown])} and {omitted} more"
 
 
-def name_fitting(names: tuple[str, ...], width: int) -> str:
+def fit_names(names: tuple[str, ...], width: int) -> str:
     """Return as many names as fit in the width, and the number of the others.
 
-    >>> name_fitting(("db1", "db2", "db3", "db4"), 15), name_fitting(("db1", "db2"), 5)
+    >>> fit_names(("db1", "db2", "db3", "db4"), 15), fit_names(("db1", "db2"), 5)
     ('db1 and 3 more', '2 nodes')
     """
-    texts = (name_some(names, shown) for shown in range(len(names), 0, -1))
+    texts = (abbreviate_names(names, shown) for shown in range(len(names), 0, -1))
     return next((text for text in texts if len(text) <= width), count(len(names), "node"))
 
 
-def failure_head(failure: Failure) -> str:
+def failure_heading(failure: Failure) -> str:
     """Return the node and the name of the failed task or test on one line."""
     where = f"{failure.node}  " if failure.node else ""
-    return clean(f"{where}{failure.what}") + ("  (unreachable)" if failure.status == "unreachable" else "")
+    return strip_controls(f"{where}{failure.what}") + (
+        "  (unreachable)" if failure.status == "unreachable" else ""
+    )
 
 
-def summary(board: Board, seconds: float) -> str:
+def summary_line(board: Board, seconds: float) -> str:
     """Return the last line of a run, for example `up of shop: done in 42.0 s, 23 changed, 48 checks passed`."""
-    sums = board.totals()
+    totals = board.totals()
     run = f"{board.started.verb} of {board.started.cluster}" if board.started else "run"
     parts = [f"{run}: {board.verdict()} {'in' if board.verdict() == 'done' else 'after'} {duration_text(seconds)}"]
     if board.verb not in ("plan", "verify"):
-        parts.append(board.changes(sums["changed"]))
+        parts.append(board.changes(totals["changed"]))
     counts = (
         ("failed", "failed"),
         ("unreachable", "unreachable"),
     )
-    parts += [f"{sums[key]} {word}" for key, word in counts if sums[key]]
-    if sums["tests_failed"]:
-        parts.append(f"{sums['tests_failed']} of {sums['tests_failed'] + sums['passed']} checks failed")
-    elif sums["passed"]:
-        parts.append(f"{count(sums['passed'], 'check')} passed")
+    parts += [f"{totals[key]} {word}" for key, word in counts if totals[key]]
+    if totals["tests_failed"]:
+        parts.append(f"{totals['tests_failed']} of {totals['tests_failed'] + totals['passed']} checks failed")
+    elif totals["passed"]:
+        parts.append(f"{count(totals['passed'], 'check')} passed")
     return ", ".join(parts)

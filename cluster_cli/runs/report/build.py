@@ -8,13 +8,13 @@ from typing import Any
 from cluster_cli import __version__
 from cluster_cli.render.drawing import Health, Picture, svg
 from cluster_cli.render.picture import Endpoint
-from cluster_cli.runs.history.journal import Record, clip
-from cluster_cli.runs.history.timing import receipt_rows
-from cluster_cli.runs.progress.board import ENDINGS
-from cluster_cli.runs.report.checks import verification
+from cluster_cli.runs.history.journal import Record, truncate_text
+from cluster_cli.runs.history.timing import timing_rows
+from cluster_cli.runs.progress.board import EXIT_CODE_TEXTS
+from cluster_cli.runs.report.checks import verification_results
 
 SCHEMA_VERSION = 1
-EXCERPT = 2000  # maximum characters of a diff or message; the journal has more
+MAX_EXCERPT_LENGTH = 2000  # the maximum length of a diff or message; the journal keeps more
 
 
 def build(
@@ -29,13 +29,13 @@ def build(
 
     Args:
         run_facts: The content of the run's run.json.
-        tool_versions: The versions to report. By default, those from `versions()`.
+        tool_versions: The versions to report. The default is the result of `versions()`.
     """
-    started = _first(records, "RunStarted")
-    ended = _first(records, "RunEnded")
+    started = _first_record(records, "RunStarted")
+    ended = _first_record(records, "RunEnded")
     changes = _changes(records, [node.name for node in picture.nodes])
     failures = _failures(records)
-    checks = verification(records)
+    checks = verification_results(records)
     return {
         "schema_version": SCHEMA_VERSION,
         "cluster": started.get("cluster", picture.cluster),
@@ -53,7 +53,7 @@ def build(
         "failures": failures,
         "notes": _notes(records),
         "stages": _stages(records),
-        "receipt": [asdict(row) for row in receipt_rows(records)],
+        "receipt": [asdict(row) for row in timing_rows(records)],
         "verify": checks,
         "versions": dict(tool_versions or versions()),
         "topology_sha256": topology_sha256,
@@ -70,18 +70,18 @@ def versions() -> dict[str, str]:
     return {"cluster": __version__, "ansible-core": ansible}
 
 
-def _first(records: Sequence[Record], kind: str) -> Record:
+def _first_record(records: Sequence[Record], kind: str) -> Record:
     return next((r for r in records if r["type"] == kind), {})
 
 
 def _seconds(records: Sequence[Record], ended: Record) -> float:
-    """Return the wall time of the run in seconds; if it did not end, the time until its last record."""
+    """Return the wall time of the run in seconds. If the run did not end, return the time of its last record."""
     return float(ended["seconds"] if ended else records[-1]["t"] if records else 0)
 
 
 def _verdict(ended: Record) -> str:
-    """Return the result in words. A run without an end was killed or is still running."""
-    return ENDINGS.get(ended["code"], "failed") if ended else "not finished"
+    """Return the result in words. A run without an end record was killed or is still running."""
+    return EXIT_CODE_TEXTS.get(ended["code"], "failed") if ended else "not finished"
 
 
 def _changes(records: Sequence[Record], nodes: Sequence[str]) -> dict[str, list[dict[str, str]]]:
@@ -89,25 +89,29 @@ def _changes(records: Sequence[Record], nodes: Sequence[str]) -> dict[str, list[
     changes: dict[str, list[dict[str, str]]] = {node: [] for node in nodes}
     for r in records:
         if r["type"] == "TaskEnded" and r["status"] == "changed":
-            changes.setdefault(r["node"], []).append(_task(r) | {"diff": clip(r.get("diff", ""), EXCERPT)})
+            changes.setdefault(r["node"], []).append(
+                _task(r) | {"diff": truncate_text(r.get("diff", ""), MAX_EXCERPT_LENGTH)}
+            )
     return {node: tasks for node, tasks in changes.items() if tasks}
 
 
 def _failures(records: Sequence[Record]) -> list[dict[str, str]]:
-    """Return the failed tasks, without rescued ones."""
-    bad = (r for r in records if r["type"] == "TaskEnded" and r["status"] in ("failed", "unreachable"))
-    return [{"node": r["node"], "status": r["status"], **_task(r)} for r in bad if not r.get("ignored")]
+    """Return the failed tasks. Rescued failures are left out."""
+    failed = (r for r in records if r["type"] == "TaskEnded" and r["status"] in ("failed", "unreachable"))
+    return [{"node": r["node"], "status": r["status"], **_task(r)} for r in failed if not r.get("ignored")]
 
 
 def _notes(records: Sequence[Record]) -> list[dict[str, str]]:
-    """Return the notes to read after the run, such as where old data was moved."""
-    kept = (r for r in records if r["type"] == "Step" and r.get("keep"))
-    return [{"node": r.get("node", ""), "stage": r["stage"], "text": r["text"]} for r in kept]
+    """Return the notes that the user should read after the run, such as where old data was moved."""
+    notes = (r for r in records if r["type"] == "Step" and r.get("keep"))
+    return [{"node": r.get("node", ""), "stage": r["stage"], "text": r["text"]} for r in notes]
 
 
 def _task(record: Record) -> dict[str, str]:
     keys = ("stage", "role", "task")  # the journal omits empty fields; gathering facts has no role
-    return {key: record.get(key, "") for key in keys} | {"message": clip(record.get("message", ""), EXCERPT)}
+    return {key: record.get(key, "") for key in keys} | {
+        "message": truncate_text(record.get("message", ""), MAX_EXCERPT_LENGTH)
+    }
 
 
 def _stages(records: Sequence[Record]) -> list[dict[str, Any]]:

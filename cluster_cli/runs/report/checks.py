@@ -1,15 +1,15 @@
-"""The verification results of a journal, by node and role."""
+"""Extract the verification results from a journal, by node and role."""
 
 from collections.abc import Iterable
 from typing import Any
 
-from cluster_cli.runs.history.journal import Record, clip
+from cluster_cli.runs.history.journal import Record, truncate_text
 
 WHOLE_CLUSTER = "(cluster)"  # the row for tests of the whole cluster; this is not a valid node name
 MAX_MESSAGE_CHARACTERS = 4000
 
 
-def verification(records: Iterable[Record]) -> dict[str, Any]:
+def verification_results(records: Iterable[Record]) -> dict[str, Any]:
     """Return the totals, the roles, and `matrix`: node -> role -> {passed, failed, skipped, tests}.
 
     Each entry of `tests` has the keys test, outcome, seconds and message. If a test was repeated, only its last
@@ -22,8 +22,8 @@ def verification(records: Iterable[Record]) -> dict[str, Any]:
             r["role"], {"passed": 0, "failed": 0, "skipped": 0, "tests": []}
         )
         cell[r["outcome"]] += 1
-        cell["tests"].append(_test(r))
-    totals = {word: sum(r["outcome"] == word for r in tests) for word in ("passed", "failed", "skipped")}
+        cell["tests"].append(_test_entry(r))
+    totals = {outcome: sum(r["outcome"] == outcome for r in tests) for outcome in ("passed", "failed", "skipped")}
     return totals | {"roles": list(dict.fromkeys(r["role"] for r in tests)), "matrix": matrix}
 
 
@@ -32,7 +32,7 @@ def _last_outcomes(records: Iterable[Record]) -> list[Record]:
     return list(last.values())
 
 
-def _test(record: Record) -> dict[str, Any]:
-    """Return a test for the report."""
-    facts = {key: record[key] for key in ("test", "outcome", "seconds")}
-    return facts | {"message": clip(record.get("message", ""), MAX_MESSAGE_CHARACTERS)}
+def _test_entry(record: Record) -> dict[str, Any]:
+    """Return the report's entry for one test."""
+    entry = {key: record[key] for key in ("test", "outcome", "seconds")}
+    return entry | {"message": truncate_text(record.get("message", ""), MAX_MESSAGE_CHARACTERS)}

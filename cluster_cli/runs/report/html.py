@@ -1,4 +1,4 @@
-"""The report as a single HTML file that works offline, in light and dark mode, on paper and on phones."""
+"""Render the report as a single HTML file that works offline, in light and dark mode, on paper and on phones."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -10,7 +10,7 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 from cluster_cli.base.counts import count
 from cluster_cli.base.events import TestEnded
 from cluster_cli.runs.history.timing import duration_text
-from cluster_cli.runs.report.causes import Finding, findings, following
+from cluster_cli.runs.report.causes import Finding, describe_consequences, group_by_cause
 from cluster_cli.runs.report.checks import WHOLE_CLUSTER
 
 TONES = {"done": "ok", "changes pending": "warn", "interrupted": "warn", "not finished": "warn"}
@@ -19,19 +19,19 @@ _LINE_KINDS = {"+": "add", "-": "del", "@": "at"}
 
 def to_html(report: Mapping[str, Any]) -> str:
     """Return the HTML page for a report from `build`, or from its JSON."""
-    template = environment().get_template("report.html.j2")
+    template = template_environment().get_template("report.html.j2")
     return template.render(
         report=report,
         tone=TONES.get(report["verdict"], "bad"),
         headline=_headline(report),
-        rows=_rows(report),
+        rows=_matrix_rows(report),
         longest=max((stage["seconds"] for stage in report["stages"]), default=0) or 1,
         problems=_problems(report),
     )
 
 
-def environment() -> Environment:
-    """Return the environment of the templates of reports."""
+def template_environment() -> Environment:
+    """Return the Jinja environment for report templates."""
     environment = Environment(
         loader=PackageLoader("cluster_cli", "templates"),
         autoescape=True,
@@ -42,8 +42,8 @@ def environment() -> Environment:
     environment.filters |= {
         "spell": duration_text,
         "diff_lines": _diff_lines,
-        "moment": _moment,
-        "sentence": _sentence,
+        "moment": _format_time,
+        "sentence": _readable_test_name,
     }
     return environment
 
@@ -59,34 +59,34 @@ def _headline(report: Mapping[str, Any]) -> str:
         return f"{changed}{checked}."
     if report["verdict"] == "changes pending":
         return f"{count(report['changed'], 'change')} would be made."
-    found = [
+    parts = [
         count(failed, "task") + " failed" if failed else "",
         count(checks["failed"], "check") + " failed" if checks["failed"] else "",
     ]
-    return (", ".join(filter(None, found)) or f"{report['verb']} ended: {report['verdict']}") + "."
+    return (", ".join(filter(None, parts)) or f"{report['verb']} ended: {report['verdict']}") + "."
 
 
-def _rows(report: Mapping[str, Any]) -> list[tuple[str, str, dict[str, Any]]]:
+def _matrix_rows(report: Mapping[str, Any]) -> list[tuple[str, str, dict[str, Any]]]:
     """Return the matrix as (node, address, cells by role), with the whole cluster first."""
     matrix = report["verify"]["matrix"]
-    address = {node["name"]: node["address"] for node in report["nodes"]}
-    known = [name for name in (WHOLE_CLUSTER, *address) if name in matrix]
-    names = [*known, *(name for name in matrix if name not in known)]
-    return [(name, address.get(name, ""), matrix[name]) for name in names]
+    addresses = {node["name"]: node["address"] for node in report["nodes"]}
+    ordered = [name for name in (WHOLE_CLUSTER, *addresses) if name in matrix]
+    names = [*ordered, *(name for name in matrix if name not in ordered)]
+    return [(name, addresses.get(name, ""), matrix[name]) for name in names]
 
 
 def _problems(report: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return the failed tasks, merged if they are the same on several nodes, then the failed checks by cause."""
     nodes: dict[tuple[str, str, str], list[str]] = {}
     for failure in report["failures"]:
-        places = dict.fromkeys((failure["stage"], failure["role"], failure["status"]))
-        problem = " · ".join(filter(None, places)), failure["task"], failure["message"]
+        labels = dict.fromkeys((failure["stage"], failure["role"], failure["status"]))
+        problem = " · ".join(filter(None, labels)), failure["task"], failure["message"]
         nodes.setdefault(problem, []).append(failure["node"])
     tasks = [
-        {"nodes": names, "where": where, "what": what, "message": message}
-        for (where, what, message), names in nodes.items()
+        {"nodes": names, "where": where, "what": task, "message": message}
+        for (where, task, message), names in nodes.items()
     ]
-    return [*tasks, *map(_failed_check, findings(list(_checks(report))))]
+    return [*tasks, *map(_failed_check, group_by_cause(list(_checks(report))))]
 
 
 def _failed_check(finding: Finding) -> dict[str, Any]:
@@ -95,16 +95,18 @@ def _failed_check(finding: Finding) -> dict[str, Any]:
         "nodes": finding.nodes or ("whole cluster",),
         "where": f"verify · {check.role}",
         "what": check.test,
-        "message": "\n".join(filter(None, (check.message, following(finding)))),
+        "message": "\n".join(filter(None, (check.message, describe_consequences(finding)))),
     }
 
 
 def _checks(report: Mapping[str, Any]) -> Iterator[TestEnded]:
-    for node, _, cells in _rows(report):
+    for node, _, cells in _matrix_rows(report):
         for role, cell in cells.items():
             for test in cell["tests"]:
-                facts = test["outcome"], test["seconds"], test["message"]
-                yield TestEnded(role, "" if node == WHOLE_CLUSTER else node, _sentence(test["test"]), *facts)
+                fields = test["outcome"], test["seconds"], test["message"]
+                yield TestEnded(
+                    role, "" if node == WHOLE_CLUSTER else node, _readable_test_name(test["test"]), *fields
+                )
 
 
 def _diff_lines(diff: str) -> list[tuple[str, str]]:
@@ -112,7 +114,7 @@ def _diff_lines(diff: str) -> list[tuple[str, str]]:
     return [(_LINE_KINDS.get(line[:1], "same"), line) for line in diff.splitlines()]
 
 
-def _moment(iso: str) -> str:
+def _format_time(iso: str) -> str:
     """Return an ISO 8601 time in the form `2026-05-04 10:22 UTC`. Return any other text unchanged."""
     try:
         return datetime.fromisoformat(iso).strftime("%Y-%m-%d %H:%M UTC")
@@ -120,6 +122,6 @@ def _moment(iso: str) -> str:
         return iso
 
 
-def _sentence(test: str) -> str:
+def _readable_test_name(test: str) -> str:
     """Return the name of a test as words: `answers on port 80` for `test_answers_on_port_80[lb1]`."""
     return re.sub(r"^test_", "", test.split("[", 1)[0]).replace("_", " ")

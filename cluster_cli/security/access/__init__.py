@@ -1,1 +1,1 @@
-"""SSH access: issued and revoked certificates."""
+"""Issue and revoke SSH certificates."""

@@ -1,6 +1,7 @@
-"""The list of issued operator certificates: one JSON object per line in access.jsonl, next to the topology.
+"""Issue SSH certificates to operators, and record them in access.jsonl, next to the topology.
 
-The list has no secrets. An entry is written before its certificate, so that every certificate is in the list.
+The file has one JSON object per line, and contains no secrets. Each entry is written before its certificate, so
+that no certificate exists without an entry.
 """
 
 import json
@@ -22,7 +23,7 @@ from cluster_cli.security.access.ssh_authority import operator_terms
 from cluster_cli.services.access.variables import principal
 from cluster_cli.topology.problems import did_you_mean
 
-STAMP = "%Y%m%dT%H%M%SZ"
+TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 
 
 @dataclass(frozen=True)
@@ -44,19 +45,19 @@ class Grant:
     until: str
     by: str
 
-    def has_ended(self, now: datetime) -> bool:
-        """Return whether it has expired."""
+    def has_expired(self, now: datetime) -> bool:
+        """Return whether the certificate has expired."""
         return datetime.fromisoformat(self.until) <= now
 
     def state(self, revoked: Sequence[str], now: datetime) -> str:
         """Return "good", "revoked" or "expired". An expired certificate does not need to be revoked."""
-        if self.has_ended(now):
+        if self.has_expired(now):
             return "expired"
         return "revoked" if self.id in revoked or self.key in revoked else "good"
 
 
-def read(path: Path) -> list[Grant]:
-    """Return all issued certificates, the oldest first. Raises ClusterError if a line cannot be read."""
+def read_grants(path: Path) -> list[Grant]:
+    """Return all issued certificates, oldest first. Raises ClusterError if a line cannot be read."""
     if not path.is_file():
         return []
     return list(parse_lines(path))
@@ -75,10 +76,10 @@ def parse_lines(path: Path) -> Iterator[Grant]:
             ) from None
 
 
-def grant(
-    workspace: Workspace, name: str, key: Path, life: timedelta, now: datetime | None = None
+def issue_certificate(
+    workspace: Workspace, name: str, key: Path, lifetime: timedelta, now: datetime | None = None
 ) -> tuple[Grant, Path]:
-    """Issue a certificate to an operator for the public key in a file. Return its entry and its file.
+    """Issue a certificate for operator `name` and the public key in file `key`. Return its entry and its path.
 
     Raises ClusterError if there is no such operator, or if the file is not a public key.
     """
@@ -89,50 +90,51 @@ def grant(
         raise ClusterError(
             f'there is no operator "{name}"',
             where=f"{workspace.paths.topology}: access.operators",
-            hint=hint or f"add it there: access: {{operators: {{{name}: {{role: operator}}}}}}",
+            hint=hint
+            or f"add the operator to the topology: access: {{operators: {{{name}: {{role: operator}}}}}}",
             code=Exit.USAGE,
         )
-    public = public_key(key)
+    key_text = read_public_key(key)
     entry = Grant(
-        id=f"{name}-{now.strftime(STAMP)}-{csprng.token_hex(3)}",
+        id=f"{name}-{now.strftime(TIMESTAMP_FORMAT)}-{csprng.token_hex(3)}",
         operator=name,
         role=operator.role,
-        key=fingerprint(public.split()[1]),
+        key=fingerprint(key_text.split()[1]),
         since=now.isoformat(),
-        until=(now + life).isoformat(),
+        until=(now + lifetime).isoformat(),
         by=str(current_session()["who"]),
     )
-    terms = operator_terms(principal(name), life, forwarding=operator.role == "admin")
-    certificate = ssh_authority_of(workspace).certificate("", public, terms, entry.id, now)
-    append(workspace.paths.grants, json.dumps(asdict(entry)))
+    terms = operator_terms(principal(name), lifetime, forwarding=operator.role == "admin")
+    certificate = ssh_authority_of(workspace).certificate("", key_text, terms, entry.id, now)
+    append_line(workspace.paths.grants, json.dumps(asdict(entry)))
     target = key.with_name(f"{key.name.removesuffix('.pub')}-cert.pub")
     target.write_text(certificate + "\n")
     return entry, target
 
 
-def public_key(path: Path) -> str:
-    """Return the public key in a file. Raises ClusterError if it is something else."""
+def read_public_key(path: Path) -> str:
+    """Return the public key in a file. Raises ClusterError if the file has no key that can be certified."""
     try:
         text = path.read_text(encoding="utf-8").strip()
     except (OSError, UnicodeDecodeError) as error:
-        why = getattr(error, "strerror", None) or "it is not text"
-        hint = "name a file with a public key, such as ~/.ssh/id_ed25519.pub"
-        raise ClusterError(f"{path} cannot be read", why=why, hint=hint, code=Exit.USAGE) from None
+        reason = getattr(error, "strerror", None) or "it is not text"
+        hint = "use a file that contains a public key, such as ~/.ssh/id_ed25519.pub"
+        raise ClusterError(f"{path} cannot be read", why=reason, hint=hint, code=Exit.USAGE) from None
     if "PRIVATE KEY" in text:
-        what, hint = f"{path} is a private key, which must stay secret", f"use the public key: --key {path}.pub"
-        raise ClusterError(what, hint=hint, code=Exit.USAGE)
+        message, hint = f"{path} is a private key, which must stay secret", f"use the public key: --key {path}.pub"
+        raise ClusterError(message, hint=hint, code=Exit.USAGE)
     if text.startswith("sk-"):  # cryptography would certify it as an ordinary key, which no client can use
         hint = "list it in the topology under access.operators.NAME.keys"
         raise ClusterError(f"{path} is a hardware key, which cannot be certified", hint=hint, code=Exit.USAGE)
     try:
         load_ssh_public_identity(text.encode())
     except Exception as error:  # cryptography raises several types for an invalid key
-        hint = "create one: ssh-keygen -t ed25519; the file of the public key ends in .pub"
+        hint = "create a key with `ssh-keygen -t ed25519`, and use its .pub file"
         raise ClusterError(f"{path} is not a public SSH key", why=str(error), hint=hint, code=Exit.USAGE) from None
     return text
 
 
-def append(path: Path, line: str) -> None:
+def append_line(path: Path, line: str) -> None:
     """Append a line, and flush it to the disk."""
     with path.open("a", encoding="utf-8") as file:
         file.write(line + "\n")
@@ -143,31 +145,31 @@ def append(path: Path, line: str) -> None:
 def entries_to_revoke(workspace: Workspace, target: str, now: datetime | None = None) -> list[str]:
     """Return the entries to add to `access.revoked`. `target` is a certificate ID, an operator or a node."""
     now = now or datetime.now(UTC)
-    revoked, grants = workspace.topology.access.revoked, read(workspace.paths.grants)
+    revoked, grants = workspace.topology.access.revoked, read_grants(workspace.paths.grants)
     if target in {row.id for row in grants}:
         entries = [target]
     elif target in workspace.topology.nodes:
         entries = entries_of_node(workspace, target)
     elif target in workspace.topology.access.operators or target in {row.operator for row in grants}:
-        entries = [row.id for row in grants if row.operator == target and not row.has_ended(now)]
+        entries = [row.id for row in grants if row.operator == target and not row.has_expired(now)]
         if not entries:
             raise ClusterError(
                 f"{target} has no valid certificate",
-                hint=f"to revoke keys in the topology: remove {target} there, then: cluster up",
+                hint=f"to revoke keys listed in the topology, remove {target} from it, then run `cluster up`",
                 code=Exit.USAGE,
             )
     else:
         choices = [*workspace.topology.access.operators, *(row.id for row in grants), *workspace.topology.nodes]
         raise ClusterError(
             f'"{target}" is not a certificate, operator or node',
-            hint=f"{did_you_mean(target, choices)}; cluster access shows all",
+            hint=f"{did_you_mean(target, choices)}; `cluster access` shows the full list",
             code=Exit.USAGE,
         )
     return [entry for entry in entries if entry not in revoked]
 
 
 def entries_of_node(workspace: Workspace, name: str) -> list[str]:
-    """Return the certificate ID and the host keys that must be revoked for a node, for example a stolen one."""
+    """Return the certificate ID and the host keys to revoke for a node, for example after it was stolen."""
     from cluster_cli.nodes.contact import fingerprints
 
     host = workspace.host(name)

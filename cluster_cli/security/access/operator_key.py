@@ -1,4 +1,4 @@
-"""The SSH key for lab nodes. It is stored as a secret of the cluster, and copied to a file for ssh."""
+"""Manage the operator's SSH key for lab nodes. It is stored as a secret, and copied to a file for ssh."""
 
 from pathlib import Path
 
@@ -9,23 +9,23 @@ from cluster_cli.security.secrets.store import Secrets
 
 
 def ssh_authority_of(workspace: Workspace) -> SshAuthority:
-    """Return the cluster's SSH authority."""
+    """Return the cluster's SSH CAs."""
     return SshAuthority(Secrets.open(workspace.paths.secrets, workspace.topology.name), workspace.topology.name)
 
 
 def ensure_operator_key(workspace: Workspace) -> str:
     """Create the operator's key if necessary, write it to its file, and return the public key.
 
-    During a rotation, the file of the public key has two lines, and nodes accept both.
+    During a rotation, the .pub file lists two keys, and nodes accept both.
     """
-    private, publics = ssh_authority_of(workspace).operator_key()
+    private_key, public_keys = ssh_authority_of(workspace).operator_key()
     path = workspace.paths.operator_key
-    write_if_changed(path, private)
-    write_if_changed(Path(f"{path}.pub"), "\n".join(publics) + "\n")
-    return publics[0]
+    write_if_changed(path, private_key)
+    write_if_changed(Path(f"{path}.pub"), "\n".join(public_keys) + "\n")
+    return public_keys[0]
 
 
 def write_if_changed(path: Path, text: str) -> None:
-    """Write a private file if its content has changed."""
+    """Write a file that only its owner can read, unless the file already has this content."""
     if not path.exists() or path.read_text() != text:
         write_private(path, text)

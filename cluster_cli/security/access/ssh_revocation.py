@@ -1,4 +1,4 @@
-"""The list of revoked SSH certificates and keys, in OpenSSH's binary format (PROTOCOL.krl)."""
+"""Build the list of revoked SSH certificates and keys, in OpenSSH's binary format (PROTOCOL.krl)."""
 
 import subprocess
 from collections.abc import Iterable
@@ -7,9 +7,9 @@ from tempfile import TemporaryDirectory
 
 from cluster_cli.base.errors import ClusterError
 
-FINGERPRINT = "SHA256:"
-# the bytes of the creation time, which follow the magic number, the format and the version
-GENERATED = slice(20, 28)
+FINGERPRINT_PREFIX = "SHA256:"
+# The position of the creation time in the list. It follows the magic number, the format and the version.
+CREATION_TIME_BYTES = slice(20, 28)
 
 
 def revocation_list(revoked: Iterable[str], authorities: Iterable[str]) -> bytes:
@@ -18,10 +18,11 @@ def revocation_list(revoked: Iterable[str], authorities: Iterable[str]) -> bytes
     Args:
         revoked: Certificate IDs, and key fingerprints in the format "SHA256:...". A key is revoked both with and
             without a certificate.
-        authorities: The public keys of the certificate authorities. Each certificate ID is revoked for all of
-            them.
+        authorities: The public keys of the CAs. Each certificate ID is revoked for every CA.
     """
-    lines = "".join(f"{'hash' if entry.startswith(FINGERPRINT) else 'id'}: {entry}\n" for entry in sorted(revoked))
+    lines = "".join(
+        f"{'hash' if entry.startswith(FINGERPRINT_PREFIX) else 'id'}: {entry}\n" for entry in sorted(revoked)
+    )
     with TemporaryDirectory() as name:
         folder = Path(name)
         (folder / "wishes").write_text(lines)
@@ -29,17 +30,17 @@ def revocation_list(revoked: Iterable[str], authorities: Iterable[str]) -> bytes
             (folder / "authority").write_text(authority + "\n")
             ssh_keygen(folder, "-k", *(["-u"] if number else []), "-f", "list", "-s", "authority", "wishes")
         content = bytearray((folder / "list").read_bytes())
-    content[GENERATED] = bytes(8)
+    content[CREATION_TIME_BYTES] = bytes(8)
     return bytes(content)
 
 
-def ssh_keygen(folder: Path, *words: str) -> None:
+def ssh_keygen(folder: Path, *args: str) -> None:
     """Run ssh-keygen in a directory. Raises ClusterError with its message if it fails."""
-    done = subprocess.run(["ssh-keygen", "-q", *words], cwd=folder, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
+    result = subprocess.run(["ssh-keygen", "-q", *args], cwd=folder, capture_output=True, text=True, check=False)
+    if result.returncode != 0:
         raise ClusterError(
             "the list of revoked certificates cannot be created",
             where="access.revoked in the topology",
-            why=" ".join(done.stderr.split()),
-            hint="an entry is the ID of a certificate, or a fingerprint (SHA256:...) of a key",
+            why=" ".join(result.stderr.split()),
+            hint="each entry must be a certificate ID or a key fingerprint (SHA256:...)",
         )

@@ -1,1 +1,1 @@
-"""TLS certificates: those that the cluster's CA issues, the operator's own files, and those from ACME."""
+"""Manage TLS certificates, which come from the cluster's CA, the operator's files, or an ACME service."""

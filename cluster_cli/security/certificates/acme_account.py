@@ -1,4 +1,4 @@
-"""The key of the cluster's account at an ACME service."""
+"""Manage the key of the cluster's ACME account."""
 
 import base64
 import json
@@ -16,7 +16,7 @@ COORDINATE_BYTES = 32
 
 
 def account_key(secrets: Secrets, *, dry: bool = False) -> str:
-    """Return the key of the ACME account in PEM format, and create it if necessary.
+    """Return the ACME account key in PEM format, and create it if necessary.
 
     With `dry`, a new key is not stored.
     """
@@ -27,16 +27,16 @@ def account_key(secrets: Secrets, *, dry: bool = False) -> str:
 
 def thumbprint(key: str) -> str:
     """Return the thumbprint of the account's key (RFC 7638). Load balancers use it to answer challenges."""
-    private = load_pem_private_key(key.encode(), password=None)
-    if not isinstance(private, ec.EllipticCurvePrivateKey):
-        what, hint = "the key of the ACME account is not an ECDSA key", "restore secrets.yml from its backup"
-        raise ClusterError(what, where=ACME_ACCOUNT, hint=hint)
-    numbers = private.public_key().public_numbers()
+    private_key = load_pem_private_key(key.encode(), password=None)
+    if not isinstance(private_key, ec.EllipticCurvePrivateKey):
+        message, hint = "the ACME account key is not an ECDSA key", "restore secrets.yml from its backup"
+        raise ClusterError(message, where=ACME_ACCOUNT, hint=hint)
+    numbers = private_key.public_key().public_numbers()
     x, y = (base64url(number.to_bytes(COORDINATE_BYTES, "big")) for number in (numbers.x, numbers.y))
     members = {"crv": "P-256", "kty": "EC", "x": x, "y": y}
     return base64url(sha256(json.dumps(members, separators=(",", ":"), sort_keys=True).encode()).digest())
 
 
 def base64url(data: bytes) -> str:
-    """Return bytes as base64url without padding, as in ACME."""
+    """Return bytes as base64url without padding, as ACME requires."""
     return base64.urlsafe_b64encode(data).rstrip(b"=").decode()

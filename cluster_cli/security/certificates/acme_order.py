@@ -1,7 +1,7 @@
 """Order a certificate from an ACME service (RFC 8555).
 
-It uses the stateless form of the HTTP-01 challenge: every load balancer is configured to answer any token.
-No file has to be deployed, and the ACME service can contact any load balancer.
+Orders use the stateless form of the HTTP-01 challenge: every load balancer is configured to answer any token.
+So no file has to be deployed, and the ACME service can contact any load balancer.
 """
 
 from collections.abc import Sequence
@@ -24,8 +24,8 @@ USER_AGENT = "cluster"
 
 
 @dataclass(frozen=True)
-class Service:
-    """An ACME service, and the cluster's account there.
+class AcmeService:
+    """An ACME service, and the cluster's account with it.
 
     Attributes:
         directory: The URL of the service's ACME directory.
@@ -40,14 +40,14 @@ class Service:
     authority: Path | None = None
 
 
-def order(service: Service, names: Sequence[str]) -> ExternalCertificate:
-    """Return a certificate for these names with a new key. Raises ClusterError with the service's message."""
+def order_certificate(service: AcmeService, names: Sequence[str]) -> ExternalCertificate:
+    """Order a certificate with a new key for these names. On failure, raise ClusterError with the reason."""
     try:
         import acme.errors
         import requests
     except ImportError:
         raise ClusterError(
-            "the library for ACME is not installed",
+            "the ACME library is not installed",
             why="a frontend has `acme: true`",
             hint="pip install 'cluster-toolkit[acme]'",
         ) from None
@@ -59,32 +59,32 @@ def order(service: Service, names: Sequence[str]) -> ExternalCertificate:
             f"the ACME service issued no certificate for {', '.join(names)}",
             where=service.directory,
             why=error_text(error),
-            hint="the ACME service must reach the load balancer on port 80 by these names",
+            hint="the ACME service must be able to reach the load balancer at these names, on port 80",
         ) from None
 
 
-def place_order(service: Service, request: bytes) -> str:
+def place_order(service: AcmeService, request: bytes) -> str:
     """Place the order, answer the challenges, and return the certificate chain."""
-    client, account = logged_in_client(service)
+    client, account = log_in(service)
     placed_order = client.new_order(request)
     for authorization in placed_order.authorizations:
         if authorization.body.status.name == "pending":  # skip names that the service has already validated
             for challenge in authorization.body.challenges:
                 if challenge.chall.typ == "http-01":
                     client.answer_challenge(challenge, challenge.response(account))
-    deadline = datetime.now() + TIMEOUT  # the library compares with the naive local time
+    deadline = datetime.now() + TIMEOUT  # no time zone, because the library compares it with naive local time
     return str(client.poll_and_finalize(placed_order, deadline).fullchain_pem)
 
 
-def logged_in_client(service: Service) -> tuple[Any, Any]:
-    """Return a client that is logged in to the account, and the account's key for the library."""
+def log_in(service: AcmeService) -> tuple[Any, Any]:
+    """Return a client that is logged in to the account, and the account's key as a JSON Web Key."""
     from acme import client, errors, messages
     from josepy.jwa import ES256
     from josepy.jwk import JWKEC
     from josepy.util import ComparableECKey
 
-    account = JWKEC(key=ComparableECKey(private_key(service.account)))
-    trusted: Any = str(service.authority) if service.authority else True  # for `requests`
+    account = JWKEC(key=ComparableECKey(load_private_key(service.account)))
+    trusted: Any = str(service.authority) if service.authority else True  # a CA file, or True for the system's CAs
     network = client.ClientNetwork(account, alg=ES256, user_agent=USER_AGENT, verify_ssl=trusted)
     acme_client = client.ClientV2(client.ClientV2.get_directory(service.directory, network), network)
     registration = messages.NewRegistration.from_data(email=service.email, terms_of_service_agreed=True)
@@ -97,8 +97,8 @@ def logged_in_client(service: Service) -> tuple[Any, Any]:
     return acme_client, account
 
 
-def private_key(text: str) -> ec.EllipticCurvePrivateKey:
-    """Return the account's key. Raises ValueError if it has another type."""
+def load_private_key(text: str) -> ec.EllipticCurvePrivateKey:
+    """Load a private key from PEM. Raises ValueError if it is not an ECDSA key."""
     key = load_pem_private_key(text.encode(), password=None)
     if not isinstance(key, ec.EllipticCurvePrivateKey):
         raise ValueError("the account's key is not an ECDSA key")
@@ -108,13 +108,13 @@ def private_key(text: str) -> ec.EllipticCurvePrivateKey:
 def signing_request(key: str, names: Sequence[str]) -> bytes:
     """Return a certificate signing request (PEM) for these names."""
     builder = x509.CertificateSigningRequestBuilder().subject_name(x509.Name([]))
-    alternatives = x509.SubjectAlternativeName([x509.DNSName(name) for name in names])
-    request = builder.add_extension(alternatives, critical=False).sign(private_key(key), SHA256())
+    alternative_names = x509.SubjectAlternativeName([x509.DNSName(name) for name in names])
+    request = builder.add_extension(alternative_names, critical=False).sign(load_private_key(key), SHA256())
     return request.public_bytes(Encoding.PEM)
 
 
 def error_text(error: Exception) -> str:
-    """Return the service's error as one line, with the reasons of failed challenges."""
+    """Return the service's error as one line, with the reason for each failed challenge."""
     failed = getattr(error, "failed_authzrs", None)
     if not failed:
         return str(error) or type(error).__name__

@@ -1,6 +1,6 @@
-"""A TLS certificate authority: it creates a root and an issuing authority, signs certificates, and checks them.
+"""Act as a TLS certificate authority (CA): create a root CA and an issuing CA, and sign and check certificates.
 
-The formats are those of X.509 (RFC 5280); the keys are ECDSA (P-384 for the root, P-256 for all others).
+Certificates use X.509 (RFC 5280). Keys are ECDSA keys: P-384 for the root CA, and P-256 for everything else.
 """
 
 from collections.abc import Iterator
@@ -22,21 +22,21 @@ from cryptography.x509.oid import NameOID
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.services.certificates.reading import (
     PURPOSES,
-    Contents,
+    CertificateInfo,
+    derive_public_key,
     describe,
     is_key_of,
     is_signed_by,
-    public_of,
     read_chain,
-    to_text,
+    to_pem,
 )
 
 CLOCK_SKEW = timedelta(minutes=5)
-ROOT_LIFE = timedelta(days=3652)
-ISSUING_LIFE = timedelta(days=730)
+ROOT_LIFETIME = timedelta(days=3652)
+ISSUING_LIFETIME = timedelta(days=730)
 SECOND = timedelta(seconds=1)
-LONGEST_COMMON_NAME = 64  # RFC 5280 appendix A.1, ub-common-name
-USES = (
+MAX_COMMON_NAME_LENGTH = 64  # RFC 5280 appendix A.1, ub-common-name
+KEY_USAGES = (
     "digital_signature",
     "content_commitment",
     "key_encipherment",
@@ -61,7 +61,7 @@ class Terms:
 
 @dataclass(frozen=True)
 class Scope:
-    """The DNS names and networks that an issuing authority may certify. Each name includes its subdomains."""
+    """The DNS names and networks that an issuing CA may certify. Each name includes its subdomains."""
 
     names: frozenset[str]
     networks: frozenset[str]
@@ -69,7 +69,7 @@ class Scope:
 
 @dataclass(frozen=True)
 class Authority:
-    """A signing key and its certificate chain, with the root last.
+    """A CA's signing key and certificate chain. The root certificate comes last in the chain.
 
     `key` is empty while the key is kept offline.
     """
@@ -79,58 +79,58 @@ class Authority:
 
     @classmethod
     def read(cls, text: str, where: str) -> "Authority":
-        """Return the authority in a text. Raises ClusterError if the key does not match the certificate."""
-        begin = text.find("-----BEGIN CERTIFICATE-----")
-        authority = cls(text[:begin], read_chain(text[begin:] if begin >= 0 else "", where))
-        if not is_key_of(public_of(authority.key, where), authority.certificate):
-            what = "the key of a CA does not match its certificate"
-            raise ClusterError(what, where=where, hint="restore it from its backup")
+        """Parse a CA's key and chain from PEM. Raises ClusterError if the key does not match the certificate."""
+        chain_start = text.find("-----BEGIN CERTIFICATE-----")
+        authority = cls(text[:chain_start], read_chain(text[chain_start:] if chain_start >= 0 else "", where))
+        if not is_key_of(derive_public_key(authority.key, where), authority.certificate):
+            message = "the key of a CA does not match its certificate"
+            raise ClusterError(message, where=where, hint="restore it from its backup")
         return authority
 
     @property
     def certificate(self) -> x509.Certificate:
-        """Return the certificate of this authority."""
+        """Return this CA's certificate."""
         return self.chain[0]
 
     @property
     def root(self) -> x509.Certificate:
-        """Return the certificate of the root, which clients trust."""
+        """Return the root certificate, which clients trust."""
         return self.chain[-1]
 
-    def text(self) -> str:
-        """Return the key and the chain as text."""
-        return self.key + to_text(self.chain)
+    def to_pem(self) -> str:
+        """Return the key and the chain as PEM."""
+        return self.key + to_pem(self.chain)
 
 
-def new_root(cluster: str, now: datetime) -> Authority:
-    """Return a root authority. It has no name constraints, because the names of the cluster can change."""
+def new_root_ca(cluster: str, now: datetime) -> Authority:
+    """Return a new root CA. It has no name constraints, because the cluster's host names can change."""
     key = ec.generate_private_key(ec.SECP384R1())
-    subject = name(f"{cluster} root authority", cluster)
-    builder = certificate_builder(subject, subject, key.public_key(), now, now + ROOT_LIFE)
+    subject = distinguished_name(f"{cluster} root authority", cluster)
+    builder = certificate_builder(subject, subject, key.public_key(), now, now + ROOT_LIFETIME)
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
     builder = builder.add_extension(key_usage("key_cert_sign", "crl_sign"), critical=True)
-    return Authority(private_text(key), (builder.sign(key, SHA384()),))
+    return Authority(private_key_pem(key), (builder.sign(key, SHA384()),))
 
 
-def new_issuing(root: Authority, cluster: str, scope: Scope, now: datetime) -> Authority:
-    """Return an authority below the root that can certify only the scope (RFC 5280 section 4.2.1.10)."""
+def new_issuing_ca(root: Authority, cluster: str, scope: Scope, now: datetime) -> Authority:
+    """Return a new issuing CA, signed by `root` and constrained to `scope` (RFC 5280 section 4.2.1.10)."""
     key = ec.generate_private_key(ec.SECP256R1())
-    subject = name(f"{cluster} issuing authority {now:%Y-%m-%d %H:%M}", cluster)
-    ends = min(now + ISSUING_LIFE, root.certificate.not_valid_after_utc)
-    builder = certificate_builder(subject, root.certificate.subject, key.public_key(), now, ends)
+    subject = distinguished_name(f"{cluster} issuing authority {now:%Y-%m-%d %H:%M}", cluster)
+    expires_at = min(now + ISSUING_LIFETIME, root.certificate.not_valid_after_utc)
+    builder = certificate_builder(subject, root.certificate.subject, key.public_key(), now, expires_at)
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
     builder = builder.add_extension(key_usage("key_cert_sign", "crl_sign"), critical=True)
     builder = builder.add_extension(authority_key_id(root.certificate), critical=False)
-    builder = builder.add_extension(constraints(scope), critical=True)
-    certificate = builder.sign(signer(root), SHA384())
-    return Authority(private_text(key), (certificate, *root.chain))
+    builder = builder.add_extension(name_constraints(scope), critical=True)
+    certificate = builder.sign(signing_key(root), SHA384())
+    return Authority(private_key_pem(key), (certificate, *root.chain))
 
 
 def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
-    """Sign the key in a request. Return the new certificate followed by the issuing authority's, as PEM.
+    """Sign the key in a request. Return the new certificate followed by the issuing CA's certificate, as PEM.
 
-    Only the key is taken from the request. The content comes from the terms. Raises ClusterError if the request is
-    invalid, or not signed by its own key.
+    Only the key is taken from the request. The rest of the certificate comes from `terms`. Raises ClusterError if
+    the request is invalid, or not signed by its own key.
     """
     try:
         signing_request = x509.load_pem_x509_csr(request.encode())
@@ -141,63 +141,69 @@ def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
     key = signing_request.public_key()
     if not isinstance(key, ec.EllipticCurvePublicKey):
         raise ClusterError("a key of this type cannot be certified", hint="use an ECDSA key")
-    common = next(iter([*sorted(terms.names), *sorted(terms.addresses)]))
-    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common[:LONGEST_COMMON_NAME])])
-    builder = certificate_builder(subject, issuing.certificate.subject, key, now, ends(issuing, now, terms.life))
+    common_name = next(iter([*sorted(terms.names), *sorted(terms.addresses)]))
+    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name[:MAX_COMMON_NAME_LENGTH])])
+    builder = certificate_builder(
+        subject, issuing.certificate.subject, key, now, expiry_time(issuing, now, terms.life)
+    )
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
     builder = builder.add_extension(key_usage("digital_signature"), critical=True)
     builder = builder.add_extension(x509.ExtendedKeyUsage(sorted_purposes(terms.usage)), critical=False)
     builder = builder.add_extension(alternative_names(terms), critical=False)
     builder = builder.add_extension(authority_key_id(issuing.certificate), critical=False)
-    return to_text((builder.sign(signer(issuing), SHA256()), issuing.certificate))
+    return to_pem((builder.sign(signing_key(issuing), SHA256()), issuing.certificate))
 
 
-def ends(issuing: Authority, now: datetime, life: timedelta) -> datetime:
-    """Return the expiry date of a new certificate. A certificate never outlives its authority."""
-    return min(now + life, issuing.certificate.not_valid_after_utc)
+def expiry_time(issuing: Authority, now: datetime, lifetime: timedelta) -> datetime:
+    """Return the expiry date of a new certificate. A certificate never outlives its CA."""
+    return min(now + lifetime, issuing.certificate.not_valid_after_utc)
 
 
-def why_renew(chain: str, public: str, issuing: Authority, terms: Terms, now: datetime) -> str:
+def renewal_reason(chain: str, public_key: str, issuing: Authority, terms: Terms, now: datetime) -> str:
     """Return why a certificate needs renewal, or "" if it does not.
 
     Args:
         chain: The certificate, followed by its chain, in PEM format.
-        public: The public part of the key that the node has now, in PEM format.
+        public_key: The node's current public key, in PEM format.
     """
     if not chain.strip():
         return "there is none"
     try:
-        certificate, *above = read_chain(chain)
+        certificate, *issuers = read_chain(chain)
     except ClusterError:
         return "it cannot be read"
     contents = describe(certificate)
-    if not is_key_of(public, certificate):
+    if not is_key_of(public_key, certificate):
         return "it is for another key"
-    if above != [issuing.certificate] or not is_signed_by(certificate, issuing.certificate):
+    if issuers != [issuing.certificate] or not is_signed_by(certificate, issuing.certificate):
         return "another CA signed it"
     if (contents.names, contents.addresses, contents.usage) != (terms.names, terms.addresses, terms.usage):
         return "its names or its usage changed"
-    return why_expiring(contents, ends(issuing, contents.begins + CLOCK_SKEW, terms.life), issuing, terms, now)
+    return expiry_reason(
+        contents, expiry_time(issuing, contents.begins + CLOCK_SKEW, terms.life), issuing, terms, now
+    )
 
 
-def why_expiring(contents: Contents, wanted_end: datetime, issuing: Authority, terms: Terms, now: datetime) -> str:
+def expiry_reason(
+    contents: CertificateInfo, expected_expiry: datetime, issuing: Authority, terms: Terms, now: datetime
+) -> str:
     """Return why the dates of a certificate require a renewal, or "" if they do not.
 
-    A certificate that expires together with its authority is not renewed early: a new one would not last longer.
+    A certificate that expires together with its CA is not renewed early, because a new one would not last longer.
     """
-    if abs(contents.ends - wanted_end) > SECOND:
+    if abs(contents.ends - expected_expiry) > SECOND:
         return "its lifetime changed"
     if now >= contents.ends:
         return "it has expired"
-    if now >= contents.renewed_from() and contents.ends < ends(issuing, now, terms.life) - SECOND:
-        return "it is in the last third of its life"
+    if now >= contents.renewal_time() and contents.ends < expiry_time(issuing, now, terms.life) - SECOND:
+        return "it is in the last third of its lifetime"
     return ""
 
 
-def why_unusable(issuing: Authority, root: x509.Certificate | None, scope: Scope, now: datetime) -> str:
-    """Return why an issuing authority must be replaced at once, or "" if it can be used.
+def unusable_reason(issuing: Authority, root: x509.Certificate | None, scope: Scope, now: datetime) -> str:
+    """Return why an issuing CA must be replaced at once, or "" if it can be used.
 
-    `root` is the certificate of the current root, or None if the root's key is offline.
+    `root` is the current root certificate, or None if the root key is offline.
     """
     if root is not None and issuing.root != root:
         return "another root signed it"
@@ -205,18 +211,18 @@ def why_unusable(issuing: Authority, root: x509.Certificate | None, scope: Scope
         return "its root did not sign it"
     if now >= issuing.certificate.not_valid_after_utc:
         return "it has expired"
-    if missing := not_permitted(issuing.certificate, scope):
+    if missing := names_not_permitted(issuing.certificate, scope):
         return f"it is not allowed to certify {', '.join(missing)}"
     return ""
 
 
-def is_due(issuing: Authority, now: datetime) -> bool:
-    """Return whether an issuing authority is due for renewal: it is in the last third of its lifetime."""
-    return now >= describe(issuing.certificate).renewed_from()
+def is_due_for_renewal(issuing: Authority, now: datetime) -> bool:
+    """Return whether an issuing CA is in the last third of its lifetime, and thus due for renewal."""
+    return now >= describe(issuing.certificate).renewal_time()
 
 
-def not_permitted(certificate: x509.Certificate, scope: Scope) -> list[str]:
-    """Return the names and networks in the scope that the authority cannot certify."""
+def names_not_permitted(certificate: x509.Certificate, scope: Scope) -> list[str]:
+    """Return the names and networks in `scope` that the CA with this certificate is not allowed to certify."""
     try:
         extension = certificate.extensions.get_extension_for_class(x509.NameConstraints).value
     except x509.ExtensionNotFound:
@@ -224,28 +230,28 @@ def not_permitted(certificate: x509.Certificate, scope: Scope) -> list[str]:
     permitted = extension.permitted_subtrees or []
     names = {part.value for part in permitted if isinstance(part, x509.DNSName)}
     networks = {str(part.value): part.value for part in permitted if isinstance(part, x509.IPAddress)}
-    refused = [name for name in scope.names if names.isdisjoint(domains(name))]
+    refused = [name for name in scope.names if names.isdisjoint(name_and_parents(name))]
     other_networks = scope.networks - networks.keys()
     refused += [
-        text for text in other_networks if not any(is_inside(text, network) for network in networks.values())
+        text for text in other_networks if not any(is_subnet_of(text, network) for network in networks.values())
     ]
     return sorted(refused)
 
 
-def domains(name: str) -> Iterator[str]:
+def name_and_parents(name: str) -> Iterator[str]:
     """Yield a name and all its parent domains."""
     while name:
         yield name
         name = name.partition(".")[2]
 
 
-def is_inside(network: str, other: object) -> bool:
+def is_subnet_of(network: str, other: object) -> bool:
     """Return whether a network is inside another one."""
     inner = ip_network(network)
     return isinstance(other, type(inner)) and inner.subnet_of(other)  # type: ignore[arg-type]
 
 
-def constraints(scope: Scope) -> x509.NameConstraints:
+def name_constraints(scope: Scope) -> x509.NameConstraints:
     """Return the scope as name constraints. An IP version without a permitted network is excluded entirely."""
     permitted: list[x509.GeneralName] = [x509.DNSName(name) for name in sorted(scope.names)]
     permitted += [x509.IPAddress(ip_network(text)) for text in sorted(scope.networks)]
@@ -256,9 +262,9 @@ def constraints(scope: Scope) -> x509.NameConstraints:
 
 
 def certificate_builder(
-    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePublicKey, now: datetime, ends: datetime
+    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePublicKey, now: datetime, expires_at: datetime
 ) -> x509.CertificateBuilder:
-    """Return the builder of a certificate with a random serial, valid from five minutes before `now`."""
+    """Return a builder for a certificate with a random serial number, valid from five minutes before `now`."""
     return (
         x509.CertificateBuilder()
         .subject_name(subject)
@@ -266,19 +272,19 @@ def certificate_builder(
         .public_key(key)
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - CLOCK_SKEW)
-        .not_valid_after(ends)
+        .not_valid_after(expires_at)
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(key), critical=False)
     )
 
 
 def authority_key_id(certificate: x509.Certificate) -> x509.AuthorityKeyIdentifier:
-    """Return the identifier of the authority's key."""
+    """Return the Authority Key Identifier extension for certificates that this CA signs."""
     identifier = certificate.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value
     return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(identifier)
 
 
 def alternative_names(terms: Terms) -> x509.SubjectAlternativeName:
-    """Return the extension with the names and addresses of a certificate."""
+    """Return the Subject Alternative Name extension with a certificate's names and addresses."""
     names: list[x509.GeneralName] = [x509.DNSName(name) for name in sorted(terms.names)]
     return x509.SubjectAlternativeName(
         [*names, *(x509.IPAddress(ip_address(address)) for address in sorted(terms.addresses))]
@@ -291,27 +297,27 @@ def sorted_purposes(usage: str) -> list[x509.ObjectIdentifier]:
 
 
 def key_usage(*granted: str) -> x509.KeyUsage:
-    """Return a key usage with only these values."""
-    return x509.KeyUsage(**{use: use in granted for use in USES})
+    """Return a Key Usage extension that permits only the usages in `granted`."""
+    return x509.KeyUsage(**{usage: usage in granted for usage in KEY_USAGES})
 
 
-def name(common: str, organisation: str) -> x509.Name:
+def distinguished_name(common_name: str, organisation: str) -> x509.Name:
     """Return a distinguished name."""
     return x509.Name(
         [
             x509.NameAttribute(NameOID.ORGANIZATION_NAME, organisation),
-            x509.NameAttribute(NameOID.COMMON_NAME, common[:LONGEST_COMMON_NAME]),
+            x509.NameAttribute(NameOID.COMMON_NAME, common_name[:MAX_COMMON_NAME_LENGTH]),
         ]
     )
 
 
-def private_text(key: ec.EllipticCurvePrivateKey) -> str:
-    """Return a private key as PEM. It is not encrypted, because the secrets file is."""
+def private_key_pem(key: ec.EllipticCurvePrivateKey) -> str:
+    """Return a private key as PEM. The key is not encrypted, because it is stored in the encrypted secrets."""
     return key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()).decode()
 
 
-def signer(authority: Authority) -> ec.EllipticCurvePrivateKey:
-    """Return the authority's key. Raises ClusterError if it has another type."""
+def signing_key(authority: Authority) -> ec.EllipticCurvePrivateKey:
+    """Return the CA's private key. Raises ClusterError if it is not an ECDSA key."""
     key = load_pem_private_key(authority.key.encode(), password=None)
     if isinstance(key, ec.EllipticCurvePrivateKey):
         return key

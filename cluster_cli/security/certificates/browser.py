@@ -1,4 +1,4 @@
-"""Client certificates with which browsers open the pages of monitoring nodes."""
+"""Issue the client certificates that browsers need to open the monitoring nodes' web pages."""
 
 from datetime import datetime, timedelta
 
@@ -9,9 +9,11 @@ from cluster_cli.security.certificates.authority import Authority
 from cluster_cli.security.certificates.client import client_certificate
 
 
-def bundle(issuing: Authority, cluster: str, who: str, passphrase: str, now: datetime, life: timedelta) -> bytes:
-    """Return a new key with its certificate chain, encrypted for browsers (PKCS #12, RFC 7292)."""
-    key, certificate = client_certificate(issuing, cluster, f"browser of {who}", now, life)
-    words = f"{cluster}: browser of {who}".encode()
+def pkcs12_bundle(
+    issuing: Authority, cluster: str, user: str, passphrase: str, now: datetime, lifetime: timedelta
+) -> bytes:
+    """Return a new key and its certificate chain as an encrypted PKCS #12 file (RFC 7292) for browsers."""
+    key, certificate = client_certificate(issuing, cluster, f"browser of {user}", now, lifetime)
+    friendly_name = f"{cluster}: browser of {user}".encode()
     encryption = BestAvailableEncryption(passphrase.encode())
-    return serialize_key_and_certificates(words, key, certificate, issuing.chain, encryption)
+    return serialize_key_and_certificates(friendly_name, key, certificate, issuing.chain, encryption)

@@ -1,4 +1,4 @@
-"""Client certificates that are issued on the control machine, together with their key."""
+"""Issue client certificates whose keys are generated on the control machine."""
 
 from datetime import datetime, timedelta
 
@@ -10,27 +10,31 @@ from cluster_cli.security.certificates.authority import (
     Authority,
     authority_key_id,
     certificate_builder,
-    ends,
+    distinguished_name,
+    expiry_time,
     key_usage,
-    name,
-    signer,
+    signing_key,
     sorted_purposes,
 )
 
 
 def client_certificate(
-    issuing: Authority, cluster: str, subject: str, now: datetime, life: timedelta
+    issuing: Authority, cluster: str, subject: str, now: datetime, lifetime: timedelta
 ) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
     """Return a new key and its certificate. The certificate names no host, so it cannot be used for a server.
 
-    `subject` becomes its common name. It describes who uses the certificate.
+    `subject` describes who uses the certificate, and becomes the certificate's common name.
     """
     key = ec.generate_private_key(ec.SECP256R1())
     builder = certificate_builder(
-        name(subject, cluster), issuing.certificate.subject, key.public_key(), now, ends(issuing, now, life)
+        distinguished_name(subject, cluster),
+        issuing.certificate.subject,
+        key.public_key(),
+        now,
+        expiry_time(issuing, now, lifetime),
     )
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
     builder = builder.add_extension(key_usage("digital_signature"), critical=True)
     builder = builder.add_extension(x509.ExtendedKeyUsage(sorted_purposes("client")), critical=True)
     builder = builder.add_extension(authority_key_id(issuing.certificate), critical=False)
-    return key, builder.sign(signer(issuing), SHA256())
+    return key, builder.sign(signing_key(issuing), SHA256())

@@ -1,4 +1,4 @@
-"""Prepare the certificates of a cluster, and describe those on its nodes."""
+"""Prepare a cluster's certificates before a run, and describe the certificates on its nodes."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -12,17 +12,17 @@ from cluster_cli.security.certificates.external import certificate_from_files, c
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.certificates.reading import now
-from cluster_cli.services.certificates.status import read_answer, rows
+from cluster_cli.services.certificates.status import certificate_rows, parse_output
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.walks import server_certificates
 
 
 def tls_authority_of(workspace: Workspace) -> TlsAuthority:
-    """Return the cluster's TLS authority. Raises ClusterError (exit 2) if no node has certificates."""
+    """Return the cluster's TLS CA. Raises ClusterError (exit 2) if no node has certificates."""
     hosts = workspace.render().group("certificates")
     if not hosts:
-        hint = "give a frontend `tls: {}`, then: cluster up"
+        hint = "add `tls: {}` to a frontend, then run `cluster up`"
         raise ClusterError("no node has certificates", hint=hint, code=Exit.USAGE)
     scope = hosts[0].vars["certificates_scope"]
     secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
@@ -32,23 +32,23 @@ def tls_authority_of(workspace: Workspace) -> TlsAuthority:
 
 
 def prepare_certificates(workspace: Workspace) -> None:
-    """Check certificates from files, and create or renew the authority, before any node is changed.
+    """Check the operator's certificate files, and create or renew the CA, before any node is changed.
 
-    Raises ClusterError if a certificate is invalid (exit 2), or if the root key is needed, but is stored offline.
+    Raises ClusterError if a certificate is invalid (exit 2), or if the root key is needed while it is offline.
     """
     refuse_bad_certificates(workspace)
     if workspace.render().group("certificates"):
-        tls_authority_of(workspace).issuing()  # creates or renews the authority
+        tls_authority_of(workspace).issuing()  # creates or renews the CA
 
 
 def refuse_bad_certificates(workspace: Workspace) -> None:
-    """Raise TopologyError (exit 2) with all problems of certificates from files."""
-    if problems := list(problems_of_files(workspace)):
+    """If the operator's certificate files have problems, raise a TopologyError (exit 2) that lists them all."""
+    if problems := list(certificate_file_problems(workspace)):
         raise topology_error(workspace.paths.topology, problems)
 
 
-def problems_of_files(workspace: Workspace) -> Iterator[Problem]:
-    """Yield the problems of the certificates that the topology takes from files."""
+def certificate_file_problems(workspace: Workspace) -> Iterator[Problem]:
+    """Yield the problems in the certificate files that the topology refers to."""
     path, name = workspace.paths.topology, workspace.topology.name
     for field, _, _, declared in server_certificates(workspace.topology):
         if not declared.certificate or not declared.key:
@@ -65,19 +65,21 @@ def problems_of_files(workspace: Workspace) -> Iterator[Problem]:
             yield Problem((*field, "certificate"), problem, solution)
 
 
-def document(workspace: Workspace, inventory: Inventory, answers: Mapping[str, str | None]) -> dict[str, Any]:
-    """Return the document of `cluster certs`. `answers` has each node's output, or None if it did not answer."""
-    moment = now()
+def certificates_document(
+    workspace: Workspace, inventory: Inventory, outputs: Mapping[str, str | None]
+) -> dict[str, Any]:
+    """Return the JSON document for `cluster certs`. `outputs` has each node's output, or None if unreachable."""
+    timestamp = now()
     hosts = inventory.group("certificates")
     return {
         "schema_version": 1,
         "cluster": workspace.topology.name,
-        "at": moment.isoformat(),
+        "at": timestamp.isoformat(),
         "nodes": {
-            host.name: rows(host, read_answer(answers[host.name] or ""), moment)
+            host.name: certificate_rows(host, parse_output(outputs[host.name] or ""), timestamp)
             for host in hosts
-            if answers.get(host.name) is not None
+            if outputs.get(host.name) is not None
         },
-        "unreachable": [host.name for host in hosts if answers.get(host.name) is None],
+        "unreachable": [host.name for host in hosts if outputs.get(host.name) is None],
         "warning": tls_authority_of(workspace).warning() if hosts else "",
     }

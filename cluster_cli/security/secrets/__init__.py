@@ -1,1 +1,1 @@
-"""The secrets of a cluster: creation, encryption, rotation and redaction."""
+"""Create, encrypt, rotate and redact a cluster's secrets."""

@@ -1,4 +1,4 @@
-"""Read the names in a Kerberos keytab file, in the format of MIT Kerberos, Heimdal and Active Directory."""
+"""Read the principals from a Kerberos keytab file, in the format of MIT Kerberos, Heimdal and Active Directory."""
 
 import base64
 import struct
@@ -9,33 +9,33 @@ VERSION = b"\x05\x02"
 
 
 def principals(encoded: str) -> list[str]:
-    """Return the principals of a keytab file in base64. Return no principal if the file is damaged."""
+    """Return the principals in a base64-encoded keytab file, or an empty list if the file is damaged."""
     try:
         content = base64.b64decode("".join(encoded.split()), validate=True)
-        return sorted(set(map(principal_of, entries(content))))
+        return sorted(set(map(principal_of, read_entries(content))))
     except (ValueError, struct.error):
         return []
 
 
-def entries(content: bytes) -> Iterator[BytesIO]:
+def read_entries(content: bytes) -> Iterator[BytesIO]:
     """Yield the entries of a keytab. Each begins with its size, which is negative if the entry was deleted."""
     if not content.startswith(VERSION):
         raise ValueError("not a keytab")
     file = BytesIO(content.removeprefix(VERSION))
-    while (head := file.read(4)) and (size := struct.unpack(">i", head)[0]):
+    while (size_bytes := file.read(4)) and (size := struct.unpack(">i", size_bytes)[0]):
         entry = read_exactly(file, abs(size))
         if size > 0:
             yield BytesIO(entry)
 
 
 def principal_of(entry: BytesIO) -> str:
-    """Return the principal of an entry. It begins with the number of components, the realm and the components."""
-    components = read_number(entry)
-    realm, *names = (read_exactly(entry, read_number(entry)).decode() for _ in range(1 + components))
+    """Return an entry's principal. An entry begins with a component count, then the realm and the components."""
+    component_count = read_uint16(entry)
+    realm, *names = (read_exactly(entry, read_uint16(entry)).decode() for _ in range(1 + component_count))
     return f"{'/'.join(names)}@{realm}"
 
 
-def read_number(file: BytesIO) -> int:
+def read_uint16(file: BytesIO) -> int:
     """Read a 16-bit number."""
     return int.from_bytes(read_exactly(file, 2), "big")
 

@@ -1,4 +1,4 @@
-"""Check secrets that the operator adds by hand, such as passwords of receivers and keys of buckets."""
+"""Check secrets that the operator adds by hand, such as alert receivers' passwords and S3 access keys."""
 
 from __future__ import annotations
 
@@ -13,58 +13,63 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.references import secret_references
 
-if TYPE_CHECKING:  # the module is slow to import, and most topologies name no secret
+if TYPE_CHECKING:  # the module is slow to import, and most topologies refer to no secret
     from cluster_cli.security.secrets.secret import Secret
 
-HTTP = ("http://", "https://")
-ACCESS = ("access_key_id", "secret_access_key")
+URL_PREFIXES = ("http://", "https://")
+ACCESS_KEY_FIELDS = ("access_key_id", "secret_access_key")
 ACCESS_KEY = re.compile(r"[!$&(-:<-\[\]-_a-~]+")  # characters that need no quotes in a credentials file (INI)
 
 
 def refuse_missing_secrets(workspace: Workspace) -> None:
-    """Raise TopologyError (exit 2) with all missing or invalid secrets. Do nothing if there is no secrets file."""
+    """Raise TopologyError (exit 2) if secrets are missing or invalid. Do nothing if there is no secrets file."""
     path = workspace.paths.secrets
     references = list(secret_references(workspace.topology))
     if not references or not path.exists():
         return
     from cluster_cli.security.secrets.store import (
-        Secrets,  # it is slow to import, and most topologies name no secret
+        Secrets,  # imported here because it is slow to import, and most topologies refer to no secret
     )
 
     secrets = Secrets.open(path, workspace.topology.name)
-    if problems := list(secret_problems(workspace.topology, secrets.entries(), secrets.edit)):
+    if problems := list(secret_problems(workspace.topology, secrets.entries(), secrets.edit_command)):
         raise topology_error(workspace.paths.topology, problems)
 
 
-def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit: str) -> Iterator[Problem]:
+def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit_command: str) -> Iterator[Problem]:
     """Yield a problem for each missing or invalid secret that the topology refers to.
 
-    `edit` is the command with which the user edits the secrets. It is shown in the hints.
+    `edit_command` is the command with which the user edits the secrets. The hints show it.
     """
     for path, name in secret_references(topology):
         value = entries[name].value.strip() if name in entries else None
         if not value:
-            what = f"there is no secret {name}" if value is None else f"the secret {name} is empty"
-            yield Problem(path, what, f"add it: {edit}, a line `{name}: ...`")
-        elif path[-1] == "url_secret" and not value.startswith(HTTP):
+            message = f"there is no secret {name}" if value is None else f"the secret {name} is empty"
+            yield Problem(path, message, f"run `{edit_command}`, and add the line `{name}: ...`")
+        elif path[-1] == "url_secret" and not value.startswith(URL_PREFIXES):
             yield Problem(
-                path, f"the secret {name} is not a URL", f"{edit}: it must begin with https:// or http://"
+                path,
+                f"the secret {name} is not a URL",
+                f"run `{edit_command}`, and enter a URL that begins with https:// or http://",
             )
-        elif path[-1] in ACCESS and not ACCESS_KEY.fullmatch(value):
-            what = f"the secret {name} is not an access key: it has a space, a quote, or one of # ; % ` \\"
-            yield Problem(path, what, f"{edit}: enter it as the store issued it, on one line")
+        elif path[-1] in ACCESS_KEY_FIELDS and not ACCESS_KEY.fullmatch(value):
+            message = f"the secret {name} is not an access key: it has a space, a quote, or one of # ; % ` \\"
+            yield Problem(path, message, f"run `{edit_command}`, and enter the key as issued, on one line")
         elif path[-2:] == ("kerberos", "keytab"):
-            yield from keytab_problems(topology, path, value, edit)
+            yield from keytab_problems(topology, path, value, edit_command)
 
 
-def keytab_problems(topology: Topology, path: FieldPath, value: str, edit: str) -> Iterator[Problem]:
-    """Yield a problem if the secret of a share is not a keytab with a key of its principal."""
+def keytab_problems(topology: Topology, path: FieldPath, value: str, edit_command: str) -> Iterator[Problem]:
+    """Yield a problem unless a share's keytab secret is a valid keytab with a key for the share's principal."""
     kerberos = topology.shares[str(path[1])].kerberos
     assert kerberos is not None
-    found = principals(value)
-    if not found:
-        what = f"the secret {kerberos.keytab} is not a keytab file in base64"
-        yield Problem(path, what, f"{edit}: enter the whole output of `base64 -w0 FILE`")
-    elif kerberos.principal not in found:
-        what = f"the keytab {kerberos.keytab} has no key of {kerberos.principal}, only of {', '.join(found)}"
-        yield Problem(path, what, f"correct `principal`, or enter the right keytab: {edit}")
+    keytab_principals = principals(value)
+    if not keytab_principals:
+        message = f"the secret {kerberos.keytab} is not a base64-encoded keytab file"
+        yield Problem(path, message, f"run `{edit_command}`, and enter the whole output of `base64 -w0 FILE`")
+    elif kerberos.principal not in keytab_principals:
+        message = (
+            f"the keytab {kerberos.keytab} has no key for {kerberos.principal}, "
+            f"only for {', '.join(keytab_principals)}"
+        )
+        yield Problem(path, message, f"correct `principal`, or enter the right keytab with `{edit_command}`")

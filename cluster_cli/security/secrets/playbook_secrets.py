@@ -1,4 +1,4 @@
-"""Check the variables of the user's playbooks: refuse names that the cluster's roles use, and find secrets."""
+"""Find the secrets in the user's playbooks, and reject variable names that the cluster's roles use."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -10,62 +10,67 @@ from ruamel.yaml import YAML
 from ruamel.yaml.error import YAMLError
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.paths import ClusterPaths, shipped
+from cluster_cli.base.paths import ClusterPaths, bundled_path
 from cluster_cli.security.secrets.vault import Vault, VaultKey
 from cluster_cli.security.secrets.vault_format import is_encrypted
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.playbook_files import VARIABLES, content, playbook_files
+from cluster_cli.topology.playbook_files import VARIABLE_DIRECTORIES, content, playbook_files
 
-INLINE = re.compile(rb"!vault\s*\|-?\s*\n\s*(\$ANSIBLE_VAULT;\S+(?:\s+[0-9a-f]+[ \t\r]*$)+)", re.MULTILINE)
-VAULTED = b"$ANSIBLE_VAULT;"
-KEY = re.compile(rb"^(\w+)\s*:", re.MULTILINE)
+INLINE_VAULT_VALUE = re.compile(
+    rb"!vault\s*\|-?\s*\n\s*(\$ANSIBLE_VAULT;\S+(?:\s+[0-9a-f]+[ \t\r]*$)+)", re.MULTILINE
+)
+VAULT_HEADER = b"$ANSIBLE_VAULT;"
+TOP_LEVEL_KEY = re.compile(rb"^(\w+)\s*:", re.MULTILINE)
 
 
-def refuse_variables_of_roles(topology: Topology, paths: ClusterPaths) -> None:
-    """Raise ClusterError if group_vars or host_vars have a variable of a role, or cannot be decrypted.
+def refuse_role_variables(topology: Topology, paths: ClusterPaths) -> None:
+    """Raise ClusterError if a file in group_vars or host_vars sets a role's variable, or cannot be decrypted.
 
     `cluster up` computes these variables from the topology, and would ignore other values.
     """
     for path in playbook_files(topology, paths.topology):
-        if not {*VARIABLES} & {*path.parts}:
+        if not {*VARIABLE_DIRECTORIES} & {*path.parts}:
             continue
-        for name in KEY.findall(decrypted_file(path, paths.name)):
+        for name in TOP_LEVEL_KEY.findall(read_decrypted(path, paths.name)):
             if role := role_variables().get(name.decode()):
                 raise ClusterError(
                     f"{name.decode()} is a variable of the role {role}",
                     where=str(path),
-                    why="the cluster computes it from the topology, and other values would have no effect",
+                    why="the cluster computes it from the topology, so a value set here would have no effect",
                     hint="set it in the topology, or choose another name for your own variable",
                     code=Exit.USAGE,
                 )
 
 
-def vaulted_texts(topology: Topology, paths: ClusterPaths) -> Mapping[str, tuple[str, ...]]:
-    """Return all encrypted values that playbooks use, by the name of their file."""
-    found: dict[str, tuple[str, ...]] = {}
+def vault_values_by_file(topology: Topology, paths: ClusterPaths) -> Mapping[str, tuple[str, ...]]:
+    """Return all encrypted values that playbooks use, decrypted and grouped by file name."""
+    by_file: dict[str, tuple[str, ...]] = {}
     for path in playbook_files(topology, paths.topology):
-        if texts := tuple(texts_in(path, paths.name)):
-            found[path.name] = (*found.get(path.name, ()), *texts)  # several directories can have a vault.yml
-    return found
+        if texts := tuple(vault_values_in(path, paths.name)):
+            by_file[path.name] = (
+                *by_file.get(path.name, ()),
+                *texts,
+            )  # files in different directories can share a name
+    return by_file
 
 
-def texts_in(path: Path, cluster: str) -> Iterator[str]:
-    """Yield the encrypted values in a file. Raises ClusterError if the key is wrong."""
-    sealed = content(path)
-    if is_encrypted(sealed):
-        yield from values(decrypted(sealed, path, cluster).decode(errors="replace"))
-    for block in INLINE.findall(sealed):
-        yield decrypted(b"\n".join(block.split()), path, cluster).decode(errors="replace")
+def vault_values_in(path: Path, cluster: str) -> Iterator[str]:
+    """Decrypt and yield the encrypted values in a file. Raises ClusterError if the key is wrong."""
+    data = content(path)
+    if is_encrypted(data):
+        yield from scalar_values(decrypt_with_vault_key(data, path, cluster).decode(errors="replace"))
+    for block in INLINE_VAULT_VALUE.findall(data):
+        yield decrypt_with_vault_key(b"\n".join(block.split()), path, cluster).decode(errors="replace")
 
 
-def values(text: str) -> Iterator[str]:
-    """Yield the values of a YAML text, or the text itself if it has another format."""
+def scalar_values(text: str) -> Iterator[str]:
+    """Yield the scalar values in a YAML text, or the whole text if it is not YAML."""
 
     def scalars(node: Any) -> Iterator[str]:
         if node.id == "scalar":
             yield str(node.value)
-        for each in node.value if node.id != "scalar" else ():
-            yield from scalars(each[1] if isinstance(each, tuple) else each)
+        for child in node.value if node.id != "scalar" else ():
+            yield from scalars(child[1] if isinstance(child, tuple) else child)
 
     try:
         document = YAML(typ="safe", pure=True).compose(text)
@@ -74,22 +79,22 @@ def values(text: str) -> Iterator[str]:
     yield from scalars(document) if document else [text]
 
 
-def decrypted_file(path: Path, cluster: str) -> bytes:
+def read_decrypted(path: Path, cluster: str) -> bytes:
     """Return the content of a file, decrypted if necessary."""
     text = content(path)
-    return decrypted(text, path, cluster) if is_encrypted(text) else text
+    return decrypt_with_vault_key(text, path, cluster) if is_encrypted(text) else text
 
 
-def decrypted(sealed: bytes, path: Path, cluster: str) -> bytes:
-    """Return a decrypted text. Raises ClusterError if it was not encrypted with the cluster's vault key."""
-    key = VaultKey.of(cluster)
+def decrypt_with_vault_key(ciphertext: bytes, path: Path, cluster: str) -> bytes:
+    """Decrypt `ciphertext`. Raises ClusterError if it was not encrypted with the cluster's vault key."""
+    key = VaultKey.for_cluster(cluster)
     try:
-        return Vault(key).decrypt(sealed, path)
+        return Vault(key).decrypt(ciphertext, path)
     except ClusterError as error:
         raise ClusterError(
-            "a file of your playbooks cannot be decrypted",
+            "a file that your playbooks use cannot be decrypted",
             where=str(path),
-            why=f"it must be encrypted with the key of the cluster's secrets: {error.why or error.what}",
+            why=f"it must be encrypted with the cluster's vault key: {error.why or error.what}",
             hint=f"ansible-vault rekey --new-vault-password-file {key.path} {path}",
             code=Exit.USAGE,
         ) from None
@@ -97,21 +102,23 @@ def decrypted(sealed: bytes, path: Path, cluster: str) -> bytes:
 
 @cache
 def role_variables() -> Mapping[str, str]:
-    """Return the variables of all roles, with the name of their role."""
+    """Return a map from each role variable to the name of its role."""
     return {
         name: path.parts[-3]
-        for path in shipped("roles").glob("*/defaults/main.yml")
+        for path in bundled_path("roles").glob("*/defaults/main.yml")
         for name in re.findall(r"^(\w+):", path.read_text(encoding="utf-8"), re.MULTILINE)
     }
 
 
 def refuse_files_with_old_key(topology: Topology, paths: ClusterPaths) -> None:
-    """Raise ClusterError if playbooks use encrypted files, because a new key would not decrypt them."""
-    if found := [path for path in playbook_files(topology, paths.topology) if VAULTED in content(path)]:
-        key = VaultKey.of(paths.name).path
+    """Raise ClusterError if playbooks use encrypted files, because a new vault key would not decrypt them."""
+    if encrypted_files := [
+        path for path in playbook_files(topology, paths.topology) if VAULT_HEADER in content(path)
+    ]:
+        key = VaultKey.for_cluster(paths.name).path
         raise ClusterError(
-            "files of your playbooks are encrypted with the same key",
-            where=", ".join(map(str, found)),
+            "your playbooks use files that are encrypted with the same key as the secrets",
+            where=", ".join(map(str, encrypted_files)),
             why="the new key would not decrypt them",
             hint=f"decrypt them first: ansible-vault decrypt --vault-password-file {key} FILE; "
             "then change the key, and encrypt them again",

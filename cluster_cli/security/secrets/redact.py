@@ -1,6 +1,6 @@
 """Replace secrets in all text that is shown or written.
 
-Secrets are found as plain text, as single lines, in JSON notation, and in base64 at any offset.
+A secret is recognised as a whole and line by line: as plain text, JSON-escaped, and base64-encoded at any offset.
 """
 
 import base64
@@ -14,11 +14,12 @@ from typing import Any, TypeVar
 
 from cluster_cli.base.events import Event
 
-SHORTEST = 6  # shorter secrets are not replaced, because they also occur in common words
-SHORTEST_LINE = 12  # shorter lines of a secret, such as the last one of a key, reveal little
-BITS = 6  # per character in base64 (RFC 4648)
-# Public parts of secrets: certificates, and an OpenSSH key's first lines, which contain the public key.
-PUBLIC = re.compile(
+MIN_SECRET_LENGTH = 6  # shorter secrets are not replaced, because they also occur in common words
+MIN_LINE_LENGTH = 12  # shorter lines, such as a key's last line, are not replaced: they reveal little
+BITS_PER_BASE64_CHAR = 6  # RFC 4648
+# The public parts of secrets, whose lines are not redacted: certificates, public keys, and the first lines of an
+# OpenSSH private key, which contain the public key.
+PUBLIC_PARTS = re.compile(
     r"-----BEGIN (CERTIFICATE|PUBLIC KEY)-----.*?-----END \1-----"
     r"|-----BEGIN OPENSSH PRIVATE KEY-----\n[^\n]*\n[^\n]*",
     re.DOTALL,
@@ -28,27 +29,27 @@ E = TypeVar("E", bound=Event)
 
 
 class Redactor:
-    """Replaces secrets with `[secret NAME]`. It is created with the texts of each secret, by name."""
+    """Replaces secrets with `[secret NAME]`. The constructor takes each secret's values, by secret name."""
 
     def __init__(self, secrets: Mapping[str, Iterable[str]] | None = None) -> None:
         self._names: dict[str, str] = {}
         for name, texts in (secrets or {}).items():
             for text in texts:
-                self._names |= dict.fromkeys(notations(text), name)
+                self._names |= dict.fromkeys(encoded_forms(text), name)
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:
-        """The expression for all secrets, longest first. It is compiled lazily, because that is slow."""
+        """The regex that matches all secrets, longest first. Compiling it is slow, so this is done lazily."""
         return re.compile("|".join(map(re.escape, sorted(self._names, key=len, reverse=True))))
 
     def __call__(self, text: str) -> str:
-        """Return the text without secrets."""
+        """Return the text with its secrets redacted."""
         if not any(map(text.__contains__, self._names)):
             return text
         return self._pattern.sub(lambda match: f"[secret {self._names[match[0]]}]", text)
 
     def clean_event(self, event: E) -> E:
-        """Return the event without secrets."""
+        """Return the event with its secrets redacted."""
         if not self._names:
             return event
         old = {field.name: getattr(event, field.name) for field in fields(event)}
@@ -56,7 +57,7 @@ class Redactor:
         return replace(event, **new) if new else event
 
     def clean_value(self, value: Any) -> Any:
-        """Return a JSON value without secrets."""
+        """Return a JSON value with its secrets redacted."""
         if isinstance(value, str):
             return self(value)
         if isinstance(value, Mapping):
@@ -66,7 +67,7 @@ class Redactor:
         return value
 
     def clean_error(self, error: BaseException) -> None:
-        """Remove secrets from an exception, in place."""
+        """Redact the secrets in an exception, in place."""
         for name, value in vars(error).items():
             if isinstance(value, str | Mapping | list | tuple):
                 setattr(error, name, self.clean_value(value))
@@ -76,34 +77,34 @@ class Redactor:
 NO_SECRETS = Redactor()
 
 
-def notations(text: str) -> Iterator[str]:
-    """Yield the notations in which a secret is searched for: plain text, JSON and base64."""
-    for piece in pieces(text):
+def encoded_forms(text: str) -> Iterator[str]:
+    """Yield the forms of a secret to search for: plain text, JSON-escaped and base64-encoded."""
+    for piece in secret_parts(text):
         yield piece
         yield from (json.dumps(piece, ensure_ascii=ascii_only)[1:-1] for ascii_only in (True, False))
-        yield from in_base64(piece)
+        yield from base64_forms(piece)
 
 
-def pieces(text: str) -> Iterator[str]:
-    """Yield the text if it is long enough, and its long lines, except public ones."""
-    if len(text) >= SHORTEST:
+def secret_parts(text: str) -> Iterator[str]:
+    """Yield the whole text if it is long enough, and then each line that is long enough and not public."""
+    if len(text) >= MIN_SECRET_LENGTH:
         yield text
-    for line in map(str.strip, PUBLIC.sub("", text).splitlines()):
+    for line in map(str.strip, PUBLIC_PARTS.sub("", text).splitlines()):
         is_pem_border = line.startswith("-----")
-        if len(line) >= SHORTEST_LINE and not is_pem_border:
+        if len(line) >= MIN_LINE_LENGTH and not is_pem_border:
             yield line
 
 
-def in_base64(text: str) -> Iterator[str]:
-    """Yield the base64 notations of a secret at each of the three offsets that it can have in a longer text.
+def base64_forms(text: str) -> Iterator[str]:
+    """Yield the base64 encodings of a secret at each of the three offsets that it can have in a longer text.
 
     Characters that also encode bytes of the surrounding text are left out.
     """
     raw = text.encode()
     for offset in range(3):
         encoded = base64.b64encode(bytes(offset) + raw).decode()
-        start, end = ceil(offset * 8 / BITS), (offset + len(raw)) * 8 // BITS
+        start, end = ceil(offset * 8 / BITS_PER_BASE64_CHAR), (offset + len(raw)) * 8 // BITS_PER_BASE64_CHAR
         piece = encoded[start:end]
-        if len(piece) >= SHORTEST:
+        if len(piece) >= MIN_SECRET_LENGTH:
             yield piece
             yield piece.translate(URLSAFE)

@@ -1,4 +1,4 @@
-"""A secret as it is stored: its value, and a second value during a rotation."""
+"""Define the stored form of a secret, which has one value, or two values during a rotation."""
 
 from datetime import datetime
 from typing import Annotated, Any, Literal
@@ -31,33 +31,33 @@ class Secret(BaseModel):
     other: Annotated[str, Field(repr=False)] = ""
 
     @property
-    def valid(self) -> dict[int, str]:
-        """Return the accepted values by number. The first one is the value to use."""
-        beside = {"accept": {self.number + 1: self.other}, "use": {self.number - 1: self.other}}
-        return {self.number: self.value, **beside.get(self.step or "", {})}
+    def accepted_values(self) -> dict[int, str]:
+        """Return the accepted values by version number. The first one is the value to use."""
+        second_value = {"accept": {self.number + 1: self.other}, "use": {self.number - 1: self.other}}
+        return {self.number: self.value, **second_value.get(self.step or "", {})}
 
     @property
-    def texts(self) -> tuple[str, ...]:
+    def all_values(self) -> tuple[str, ...]:
         """Return all values that must stay secret."""
         return tuple(filter(None, (self.value, self.other)))
 
-    def after(self, fresh: str, now: datetime) -> "Secret":
-        """Return the secret after the next step of a rotation. `fresh` is the new value if the rotation starts."""
-        moment = now.isoformat(timespec="seconds")
+    def after_next_step(self, new_value: str, now: datetime) -> "Secret":
+        """Return the secret after the next step of a rotation. Only the first step uses `new_value`."""
+        timestamp = now.isoformat(timespec="seconds")
         if self.step is None:
-            return self.model_copy(update={"step": "accept", "other": fresh})
+            return self.model_copy(update={"step": "accept", "other": new_value})
         if self.step == "accept":
-            changed = {"value": self.other, "other": self.value, "number": self.number + 1, "made": moment}
+            changed = {"value": self.other, "other": self.value, "number": self.number + 1, "made": timestamp}
             return self.model_copy(update={"step": "use", **changed})
         if self.step == "use":
             return self.model_copy(update={"step": "drop"})
         return self.model_copy(update={"step": None, "other": ""})
 
-    def plain(self) -> dict[str, Any]:
-        """Return the fields to store, without defaults."""
+    def to_dict(self) -> dict[str, Any]:
+        """Return the fields to store. Fields that have their default value are left out."""
         return self.model_dump(exclude_defaults=True)
 
 
-def read(plain: Any) -> Secret:
-    """Return the secret for its stored form: a map, or only the value. Raises ValueError if it is neither."""
-    return Secret.model_validate({"value": plain} if isinstance(plain, str) else plain)
+def parse_secret(stored: Any) -> Secret:
+    """Parse a stored secret, which is a map or just the value. Raises ValueError if it is neither."""
+    return Secret.model_validate({"value": stored} if isinstance(stored, str) else stored)

@@ -1,6 +1,6 @@
 """Encrypt the secrets with the program sops (https://getsops.io). The user's .sops.yaml lists the recipients.
 
-The plain text goes through pipes, never through arguments or files.
+The plaintext is passed through pipes, never through arguments or files.
 """
 
 import subprocess
@@ -9,36 +9,36 @@ from pathlib import Path
 from cluster_cli.base.errors import ClusterError
 
 SUFFIX = ".sops.yml"
-SECONDS = 120  # long, because a key service may wait for a confirmation by the user
-YAML_BOTH_WAYS = ("--input-type", "yaml", "--output-type", "yaml")
+TIMEOUT_SECONDS = 120  # long, because a key service may wait for the user to confirm
+YAML_FORMAT_OPTIONS = ("--input-type", "yaml", "--output-type", "yaml")
 
 
 class Sops:
-    """Encrypts with the keys that the creation rules define for the file name."""
+    """Encrypts with the keys that the creation rules in .sops.yaml define for the file name."""
 
-    def decrypt(self, sealed: bytes, path: Path) -> bytes:
-        """Return the decrypted text of the file `path`. Raises ClusterError with the message of sops."""
-        return run(path, ["--decrypt", *YAML_BOTH_WAYS, "/dev/stdin"], sealed, "opened")
+    def decrypt(self, ciphertext: bytes, path: Path) -> bytes:
+        """Return the decrypted text of the file `path`. If sops fails, raise ClusterError with its message."""
+        return run_sops(path, ["--decrypt", *YAML_FORMAT_OPTIONS, "/dev/stdin"], ciphertext, "decrypted")
 
-    def encrypt(self, plain: bytes, path: Path) -> bytes:
-        """Return the text, encrypted by the rules for `path`. --filename-override needs sops 3.9."""
-        words = ["--encrypt", "--filename-override", str(path), *YAML_BOTH_WAYS, "/dev/stdin"]
-        return run(path, words, plain, "sealed")
+    def encrypt(self, plaintext: bytes, path: Path) -> bytes:
+        """Encrypt the text with the creation rules for `path`. This needs sops 3.9, for --filename-override."""
+        args = ["--encrypt", "--filename-override", str(path), *YAML_FORMAT_OPTIONS, "/dev/stdin"]
+        return run_sops(path, args, plaintext, "encrypted")
 
-    def editor(self, path: Path) -> str:
+    def edit_command(self, path: Path) -> str:
         """Return the command to edit the file `path`."""
         return f"sops edit {path}"
 
-    def texts(self) -> tuple[str, ...]:
+    def encryption_keys(self) -> tuple[str, ...]:
         """Return no keys, because sops manages them."""
         return ()
 
 
-def run(path: Path, words: list[str], text: bytes, what: str) -> bytes:
-    """Return the output of sops for this input."""
+def run_sops(path: Path, args: list[str], text: bytes, action: str) -> bytes:
+    """Run sops on `text`, and return its output. `action` is "encrypted" or "decrypted", for error messages."""
     try:
         completed = subprocess.run(
-            ["sops", *words], input=text, capture_output=True, cwd=path.parent, timeout=SECONDS, check=False
+            ["sops", *args], input=text, capture_output=True, cwd=path.parent, timeout=TIMEOUT_SECONDS, check=False
         )
     except FileNotFoundError:
         raise ClusterError(
@@ -48,18 +48,18 @@ def run(path: Path, words: list[str], text: bytes, what: str) -> bytes:
             hint="install sops 3.9 or newer",
         ) from None
     except subprocess.TimeoutExpired:
-        raise failed(path, what, f"sops did not end within {SECONDS} s") from None
+        raise sops_error(path, action, f"sops did not finish within {TIMEOUT_SECONDS} s") from None
     if completed.returncode != 0 or not completed.stdout.strip():
         lines = [line.strip() for line in completed.stderr.decode(errors="replace").splitlines() if line.strip()]
-        raise failed(path, what, " ".join(lines[-3:]) or f"sops ended with code {completed.returncode}")
+        raise sops_error(path, action, " ".join(lines[-3:]) or f"sops exited with code {completed.returncode}")
     return completed.stdout
 
 
-def failed(path: Path, what: str, why: str) -> ClusterError:
-    """Return the error with the message of sops."""
+def sops_error(path: Path, action: str, reason: str) -> ClusterError:
+    """Return the error for a failed run of sops."""
     return ClusterError(
-        f"the secrets cannot be {what}",
+        f"the secrets cannot be {action}",
         where=str(path),
-        why=why,
-        hint=f"test it: sops --decrypt {path}; .sops.yaml lists the recipients",
+        why=reason,
+        hint=f"test sops with `sops --decrypt {path}`; .sops.yaml lists the recipients",
     )

@@ -1,4 +1,4 @@
-"""The secrets of a cluster. They are created as necessary, and stored encrypted in the topology's directory."""
+"""Create a cluster's secrets as needed, and store them encrypted in the topology's directory."""
 
 import os
 from collections.abc import Callable, Iterator, Mapping
@@ -17,7 +17,7 @@ from ruamel.yaml.representer import SafeRepresenter
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.files import replace
-from cluster_cli.security.secrets.secret import Secret, read
+from cluster_cli.security.secrets.secret import Secret, parse_secret
 from cluster_cli.security.secrets.sops import SUFFIX, Sops
 from cluster_cli.security.secrets.vault import Vault, VaultKey
 
@@ -25,19 +25,19 @@ LOCK_SECONDS = 60
 Entries = dict[str, Secret]
 
 
-class Seal(Protocol):
+class Encryptor(Protocol):
     """Encrypts and decrypts the secrets file."""
 
-    def decrypt(self, sealed: bytes, path: Path) -> bytes:
+    def decrypt(self, ciphertext: bytes, path: Path) -> bytes:
         """Return the decrypted text of the file `path`."""
 
-    def encrypt(self, plain: bytes, path: Path) -> bytes:
+    def encrypt(self, plaintext: bytes, path: Path) -> bytes:
         """Return the encrypted text for the file `path`."""
 
-    def editor(self, path: Path) -> str:
+    def edit_command(self, path: Path) -> str:
         """Return the command to edit the file `path`."""
 
-    def texts(self) -> tuple[str, ...]:
+    def encryption_keys(self) -> tuple[str, ...]:
         """Return the encryption keys, so that they can be redacted from all output."""
 
 
@@ -46,14 +46,14 @@ class Secrets:
     """Named secrets in one encrypted YAML file."""
 
     path: Path
-    seal: Seal = field(repr=False)
+    encryptor: Encryptor = field(repr=False)
 
     @classmethod
     def open(cls, path: Path, cluster: str) -> "Secrets":
-        """Return the secrets of a cluster in `path`, which does not have to exist."""
+        """Open a cluster's secrets file `path`. The file does not have to exist yet."""
         path = Path(os.path.realpath(path))
         if not path.name.endswith(SUFFIX):
-            return cls(path, Vault(VaultKey.of(cluster)))
+            return cls(path, Vault(VaultKey.for_cluster(cluster)))
         refuse_two_files(path)
         return cls(path, Sops())
 
@@ -74,13 +74,13 @@ class Secrets:
                 f"there is no secret called {name!r}",
                 where=str(self.path),
                 why="it has not been created yet, or the file is from another cluster",
-                hint="cluster up creates missing secrets",
+                hint="`cluster up` creates missing secrets",
             ) from None
 
     def entries(self) -> Entries:
         """Return all secrets by name. Raises ClusterError if they cannot be read."""
         try:
-            sealed = self.path.read_bytes()
+            ciphertext = self.path.read_bytes()
         except FileNotFoundError:
             return {}
         except OSError as error:
@@ -90,32 +90,35 @@ class Secrets:
                 why=error.strerror or str(error),
                 hint="run as the user who owns the file",
             ) from None
-        return self._parse(self.seal.decrypt(sealed, self.path)) if sealed or not self._by_sops else {}
+        # Users enable sops by creating an empty file, so an empty sops file means that there are no secrets yet.
+        return (
+            self._parse(self.encryptor.decrypt(ciphertext, self.path)) if ciphertext or not self._uses_sops else {}
+        )
 
     def preload(self) -> None:
-        """Fill the caches that make `entries` fast. Files of sops are not cached."""
-        if not self._by_sops:
+        """Fill the caches that make `entries` fast. Files encrypted with sops are not cached."""
+        if not self._uses_sops:
             self.entries()
 
-    def ensure(self, name: str, make: Callable[[], str]) -> str:
-        """Return the value of a secret, and create it with `make` if it does not exist.
+    def ensure(self, name: str, generate: Callable[[], str]) -> str:
+        """Return the value of a secret, and create it with `generate` if it does not exist.
 
-        If several processes call it at the same time, all get the same value.
+        If several processes call this method at the same time, they all get the same value.
         """
-        return self.ensure_all({name: make})[name].value
+        return self.ensure_all({name: generate})[name].value
 
-    def ensure_all(self, makers: Mapping[str, Callable[[], str]]) -> Entries:
-        """Return all secrets, and create those of `makers` that do not exist."""
+    def ensure_all(self, generators: Mapping[str, Callable[[], str]]) -> Entries:
+        """Create the secrets in `generators` that do not exist yet, and return all secrets."""
         entries = self.entries()
-        missing = {name: make() for name, make in makers.items() if name not in entries}
+        missing = {name: generate() for name, generate in generators.items() if name not in entries}
         if not missing:
             return entries
-        moment = datetime.now(UTC).isoformat(timespec="seconds")
+        timestamp = datetime.now(UTC).isoformat(timespec="seconds")
         with self.locked():
             current = self.entries()
-            made = {name: Secret(value=value, made=moment) for name, value in missing.items()}
-            self._write(made | current)
-            return made | current
+            created = {name: Secret(value=value, made=timestamp) for name, value in missing.items()}
+            self._write(created | current)
+            return created | current
 
     def update(self, change: Callable[[Mapping[str, str]], Mapping[str, str | None]]) -> None:
         """Change secrets under the lock.
@@ -123,7 +126,7 @@ class Secrets:
         `change` is called with the current values by name, and returns the values to store. A value of None
         removes that secret.
         """
-        moment = datetime.now(UTC).isoformat(timespec="seconds")
+        timestamp = datetime.now(UTC).isoformat(timespec="seconds")
         with self.locked():
             current = self.entries()
             changed = change({name: secret.value for name, secret in current.items()})
@@ -131,36 +134,36 @@ class Secrets:
                 return
             unchanged = {name: secret for name, secret in current.items() if name not in changed}
             self._write(
-                unchanged | {name: Secret(value=value, made=moment) for name, value in changed.items() if value}
+                unchanged | {name: Secret(value=value, made=timestamp) for name, value in changed.items() if value}
             )
 
-    def advance(self, name: str, make: Callable[[], str]) -> Secret:
-        """Advance a secret's rotation to its next step. `make` returns the new value if the rotation starts."""
-        fresh = make()
+    def advance(self, name: str, generate: Callable[[], str]) -> Secret:
+        """Advance a secret's rotation to its next step. `generate` supplies the new value for the first step."""
+        new_value = generate()
         with self.locked():
             current = self.entries()
-            current[name] = self.entry(name).after(fresh, datetime.now(UTC))
+            current[name] = self.entry(name).after_next_step(new_value, datetime.now(UTC))
             self._write(current)
             return current[name]
 
-    def plain(self) -> bytes:
-        """Return all secrets as plain text, for a backup with its own encryption. `restore` reads it."""
+    def export_plaintext(self) -> bytes:
+        """Return all secrets as plaintext, for a backup that has its own encryption. `restore` reads it back."""
         entries = self.entries()
-        return written({name: entries[name].plain() for name in sorted(entries)})
+        return dump_yaml({name: entries[name].to_dict() for name in sorted(entries)})
 
-    def restore(self, plain: bytes) -> None:
-        """Replace all secrets with those of a plain text."""
+    def restore(self, plaintext: bytes) -> None:
+        """Replace all secrets with the secrets in `plaintext`."""
         with self.locked():
-            self._write(self._parse(plain))
+            self._write(self._parse(plaintext))
 
-    def texts(self) -> dict[str, tuple[str, ...]]:
-        """Return all texts that must stay secret, by the name of their secret."""
-        by_name = {name: secret.texts for name, secret in self.entries().items()}
-        return by_name | {"vault_key": self.seal.texts()}
+    def values_to_redact(self) -> dict[str, tuple[str, ...]]:
+        """Return all values that must be redacted, by secret name."""
+        by_name = {name: secret.all_values for name, secret in self.entries().items()}
+        return by_name | {"vault_key": self.encryptor.encryption_keys()}
 
     @contextmanager
     def locked(self) -> Iterator[None]:
-        """Hold the lock of the file. Raises ClusterError after a timeout."""
+        """Hold the lock on the secrets file. Raises ClusterError if waiting for the lock times out."""
         lock = FileLock(self.path.with_name(f".{self.path.name}.lock"), mode=0o600)
         try:
             self.path.parent.mkdir(parents=True, exist_ok=True)
@@ -170,82 +173,84 @@ class Secrets:
                 "the secrets are in use by another run",
                 where=str(self.path),
                 why=f"its lock was not released within {LOCK_SECONDS} s",
-                hint="wait for the other run to end, then try again",
+                hint="wait for the other run to finish, then try again",
                 code=Exit.LOCKED,
             ) from None
         except OSError as error:
-            raise unwritable(self.path, error) from None
+            raise unwritable_error(self.path, error) from None
         with held:
             yield
 
     @property
-    def edit(self) -> str:
+    def edit_command(self) -> str:
         """Return the command to edit the secrets."""
-        return self.seal.editor(self.path)
+        return self.encryptor.edit_command(self.path)
 
     @property
-    def _by_sops(self) -> bool:
-        return isinstance(self.seal, Sops)  # users enable SOPS with an empty file
+    def _uses_sops(self) -> bool:
+        return isinstance(self.encryptor, Sops)
 
-    def _parse(self, plain: bytes) -> Entries:
+    def _parse(self, plaintext: bytes) -> Entries:
         try:
-            return dict(parsed(plain))
-        except (YAMLError, ValueError, AttributeError):  # their messages may contain secrets
+            return dict(parse_entries(plaintext))
+        except (YAMLError, ValueError, AttributeError):  # not shown, because their messages may contain secrets
             raise ClusterError(
-                "the secrets are not a map of names to texts",
+                "the secrets are not a map of names to strings",
                 where=str(self.path),
                 why="the file was edited by hand",
-                hint=self.edit,
+                hint=self.edit_command,
             ) from None
 
     def _write(self, entries: Entries) -> None:
-        sealed = self.seal.encrypt(written({name: entries[name].plain() for name in sorted(entries)}), self.path)
+        ciphertext = self.encryptor.encrypt(
+            dump_yaml({name: entries[name].to_dict() for name in sorted(entries)}), self.path
+        )
         try:
-            replace(self.path, sealed)
+            replace(self.path, ciphertext)
         except OSError as error:
-            raise unwritable(self.path, error) from None
+            raise unwritable_error(self.path, error) from None
 
 
 @lru_cache(maxsize=2)  # a run reads the secrets several times
-def parsed(plain: bytes) -> Entries:
-    """Return the secrets in the plain text of the file."""
-    values = YAML(typ="safe", pure=True).load(plain.decode()) or {}
-    return {str(name): read(value) for name, value in values.items()}
+def parse_entries(plaintext: bytes) -> Entries:
+    """Parse the decrypted content of the secrets file."""
+    values = YAML(typ="safe", pure=True).load(plaintext.decode()) or {}
+    return {str(name): parse_secret(value) for name, value in values.items()}
 
 
-class Quoted(SafeRepresenter):
+class QuotingRepresenter(SafeRepresenter):
     """Writes every string in quotes, so that YAML readers do not convert it to a number or a boolean."""
 
-    def text(self, value: str) -> Any:
+    def represent_quoted(self, value: str) -> Any:
         """Return a string in quotes."""
         return self.represent_scalar("tag:yaml.org,2002:str", value, style='"')
 
 
-Quoted.add_representer(str, Quoted.text)
+QuotingRepresenter.add_representer(str, QuotingRepresenter.represent_quoted)
 
 
-def written(values: Mapping[str, Any]) -> bytes:
-    """Return the plain text of the file."""
+def dump_yaml(values: Mapping[str, Any]) -> bytes:
+    """Return the content of the secrets file as unencrypted YAML."""
     yaml, text = YAML(typ="safe", pure=True), StringIO()
-    yaml.Representer = Quoted
+    yaml.Representer = QuotingRepresenter
     yaml.dump(dict(values), text)
     return text.getvalue().encode()
 
 
 def refuse_two_files(path: Path) -> None:
-    """Raise ClusterError if there is a file for ansible-vault besides the one for SOPS."""
+    """Raise ClusterError if an ansible-vault secrets file exists next to the sops file `path`."""
     other = path.with_name("secrets.yml")
     if other.exists():
         raise ClusterError(
             "there are two secrets files",
             where=f"{other} and {path.name}",
-            why="only one of them can be valid",
-            hint=f"remove one of them; to migrate: ansible-vault view {other}, and encrypt the output with sops",
+            why="a cluster can use only one secrets file",
+            hint=f"remove one of them; to migrate, encrypt the output of `ansible-vault view {other}` with sops",
             code=Exit.USAGE,
         )
 
 
-def unwritable(path: Path, error: OSError) -> ClusterError:
+def unwritable_error(path: Path, error: OSError) -> ClusterError:
     """Return the error for a file that cannot be written."""
     return ClusterError(
         "the secrets cannot be written",

@@ -10,13 +10,13 @@ from pathlib import Path
 from platformdirs import user_config_path
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.files import draft, replace, sync_directory
+from cluster_cli.base.files import replace, sync_directory, write_temporary
 from cluster_cli.base.keys import password
-from cluster_cli.security.secrets.vault_format import decrypted, is_encrypted
+from cluster_cli.security.secrets.vault_format import decrypt_aes256, is_encrypted
 
 KEY_FILE_ENV = "CLUSTER_VAULT_KEY_FILE"
 HELPER_SECONDS = 120
-MISSING = "the key of the secrets is missing"
+KEY_MISSING_MESSAGE = "the vault key is missing"
 
 
 @dataclass(frozen=True)
@@ -32,79 +32,82 @@ class VaultKey:
     is_managed: bool
 
     @classmethod
-    def of(cls, cluster: str) -> "VaultKey":
-        """Return the file in CLUSTER_VAULT_KEY_FILE, or the one in the user's configuration directory."""
-        if named := os.environ.get(KEY_FILE_ENV):
-            return cls(Path(named).expanduser(), is_managed=False)
+    def for_cluster(cls, cluster: str) -> "VaultKey":
+        """Return the file that CLUSTER_VAULT_KEY_FILE names, or else the one in the user's config directory."""
+        if env_path := os.environ.get(KEY_FILE_ENV):
+            return cls(Path(env_path).expanduser(), is_managed=False)
         return cls(user_config_path("cluster") / cluster / "vault-key", is_managed=True)
 
     @property
     def successor(self) -> "VaultKey":
         """Return the file that holds the new key while the key is being replaced."""
-        real = Path(os.path.realpath(self.path))
-        return VaultKey(real.with_name(f"{real.name}.new"), is_managed=True)
+        real_path = Path(os.path.realpath(self.path))
+        return VaultKey(real_path.with_name(f"{real_path.name}.new"), is_managed=True)
 
     @property
-    def old(self) -> tuple["VaultKey", ...]:
-        """Return the replaced keys, the newest first. Files of the user may still be encrypted with them."""
-        real = Path(os.path.realpath(self.path))
-        found = real.parent.glob(f"{escape(real.name)}.old-[0-9]*Z")
-        return tuple(VaultKey(path, is_managed=True) for path in sorted(found, reverse=True))
+    def old_keys(self) -> tuple["VaultKey", ...]:
+        """Return the replaced keys, newest first. The user's files may still be encrypted with them."""
+        real_path = Path(os.path.realpath(self.path))
+        paths = real_path.parent.glob(f"{escape(real_path.name)}.old-[0-9]*Z")
+        return tuple(VaultKey(path, is_managed=True) for path in sorted(paths, reverse=True))
 
-    def keep_old(self, text: bytes) -> None:
-        """Store a replaced key in a file next to this one, unless it is already stored."""
-        if text not in [each.existing(each.path) for each in self.old]:
-            real = Path(os.path.realpath(self.path))
-            replace(real.with_name(f"{real.name}.old-{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"), text + b"\n")
+    def store_old_key(self, key_bytes: bytes) -> None:
+        """Store a replaced key in a file next to the current key, unless it is already stored."""
+        if key_bytes not in [key.read(key.path) for key in self.old_keys]:
+            real_path = Path(os.path.realpath(self.path))
+            replace(
+                real_path.with_name(f"{real_path.name}.old-{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"),
+                key_bytes + b"\n",
+            )
 
     @property
     def is_helper(self) -> bool:
         """Return whether the file is a program that prints the key."""
         return not self.is_managed and self.path.is_file() and os.access(self.path, os.X_OK)
 
-    def existing(self, needed_for: Path) -> bytes:
+    def read(self, needed_for: Path) -> bytes:
         """Return the key. Raises ClusterError if it is missing, empty, or readable by other users."""
         try:
-            text = self._run() if self.is_helper else self.path.read_bytes()
+            text = self._run_helper() if self.is_helper else self.path.read_bytes()
         except FileNotFoundError:
             raise ClusterError(
-                MISSING,
+                KEY_MISSING_MESSAGE,
                 where=str(self.path),
                 why=f"{needed_for} is encrypted with it",
                 hint=f"restore the key from its backup, or set {KEY_FILE_ENV} to its path",
             ) from None
         except OSError as error:
-            raise self._broken(error.strerror or str(error)) from None
+            raise self._unusable_error(error.strerror or str(error)) from None
         if self.is_managed and self.path.stat().st_mode & 0o077:
-            raise self._broken("other users can read it", f"chmod 600 {self.path}")
+            raise self._unusable_error("other users can read it", f"chmod 600 {self.path}")
         if not text.strip():
-            raise self._broken("it is empty")
+            raise self._unusable_error("it is empty")
         return text.strip()
 
-    def existing_or_new(self) -> bytes:
-        """Return the key, and create it if it does not exist and the cluster manages it."""
+    def read_or_create(self) -> bytes:
+        """Return the key. If the key file is missing and `cluster` manages it, create it first."""
         if self.is_managed and not self.path.exists():
             try:
-                self.make()
+                self.create()
             except OSError as error:
-                raise self._broken(error.strerror or str(error)) from None
-        return self.existing(self.path)
+                raise self._unusable_error(error.strerror or str(error)) from None
+        return self.read(self.path)
 
-    def make(self) -> None:
+    def create(self) -> None:
         """Create the key file atomically. If another process created it first, keep that file."""
         self.path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        fresh = draft(self.path, f"{password()}\n".encode())
+        temp_path = write_temporary(self.path, f"{password()}\n".encode())
         try:
-            os.link(fresh, self.path)
+            os.link(temp_path, self.path)
         except FileExistsError:
             pass
         finally:
-            fresh.unlink()
+            temp_path.unlink()
         sync_directory(self.path.parent)
 
-    def _run(self) -> bytes:
+    def _run_helper(self) -> bytes:
         try:
-            done = subprocess.run(
+            result = subprocess.run(
                 [self.path.absolute()],
                 capture_output=True,
                 stdin=subprocess.DEVNULL,
@@ -112,75 +115,77 @@ class VaultKey:
                 check=False,
             )
         except subprocess.TimeoutExpired:
-            raise self._broken(f"the helper did not answer within {HELPER_SECONDS} s") from None
-        if done.returncode != 0:
-            said = done.stderr.decode(errors="replace").strip().splitlines()
-            raise self._broken(said[-1] if said else f"the helper ended with code {done.returncode}")
-        return done.stdout
+            raise self._unusable_error(f"the helper program did not finish within {HELPER_SECONDS} s") from None
+        if result.returncode != 0:
+            error_lines = result.stderr.decode(errors="replace").strip().splitlines()
+            raise self._unusable_error(
+                error_lines[-1] if error_lines else f"the helper program exited with code {result.returncode}"
+            )
+        return result.stdout
 
-    def _broken(self, why: str, hint: str = "") -> ClusterError:
+    def _unusable_error(self, reason: str, hint: str = "") -> ClusterError:
         return ClusterError(
-            "the key of the secrets cannot be used",
+            "the vault key cannot be used",
             where=str(self.path),
-            why=why,
-            hint=hint or f"fix the file, or set {KEY_FILE_ENV} to the path of the right one",
+            why=reason,
+            hint=hint or f"fix the file, or set {KEY_FILE_ENV} to the path of the right key",
         )
 
 
 @dataclass(frozen=True)
 class Vault:
-    """Encrypts with a key, in ansible-vault's format."""
+    """Encrypts and decrypts in ansible-vault's format, with a vault key."""
 
     key: VaultKey = field(repr=False)
 
-    def decrypt(self, sealed: bytes, path: Path) -> bytes:
+    def decrypt(self, ciphertext: bytes, path: Path) -> bytes:
         """Return the decrypted text of the file `path`. Raises ClusterError if the key or the file is wrong."""
-        key = self.key.existing(path)
+        key = self.key.read(path)
         try:
-            return decrypt(sealed, key, path)
+            return decrypt(ciphertext, key, path)
         except ClusterError:
-            for other in self._others():
-                if opens(sealed, text := other.existing(path)):
-                    return decrypt(sealed, text, path)
+            for other in self._other_keys():
+                if can_decrypt(ciphertext, text := other.read(path)):
+                    return decrypt(ciphertext, text, path)
             raise
 
-    def encrypt(self, plain: bytes, path: Path) -> bytes:
+    def encrypt(self, plaintext: bytes, path: Path) -> bytes:
         """Return the encrypted text. During a key change, use the new key if the file already uses it."""
-        return encrypt(plain, self._key_in_use(path))
+        return encrypt(plaintext, self._key_in_use(path))
 
-    def editor(self, path: Path) -> str:
+    def edit_command(self, path: Path) -> str:
         """Return the command to edit the file `path`."""
         return f"ansible-vault edit --vault-password-file {self.key.path} {path}"
 
     def _key_in_use(self, path: Path) -> bytes:
         if self.key.successor.path.exists() and path.exists():
-            successor = self.key.successor.existing(path)
-            if opens(path.read_bytes(), successor):
+            successor = self.key.successor.read(path)
+            if can_decrypt(path.read_bytes(), successor):
                 return successor
-        return self.key.existing_or_new()
+        return self.key.read_or_create()
 
-    def texts(self) -> tuple[str, ...]:
+    def encryption_keys(self) -> tuple[str, ...]:
         """Return all keys whose files exist: the current key, a pending new key, and the replaced keys."""
-        keys = [*([self.key] if self.key.path.exists() else []), *self._others()]
-        return tuple(key.existing(key.path).decode(errors="replace") for key in keys)
+        keys = [*([self.key] if self.key.path.exists() else []), *self._other_keys()]
+        return tuple(key.read(key.path).decode(errors="replace") for key in keys)
 
-    def _others(self) -> list[VaultKey]:
-        """Return the new key during a replacement, and the replaced ones."""
+    def _other_keys(self) -> list[VaultKey]:
+        """Return the pending new key, if there is one, and the replaced keys."""
         successor = self.key.successor
-        return [*([successor] if successor.path.exists() else []), *self.key.old]
+        return [*([successor] if successor.path.exists() else []), *self.key.old_keys]
 
 
-def decrypt(sealed: bytes, key: bytes, path: Path) -> bytes:
+def decrypt(ciphertext: bytes, key: bytes, path: Path) -> bytes:
     """Return the decrypted text of the file `path`. Raises ClusterError if the key or the file is wrong."""
-    if not is_encrypted(sealed):
+    if not is_encrypted(ciphertext):
         raise ClusterError(
             "the secrets are not encrypted, or the file is damaged",
             where=str(path),
-            why="it has no header of ansible-vault",
+            why="the file has no ansible-vault header",
             hint="restore the file from its backup",
         )
     try:
-        return decrypted(sealed, key)
+        return decrypt_aes256(ciphertext, key)
     except (ValueError, IndexError):
         raise ClusterError(
             "the secrets cannot be decrypted",
@@ -190,17 +195,17 @@ def decrypt(sealed: bytes, key: bytes, path: Path) -> bytes:
         ) from None
 
 
-def opens(sealed: bytes, key: bytes) -> bool:
+def can_decrypt(ciphertext: bytes, key: bytes) -> bool:
     """Return whether this key decrypts the text."""
     try:
-        decrypt(sealed, key, Path())
+        decrypt(ciphertext, key, Path())
     except ClusterError:
         return False
     return True
 
 
-def encrypt(plain: bytes, key: bytes) -> bytes:
-    """Return the text encrypted in ansible-vault's format. Ansible is imported late, because that is slow."""
+def encrypt(plaintext: bytes, key: bytes) -> bytes:
+    """Return the text encrypted in ansible-vault's format. Ansible is slow to import, so it is imported here."""
     from ansible.parsing.vault import VaultLib, VaultSecret
 
-    return bytes(VaultLib().encrypt(plain, secret=VaultSecret(key)))
+    return bytes(VaultLib().encrypt(plaintext, secret=VaultSecret(key)))

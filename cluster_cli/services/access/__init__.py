@@ -1,1 +1,1 @@
-"""Operators, who can log in to the nodes and restart services."""
+"""Set up accounts for operators, who can log in to the nodes and restart services."""

@@ -1,4 +1,4 @@
-"""Rules on operators: account names, keys and revoked certificates."""
+"""Validate the operators' account names and keys, and the list of revoked certificates."""
 
 import re
 from collections.abc import Iterator
@@ -7,9 +7,9 @@ from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
-# Accounts of Debian's base system (base-passwd) and of what the cluster installs.
+# The accounts of Debian's base system (base-passwd) and of the software that the cluster installs.
 # fmt: off
-SYSTEM = {
+SYSTEM_ACCOUNTS = {
     "root", "daemon", "bin", "sys", "sync", "games", "man", "lp", "mail", "news", "uucp", "proxy",
     "www-data", "backup", "list", "irc", "gnats", "nobody", "sshd", "messagebus", "_apt",
     "_chrony", "_rpc", "haproxy", "keepalived_script", "syslog", "tcpdump", "dnsmasq", "polkitd",
@@ -19,51 +19,55 @@ SYSTEM = {
 CERTIFICATE_ID = re.compile(r"[ -~]{1,200}")
 
 
-def operator_names_are_free(topology: Topology) -> Iterator[Problem]:
+def check_operator_names(topology: Topology) -> Iterator[Problem]:
     """Report operators with the name of a system account, or of the account that the cluster uses."""
-    automation = {node.ssh.user or topology.ssh.user or DEFAULT_USER for node in topology.nodes.values()}
+    ssh_users = {node.ssh.user or topology.ssh.user or DEFAULT_USER for node in topology.nodes.values()}
     for name in topology.access.operators:
-        if name in automation:
-            what = f'"{name}" is the account that cluster itself uses (ssh.user)'
-        elif name in SYSTEM or name.startswith("systemd-"):
-            what = f'"{name}" is a system account'
+        if name in ssh_users:
+            message = f'"{name}" is the account that `cluster` itself uses (ssh.user)'
+        elif name in SYSTEM_ACCOUNTS or name.startswith("systemd-"):
+            message = f'"{name}" is a system account'
         else:
             continue
-        yield Problem(("access", "operators", name), what, "choose another name, such as alice")
+        yield Problem(("access", "operators", name), message, "choose another name, such as alice")
 
 
-def keys_are_unique(topology: Topology) -> Iterator[Problem]:
-    """Report keys that are listed twice. Logins of two operators with one key could not be distinguished."""
+def check_unique_keys(topology: Topology) -> Iterator[Problem]:
+    """Report keys that are listed twice. If two operators shared a key, their logins could not be told apart."""
     owners: dict[str, str] = {}
     for name, operator in topology.access.operators.items():
         for i, key in enumerate(operator.keys):
             key_data = key.split()[1]
             if key_data in owners:
-                what = (
+                message = (
                     "this key is listed twice"
                     if owners[key_data] == name
-                    else f"this is the key of {owners[key_data]}"
+                    else f'this key already belongs to "{owners[key_data]}"'
                 )
-                yield Problem(("access", "operators", name, "keys", i), what, "each operator needs their own keys")
+                yield Problem(
+                    ("access", "operators", name, "keys", i), message, "each operator needs their own keys"
+                )
             owners.setdefault(key_data, name)
 
 
-def revoked_entries_can_be_listed(topology: Topology) -> Iterator[Problem]:
+def check_revoked_entries(topology: Topology) -> Iterator[Problem]:
     """Report invalid entries of access.revoked, which ssh-keygen would refuse on every node."""
     seen: set[str] = set()
     for i, entry in enumerate(topology.access.revoked):
         if not CERTIFICATE_ID.fullmatch(entry):
-            what = "this is not the ID of a certificate"
+            message = "this is not a certificate ID"
         elif entry.startswith("SHA256:") and not re.fullmatch(r"SHA256:[A-Za-z0-9+/]{43}", entry):
-            what = "this is not a complete fingerprint (SHA256: and 43 characters)"
+            message = "this is not a complete fingerprint (`SHA256:` followed by 43 characters)"
         elif entry in seen:
-            what = "this is listed twice"
+            message = "this entry is listed twice"
         else:
             seen.add(entry)
             continue
         yield Problem(
-            ("access", "revoked", i), what, "cluster access shows the IDs; cluster access revoke adds one"
+            ("access", "revoked", i),
+            message,
+            "`cluster access` shows the IDs; `cluster access revoke` adds an entry",
         )
 
 
-RULES = (operator_names_are_free, keys_are_unique, revoked_entries_can_be_listed)
+RULES = (check_operator_names, check_unique_keys, check_revoked_entries)

@@ -1,4 +1,4 @@
-"""Operators, who can log in to the nodes and restart services."""
+"""Declare the service that sets up accounts for operators, who can log in to the nodes and restart services."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""Variables of role access: the operators, and the services that they can restart."""
+"""Compute the variables of the `access` role: the operators, and the services that they can restart."""
 
 from typing import Any
 
@@ -8,7 +8,7 @@ from cluster_cli.topology.model import Topology
 
 
 def access_vars(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return the operators and services of a node; empty if the topology has no section `access`.
+    """Return a node's operators and services. The result is empty if the topology has no `access` section.
 
     A section without operators still has an effect: it locks the accounts of former operators.
     """
@@ -25,7 +25,7 @@ def access_vars(cluster: Cluster, name: str) -> dict[str, Any]:
 
 @cached_per_topology
 def operators_for_role(topology: Topology) -> list[dict[str, Any]]:
-    """Return the operators, as the role expects them."""
+    """Return the operators in the format that the `access` role expects."""
     return [
         {
             "name": account,
@@ -44,4 +44,4 @@ def principal(account: str) -> str:
 
 def restartable_units(cluster: Cluster, node: str) -> list[tuple[str, tuple[str, ...]]]:
     """Return the units of a node that operators can restart, with the commands that check their configuration."""
-    return sorted({unit.unit: unit.check for unit in cluster.operable(node)}.items())
+    return sorted({unit.unit: unit.check for unit in cluster.restartable_units(node)}.items())

@@ -1,1 +1,1 @@
-"""Backups of databases and files."""
+"""Set up backups of databases and files."""

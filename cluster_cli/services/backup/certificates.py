@@ -1,4 +1,4 @@
-"""Certificates for mutual TLS between backup nodes and the nodes that they back up."""
+"""Declare the certificates for mutual TLS between backup nodes and the nodes that they back up."""
 
 from collections.abc import Iterator
 
@@ -10,7 +10,7 @@ from cluster_cli.topology.model import Topology
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate for mutual TLS between backup nodes, standbys and the nodes that they copy."""
+    """Yield the certificate for mutual TLS between backup nodes or standbys and the nodes that they copy from."""
     if sends_copies(topology, node) or is_backup_node(topology, node) or standby_databases(topology, node):
         yield Certificate(BACKUP, usage="both", group="mysql")
     elif sends_files(topology, node):

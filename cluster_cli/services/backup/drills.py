@@ -1,22 +1,25 @@
-"""The backups of databases, files and snapshots as targets of `cluster drill`."""
+"""Declare the backups of databases, files and snapshots as targets for `cluster drill`."""
 
 from collections.abc import Iterator
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Members
-from cluster_cli.services.backup.variables import file_sets, own_file_sets
-from cluster_cli.topology.database_copies import backed_up, backup_nodes_of
+from cluster_cli.services.backup.variables import file_sets, user_file_sets
+from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.model import Topology
 
-KEY = "/etc/cluster/backup.key"
-BUCKET_KEY, BUCKET_AUTHORITY = "/etc/cluster/backup-s3.ini", "/etc/cluster/backup-s3.pem"
+KEY_FILE = "/etc/cluster/backup.key"
+BUCKET_KEY_FILE, BUCKET_CA_FILE = "/etc/cluster/backup-s3.ini", "/etc/cluster/backup-s3.pem"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the backup nodes of each database and file set. No client needs them, so a drill may stop them all."""
+    """Yield one target per database and file set, made up of its backup nodes.
+
+    No client needs the backup nodes, so a drill may stop them all.
+    """
     if not (backup := topology.backup):
         return
-    databases, files = backed_up(topology), own_file_sets(topology)
+    databases, files = backed_up_databases(topology), user_file_sets(topology)
     jobs = dict.fromkeys(databases, "incremental") | dict.fromkeys(file_sets(topology), "files")
     for name, job in jobs.items():
         stores = {node: backup.store_of(node) for node in backup_nodes_of(topology, name)}
@@ -25,13 +28,14 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (Members("backup", name, tuple(stores), needed=0),),
             unit="",
             port=0,
-            only_process=bool(databases) and name not in databases,  # node faults are listed under the databases
+            # If databases are backed up, their targets already cover the faults of whole backup nodes.
+            only_process=bool(databases) and name not in databases,
             clients_wait=True,
             job=f"cluster-backup@{job}:{name}.service",
             restores_rows=name in databases,
             file_nodes=files[name].nodes if name in files else (),
-            key=KEY,
+            key=KEY_FILE,
             repository={node: store.path for node, store in stores.items() if store.s3 is None},
-            bucket_key=BUCKET_KEY if all(store.s3 for store in stores.values()) else "",
-            bucket_authority=BUCKET_AUTHORITY if all(s.s3 and s.s3.authority for s in stores.values()) else "",
+            bucket_key=BUCKET_KEY_FILE if all(store.s3 for store in stores.values()) else "",
+            bucket_authority=BUCKET_CA_FILE if all(s.s3 and s.s3.authority for s in stores.values()) else "",
         )

@@ -1,27 +1,28 @@
-"""Encrypted copies of the cluster's "own files": its topology, secrets, certificate authorities and host keys.
+"""Choose the nodes that keep encrypted copies of the cluster's "own files", and report the state of the copies.
 
-Backup nodes keep these copies. Other nodes can keep them too.
+The own files are the topology, the secrets, the CAs and the host keys. Backup nodes always keep a copy. Other
+nodes can keep one too.
 """
 
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.status import Answers, Status
+from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
-COPIES = 3  # default number of nodes that keep a copy if there are no backup nodes
+DEFAULT_COPIES = 3  # default number of nodes that keep a copy if there are no backup nodes
 FOLDER = "/var/lib/cluster/own-files"
-QUESTION = f"ls {FOLDER} 2>/dev/null | tail -n 1"
-MISSING = "no node has a copy yet; cluster up stores it"
+QUERY = f"ls {FOLDER} 2>/dev/null | tail -n 1"
+NO_COPY_MESSAGE = "no node has a copy yet; `cluster up` stores one"
 
 
 def extra_copy_nodes(topology: Topology) -> tuple[str, ...]:
     """Return the nodes other than backup nodes that keep a copy."""
     if topology.own_files.nodes is not None:
         return topology.own_files.nodes
-    return () if topology.backup or topology.is_lab else tuple(topology.nodes)[:COPIES]
+    return () if topology.backup or topology.is_lab else tuple(topology.nodes)[:DEFAULT_COPIES]
 
 
 def all_copy_nodes(topology: Topology) -> tuple[str, ...]:
@@ -29,22 +30,22 @@ def all_copy_nodes(topology: Topology) -> tuple[str, ...]:
     return (*(topology.backup.nodes if topology.backup else ()), *extra_copy_nodes(topology))
 
 
-def backup_nodes_are_not_listed(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes in `own_files`, because they always keep a copy."""
+def check_backup_nodes_not_listed(topology: Topology) -> Iterator[Problem]:
+    """Report backup nodes that `own_files` lists. Listing them is redundant, because they always keep a copy."""
     for i, node in enumerate(topology.own_files.nodes or ()):
         if topology.backup and node in topology.backup.nodes:
-            what = f"{node} is a backup node, and keeps a copy anyway"
-            yield Problem(("own_files", "nodes", i), what, "remove it, or use another node")
+            message = f"{node} is a backup node, so it already keeps a copy"
+            yield Problem(("own_files", "nodes", i), message, "remove it, or use another node")
 
 
-def questions(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the shell command that prints the newest copy, for the nodes from `extra_copy_nodes`."""
-    return {"own_files": QUESTION} if host.name in extra_copy_nodes(topology) else {}
+def queries(topology: Topology, host: Host) -> dict[str, str]:
+    """Return the command that prints the newest copy's name, if `host` is one of the `extra_copy_nodes`."""
+    return {"own_files": QUERY} if host.name in extra_copy_nodes(topology) else {}
 
 
-def described(answers: Answers) -> dict[str, Any]:
-    """Return the ID of the newest copy on each node; None for a node that has no copy or does not answer."""
-    outcomes = answers.to("own_files")
+def describe_copies(answers: QueryResults) -> dict[str, Any]:
+    """Return the ID of the newest copy on each node, or None if the node has no copy or does not respond."""
+    outcomes = answers.for_query("own_files")
     names = {
         node: outcomes[node].stdout.strip() for node in extra_copy_nodes(answers.topology) if node in outcomes
     }
@@ -52,9 +53,9 @@ def described(answers: Answers) -> dict[str, Any]:
 
 
 def rows(part: Mapping[str, str | None]) -> Iterator[tuple[str, str]]:
-    """Yield a line if no node has a copy."""
+    """Yield a row for `cluster status` if no node has a copy."""
     if part and not any(part.values()):
-        yield "own files", MISSING
+        yield "own files", NO_COPY_MESSAGE
 
 
-STATUS = Status("own_files", questions, described, rows=rows)
+STATUS = Status("own_files", queries, describe_copies, rows=rows)

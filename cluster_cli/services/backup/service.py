@@ -1,10 +1,10 @@
-"""Backups of databases and files, which backup nodes download, keep and test."""
+"""Declare the backup service. Backup nodes download, store and test backups of databases and files."""
 
 from collections.abc import Iterator
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import SecretDeclaration
-from cluster_cli.contract.secret_names import RECOVERY, backup_repository
+from cluster_cli.contract.secret_names import RECOVERY_KEY, backup_repository
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.backup import own_files, rules, store_rules
 from cluster_cli.services.backup.alerts import alerts
@@ -20,11 +20,11 @@ BACKUP_NODE_PACKAGES = {
     "mariadb": ("mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql", "restic"),
     "mysql": ("mysql-client", "mysql-server", "python3-pymysql", "restic"),
 }
-METRICS = "/var/lib/cluster-backup/metrics/cluster_backup.prom"
+METRICS_FILE = "/var/lib/cluster-backup/metrics/cluster_backup.prom"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the roles of nodes that are backed up, and of backup nodes."""
+    """Yield the backup roles of a node. A node can send a database, send files, or store backups."""
     topology = cluster.topology
     if variables := backup_source_vars(topology, node):
         yield Role(
@@ -37,11 +37,11 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("backup_files", variables, units=("cluster-backup-files",))
     if variables := backup_vars(topology, cluster.access, node):
         packages = (*BACKUP_NODE_PACKAGES[variables["backup_engine"]], *variables.get("backup_test_packages", ()))
-        yield Role("backup", variables, packages, metrics=(METRICS,))
+        yield Role("backup", variables, packages, metrics=(METRICS_FILE,))
 
 
-def repositories(topology: Topology) -> list[str]:
-    """Return the names of the secrets that decrypt the repositories."""
+def repository_secret_names(topology: Topology) -> list[str]:
+    """Return the names of the secrets that decrypt the restic repositories."""
     return [backup_repository(node) for node in topology.backup.nodes] if topology.backup else []
 
 
@@ -50,26 +50,26 @@ BACKUP = Service(
     title="Set up backups",
     roles=("backup_source", "backup_files", "backup"),
     on_node=on_node,
-    rules=(*rules.RULES, *store_rules.RULES, own_files.backup_nodes_are_not_listed),
+    rules=(*rules.RULES, *store_rules.RULES, own_files.check_backup_nodes_not_listed),
     listeners=listeners,
     certificates=certificates,
     secrets=(
         SecretDeclaration(
-            RECOVERY,
-            "decrypts the backups of the cluster's own files; it is on the recovery sheet, and on no node",
+            RECOVERY_KEY,
+            "decrypts the backups of the cluster's own files; it is on the recovery sheet, but not on any node",
             password,
-            needed=lambda topology: [RECOVERY] if own_files.all_copy_nodes(topology) else [],
+            needed_names=lambda topology: [RECOVERY_KEY] if own_files.all_copy_nodes(topology) else [],
             stages=(),
-            fixed="existing backups are encrypted with it, and it is on the recovery sheet",
+            why_not_rotatable="existing backups are encrypted with it, and it is on the recovery sheet",
         ),
         SecretDeclaration(
             backup_repository("<node>"),
             "decrypts the backups on <node>, which are useless without it; see `cluster backup keys`",
             password,
-            needed=repositories,
+            needed_names=repository_secret_names,
             stages=("backup",),
-            fixed="the repository is encrypted with it",
-            instead="create a new repository",
+            why_not_rotatable="the repository is encrypted with it",
+            leak_hint="create a new repository",
         ),
     ),
     alerts=alerts,

@@ -1,10 +1,10 @@
-"""Variables of roles backup_source, backup_files and backup."""
+"""Build the variables of the roles `backup_source`, `backup_files` and `backup`."""
 
 import hashlib
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, BACKUP, folder
+from cluster_cli.contract.certificate_files import BACKUP, CA_FILE, folder
 from cluster_cli.contract.connection import Access
 from cluster_cli.contract.secret_names import backup_repository
 from cluster_cli.contract.snapshots import Snapshots, snapshots_by_name
@@ -12,7 +12,7 @@ from cluster_cli.topology import by_node
 from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.backup import FILES_PORT, SOURCE_PORT, Backup, FileSet
 from cluster_cli.topology.database_copies import copied_databases, copy_receivers, databases_backed_up_by
-from cluster_cli.topology.databases import DOORBELL, Database
+from cluster_cli.topology.databases import DOORBELL_PORT, Database
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
@@ -21,11 +21,11 @@ from cluster_cli.topology.stores import Store
 
 
 def sends_copies(topology: Topology, node: str) -> bool:
-    """Return whether a node sends copies of its database."""
-    return source_of(topology, node) is not None
+    """Return whether a node sends copies of its database to backup nodes, standbys or another site."""
+    return source_database(topology, node) is not None
 
 
-def source_of(topology: Topology, node: str) -> str | None:
+def source_database(topology: Topology, node: str) -> str | None:
     """Return the name of the database whose copies a node sends; None if there is none."""
     return next(
         (name for name in by_node.databases(topology).get(node, ()) if name in copied_databases(topology)), None
@@ -37,14 +37,16 @@ def file_sets(topology: Topology) -> dict[str, FileSet]:
     return topology.backup.files if topology.backup else {}
 
 
-def own_file_sets(topology: Topology) -> dict[str, FileSet]:
+def user_file_sets(topology: Topology) -> dict[str, FileSet]:
     """Return the file sets that the user defined in the section `backup`, by name. Snapshots are left out."""
-    return {name: each for name, each in file_sets(topology).items() if not isinstance(each, Snapshots)}
+    return {
+        name: file_set for name, file_set in file_sets(topology).items() if not isinstance(file_set, Snapshots)
+    }
 
 
 def sends_files(topology: Topology, node: str) -> bool:
-    """Return whether files of a node are backed up."""
-    return any(node in each.nodes for each in file_sets(topology).values())
+    """Return whether any files on a node are backed up."""
+    return any(node in file_set.nodes for file_set in file_sets(topology).values())
 
 
 def is_backup_node(topology: Topology, node: str) -> bool:
@@ -53,41 +55,45 @@ def is_backup_node(topology: Topology, node: str) -> bool:
 
 
 def backup_source_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of role backup_source; empty if the node sends no copies of a database."""
-    name = source_of(topology, node)
+    """Return the variables of the role `backup_source`; empty if the node sends no copies of a database."""
+    name = source_database(topology, node)
     if name is None:
         return {}
     return {
         "backup_source_engine": topology.databases[name].engine,
         "backup_source_address": str(cluster_addresses(topology)[node]),
         "backup_source_port": SOURCE_PORT,
-        "backup_source_doorbell": DOORBELL,
+        "backup_source_doorbell": DOORBELL_PORT,
         "backup_source_askers": list(copy_receivers(topology, name)),
         "backup_source_certificate": folder(BACKUP),
-        "backup_source_authority": AUTHORITY,
+        "backup_source_authority": CA_FILE,
     }
 
 
 def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of role backup_files; empty if no files of the node are backed up."""
+    """Return the variables of the role `backup_files`; empty if no files on the node are backed up."""
     if topology.backup is None or not sends_files(topology, node):
         return {}
-    programs = {name: each.program for name, each in snapshots_by_name(topology).items() if node in each.nodes}
+    programs = {
+        name: file_set.program for name, file_set in snapshots_by_name(topology).items() if node in file_set.nodes
+    }
     return {
         "backup_files_address": str(cluster_addresses(topology)[node]),
         "backup_files_port": FILES_PORT,
         "backup_files_askers": list(topology.backup.nodes),
         "backup_files_certificate": folder(BACKUP),
-        "backup_files_authority": AUTHORITY,
+        "backup_files_authority": CA_FILE,
         "backup_files_sets": {
-            name: list(each.paths) for name, each in topology.backup.files.items() if node in each.nodes
+            name: list(file_set.paths)
+            for name, file_set in topology.backup.files.items()
+            if node in file_set.nodes
         },
         **({"backup_files_programs": programs} if programs else {}),
     }
 
 
 def backup_vars(topology: Topology, access: Access, node: str) -> dict[str, Any]:
-    """Return the variables of role backup; empty if the node is not a backup node."""
+    """Return the variables of the role `backup`; empty if the node is not a backup node."""
     backup = topology.backup
     if backup is None or not is_backup_node(topology, node):
         return {}
@@ -101,7 +107,7 @@ def backup_vars(topology: Topology, access: Access, node: str) -> dict[str, Any]
         "backup_compression": backup.compression,
         "backup_port": SOURCE_PORT,
         "backup_certificate": folder(BACKUP),
-        "backup_authority": AUTHORITY,
+        "backup_authority": CA_FILE,
         "backup_megabytes_per_second": backup.megabytes_per_second or 0,
         "backup_jitter_seconds": backup.schedule.jitter // SECOND,
         "backup_keep": {
@@ -114,12 +120,14 @@ def backup_vars(topology: Topology, access: Access, node: str) -> dict[str, Any]
             database_for_role(topology, backup, name, database) for name, database in databases.items()
         ],
         "backup_sets_port": FILES_PORT,
-        "backup_sets": [set_for_role(topology, backup, name, each) for name, each in backup.files.items()],
+        "backup_sets": [
+            file_set_for_role(topology, backup, name, file_set) for name, file_set in backup.files.items()
+        ],
         **test_server_vars(topology),
     }
 
 
-def set_for_role(topology: Topology, backup: Backup, name: str, file_set: FileSet) -> dict[str, Any]:
+def file_set_for_role(topology: Topology, backup: Backup, name: str, file_set: FileSet) -> dict[str, Any]:
     """Return the backup settings of a file set or of snapshots, as the role expects them."""
     return {
         "name": name,
@@ -132,16 +140,17 @@ def set_for_role(topology: Topology, backup: Backup, name: str, file_set: FileSe
 def test_server_vars(topology: Topology) -> dict[str, list[str]]:
     """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
-    The variables list the server packages to install, and which of their systemd units must not run.
+    The variables list the server packages to install. They also list the packages' systemd units, which must not
+    run.
     """
-    found = snapshots_by_name(topology).values()
-    packages = sorted({package for each in found for package in each.packages})
-    units = sorted({unit for each in found for unit in each.unused_units})
+    all_snapshots = snapshots_by_name(topology).values()
+    packages = sorted({package for snapshots in all_snapshots for package in snapshots.packages})
+    units = sorted({unit for snapshots in all_snapshots for unit in snapshots.unused_units})
     return {"backup_test_packages": packages, "backup_test_units": units} if packages else {}
 
 
 def store_vars(topology: Topology, access: Access, store: Store, node: str) -> dict[str, Any]:
-    """Return the location of a node's restic repository, and for a bucket also the settings to access it."""
+    """Return the location of a node's restic repository. For an S3 bucket, also return the access settings."""
     if store.s3 is None:
         return {"backup_store": store.path}
     s3 = store.s3
@@ -161,22 +170,22 @@ def store_vars(topology: Topology, access: Access, store: Store, node: str) -> d
 
 def database_for_role(topology: Topology, backup: Backup, name: str, database: Database) -> dict[str, Any]:
     """Return the backup settings of a database, as the role expects them."""
-    address_of, own = cluster_addresses(topology), database.backup
+    address_of, overrides = cluster_addresses(topology), database.backup
     return {
         "name": name,
         "engine": database.engine,
         "mode": database.mode,
         "domain": domain_id(topology, name),
         "nodes": [{"name": node, "address": str(address_of[node])} for node in database.nodes],
-        "full": own.full or backup.schedule.full,
-        "incremental": own.incremental or backup.schedule.incremental,
-        "binlogs_seconds": (own.binlogs or backup.schedule.binlogs) // SECOND,
-        "proof": own.proof or backup.schedule.proof,
+        "full": overrides.full or backup.schedule.full,
+        "incremental": overrides.incremental or backup.schedule.incremental,
+        "binlogs_seconds": (overrides.binlogs or backup.schedule.binlogs) // SECOND,
+        "proof": overrides.proof or backup.schedule.proof,
         "topology": topology_hash(topology, name),
     }
 
 
 def topology_hash(topology: Topology, database: str) -> str:
-    """Return a hash of a database's section in the topology, which is stored with each backup."""
+    """Return a hash of a database's section in the topology. The hash is stored with each backup."""
     section = topology.databases[database].model_dump_json(exclude={"second_site"})
     return hashlib.sha256(section.encode()).hexdigest()[:16]

@@ -1,1 +1,1 @@
-"""The operating system of every node."""
+"""Set up the operating system of every node."""

@@ -1,4 +1,4 @@
-"""The operating system of every node: names, packages, kernel settings and services."""
+"""Declare the base service, which sets up host names, packages, kernel settings and units on every node."""
 
 from collections.abc import Iterator, Sequence
 
@@ -11,24 +11,24 @@ from cluster_cli.services.base.variables import base_vars
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import NODE_PORT
 
-OPERATOR = SecretDeclaration(
+OPERATOR_KEY_SECRET = SecretDeclaration(
     OPERATOR_KEY,
     "the SSH key with which this control machine logs in to lab nodes",
     ssh_private_key,
-    needed=lambda topology: [OPERATOR_KEY] if topology.is_lab else [],
+    needed_names=lambda topology: [OPERATOR_KEY] if topology.is_lab else [],
     stages=("base",),
 )
 
 
 def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
-    """Yield the role for every node. It installs the packages of all roles, and stops unneeded services."""
+    """Yield the role `base`, which every node has. It installs all roles' packages and stops unneeded units."""
     variables = base_vars(cluster.topology, cluster.access, node, roles)
     removable = [unit for service in cluster.services for unit in service.stop_if_removed]
     yield Role("base", variables | ({"base_removable_units": removable} if removable else {}))
 
 
 def metrics(topology: Topology) -> Iterator[Target]:
-    """Yield the metrics of the operating system of every node."""
+    """Yield the scrape target for each node's operating system metrics."""
     return (Target("node", node, NODE_PORT, "prometheus-node", f"metrics of {node}") for node in topology.nodes)
 
 
@@ -38,7 +38,7 @@ BASE = Service(
     roles=("base",),
     on_node_last=on_node_last,
     rules=(*node_rules.RULES, *repository_rules.RULES),
-    rules_on_all=node_rules.RULES_ON_ALL,
-    secrets=(OPERATOR,),
+    cluster_rules=node_rules.RULES_ON_ALL,
+    secrets=(OPERATOR_KEY_SECRET,),
     metrics=metrics,
 )

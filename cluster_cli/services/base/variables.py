@@ -1,9 +1,9 @@
-"""Variables of role base."""
+"""Build the variables of the role `base`."""
 
 from collections.abc import Sequence
 from typing import Any
 
-from cluster_cli.contract.connection import Access, ssh_of
+from cluster_cli.contract.connection import Access, ssh_settings
 from cluster_cli.contract.repositories import grafana_repository, repository_vars
 from cluster_cli.contract.service import Role
 from cluster_cli.contract.units import units
@@ -17,11 +17,11 @@ from cluster_cli.topology.names import domain, host_entries, short_names
 # TCP doubles its retransmission timeout after each lost packet, so four losses in a row look like a dead node to
 # Galera. One node with a bad link can then dissolve the whole group. This setting makes that rarer: the timeout
 # stays constant for the first six retransmissions.
-STEADY_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
+LINEAR_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
 
 
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
-    """Return the variables of role base. `roles` are the other roles of the node."""
+    """Return the variables of the role `base`. `roles` are the other roles of the node."""
     return {
         "base_hostname": short_names(topology).get(name, name),
         "base_domain": domain(topology),
@@ -33,14 +33,14 @@ def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Rol
         "base_timezone": topology.system.timezone,
         "base_locale": topology.system.locale,
         "base_units": allowed_units(topology, roles),
-        "base_admin_user": ssh_of(topology, topology.nodes[name]).user or DEFAULT_USER,
+        "base_admin_user": ssh_settings(topology, topology.nodes[name]).user or DEFAULT_USER,
         "base_admin_keys": admin_keys(topology, access),
         **(
             {"base_repositories": node_repositories}
             if (node_repositories := repositories(topology, access, name))
             else {}
         ),
-        **({"base_repositories_of_roles": [own]} if (own := grafana_repository(topology, name)) else {}),
+        **({"base_repositories_of_roles": [grafana]} if (grafana := grafana_repository(topology, name)) else {}),
     }
 
 
@@ -51,7 +51,7 @@ def admin_keys(topology: Topology, access: Access) -> list[str]:
 
 
 def repositories(topology: Topology, access: Access, name: str) -> list[dict[str, Any]]:
-    """Return the package repositories of a node, without the one that is only for Grafana."""
+    """Return the package repositories of a node, except the repository that is reserved for Grafana."""
     monitoring = topology.monitoring
     only_for_grafana = monitoring.grafana.repository if monitoring and monitoring.grafana else None
     return [
@@ -62,7 +62,10 @@ def repositories(topology: Topology, access: Access, name: str) -> list[dict[str
 
 
 def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
-    """Return the kernel settings of a node. Load balancers must be able to bind virtual IPs held elsewhere."""
+    """Return the kernel settings of a node.
+
+    Load balancers get `ip_nonlocal_bind`, because they must bind virtual IPs that another node holds.
+    """
     balancer = balancer_of(topology, name)
     frontends = balancer[1].frontends.values() if balancer else ()
     versions = {
@@ -71,17 +74,19 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
         if balancer
         for address in frontend_addresses(topology, balancer[1], name, frontend)
     }
-    listening = {f"net.ipv{version}.ip_nonlocal_bind": 1 for version in sorted(versions)}
-    in_galera = any(each.mode == "galera" and name in each.voters for each in topology.databases.values())
-    return {**listening, **(STEADY_RETRANSMISSION if in_galera else {}), **topology.system.sysctl}
+    nonlocal_bind = {f"net.ipv{version}.ip_nonlocal_bind": 1 for version in sorted(versions)}
+    in_galera = any(
+        database.mode == "galera" and name in database.voters for database in topology.databases.values()
+    )
+    return {**nonlocal_bind, **(LINEAR_RETRANSMISSION if in_galera else {}), **topology.system.sysctl}
 
 
 def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
-    """Return the units that are allowed on a node. Role base stops any other unit that the cluster set up.
+    """Return the units that are allowed on a node. The role `base` stops other units that the cluster set up.
 
-    Web servers and load balancers keep running if the topology has none at all, for example because the section is
-    commented out. They also keep running if only the engine changes, because otherwise all nodes would stop at
-    once.
+    If the topology has no web servers at all, for example because the section is commented out, the existing web
+    servers keep running. They also keep running if only their engine changes, because otherwise they would stop on
+    all nodes at once. The same applies to load balancers.
     """
     names = {role.name for role in roles}
     allowed = {*units(roles), *(["cluster-backup.target"] if "backup" in names else [])}

@@ -1,1 +1,1 @@
-"""Redis and Valkey."""
+"""Run caches with Redis, Valkey or Memcached."""

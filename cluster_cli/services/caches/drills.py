@@ -1,9 +1,9 @@
-"""The caches as targets of `cluster drill`."""
+"""Declare the caches as targets of `cluster drill`."""
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.drills import DrillTarget, too_few
-from cluster_cli.contract.members import by_name
+from cluster_cli.contract.drills import DrillTarget, too_few_voters
+from cluster_cli.contract.members import groups_by_service
 from cluster_cli.services.caches.members import redis_members
 from cluster_cli.topology.caches import Cache
 from cluster_cli.topology.model import Topology
@@ -12,20 +12,20 @@ UNIT = "cluster-cache"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield each cache with Sentinels. Faults hit the primary."""
-    for name, groups in by_name(redis_members(topology)).items():
+    """Yield a drill target for each cache that has Sentinels. Faults are injected into the primary."""
+    for name, groups in groups_by_service(redis_members(topology)).items():
         cache = topology.caches[name]
         yield DrillTarget(
             f"cache/{name}",
             groups,
             UNIT,
             cache.service_port,
-            needs_force=needs_force(cache),
+            needs_force=force_reason(cache),
         )
 
 
-def needs_force(cache: Cache) -> str:
-    """Return why writes would stop after a failure; empty if a replica takes over."""
+def force_reason(cache: Cache) -> str:
+    """Return why a drill needs `--force`: the reason why writes would stop. Empty if a replica takes over."""
     if len(cache.nodes) <= cache.min_replicas_to_write + 1:
-        return f"its primary refuses writes without {cache.min_replicas_to_write} of its replicas"
-    return too_few(cache.voters, "Sentinels")
+        return f"its primary refuses writes if the number of replicas falls below {cache.min_replicas_to_write}"
+    return too_few_voters(cache.voters, "Sentinels")

@@ -1,29 +1,29 @@
-"""Frontends and backends that load balancers get automatically for caches."""
+"""Generate the load balancer frontends and backends for caches."""
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.certificate_files import AUTHORITY
+from cluster_cli.contract.certificate_files import CA_FILE
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.caches import CHECK_ACCOUNT, Cache
 from cluster_cli.topology.model import Topology
 
-PASSWORDS = "/etc/haproxy/passwords"  # written by role haproxy, one for each cache
-# The health check logs in over TLS, and accepts only the primary. `min-recv` is the length of a replica's answer.
-CHECK = f"""\
+PASSWORDS_FILE = "/etc/haproxy/passwords"  # the role `haproxy` writes one password for each cache to this file
+# The health check logs in over TLS, and only the primary passes it. `min-recv` is the length of a replica's reply.
+CHECK_TEMPLATE = f"""\
 option tcp-check
 tcp-check connect default
-tcp-check send-lf "AUTH {CHECK_ACCOUNT} %[str({{name}}),map({PASSWORDS})]\\r\\n"
+tcp-check send-lf "AUTH {CHECK_ACCOUNT} %[str({{name}}),map({PASSWORDS_FILE})]\\r\\n"
 tcp-check expect string +OK
 tcp-check send "ROLE\\r\\n"
 tcp-check expect min-recv 15 string master
 """
-# An additional check that rejects a primary with no replicas. Such a primary was replaced while it was
-# disconnected, and refuses writes.
-HAS_REPLICAS = "tcp-check expect min-recv 15 ! string *0\n"
-INTERVALS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
-IDLE = "8h"
+# This additional check rejects a primary with no replicas. Such a primary was replaced while it was disconnected,
+# and it refuses writes.
+REPLICAS_CHECK = "tcp-check expect min-recv 15 ! string *0\n"
+CHECK_SETTINGS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
+IDLE_TIMEOUT = "8h"
 
 
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
@@ -49,13 +49,13 @@ def backend(name: str, cache: Cache) -> Backend:
             "port": cache.service_port,
             "mode": "tcp",
             "one_at_a_time": True,
-            "check": INTERVALS,
-            "stream_timeout": IDLE,
-            "config": CHECK.format(name=name) + (HAS_REPLICAS if cache.min_replicas_to_write else ""),
+            "check": CHECK_SETTINGS,
+            "stream_timeout": IDLE_TIMEOUT,
+            "config": CHECK_TEMPLATE.format(name=name) + (REPLICAS_CHECK if cache.min_replicas_to_write else ""),
         }
     )
 
 
 def check_options(node: str) -> str:
-    """Return the parameters for health checks over TLS. Connections of clients are forwarded as they are."""
-    return f"check-ssl verify required ca-file {AUTHORITY} verifyhost {node}"
+    """Return the server options for health checks over TLS. Client connections are forwarded unchanged."""
+    return f"check-ssl verify required ca-file {CA_FILE} verifyhost {node}"

@@ -1,4 +1,4 @@
-"""Ports of caches."""
+"""Declare the ports on which Redis and Valkey caches listen."""
 
 from collections.abc import Iterator
 
@@ -8,17 +8,17 @@ from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.caches import SENTINEL_PORT
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import every_node
+from cluster_cli.topology.sources import all_node_sources
 
 
 def redis_listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports of cache servers and Sentinels. Every node of the cluster may connect to them."""
-    addresses, sources = cluster_addresses(topology), every_node(topology)
+    addresses, sources = cluster_addresses(topology), all_node_sources(topology)
     for name, cache in redis_caches(topology).items():
         path: FieldPath = ("caches", name, "port")
         for node in cache.nodes:
             process = f"{cache.engine}-server"
             yield Listener(path, node, cache.service_port, f"cache {name}", process, sources, addresses.get(node))
         for node in cache.voters:
-            what, process = f"Sentinel of {name}", f"{cache.engine}-sentinel"
-            yield Listener(path, node, SENTINEL_PORT, what, process, sources, addresses.get(node))
+            description, process = f"Sentinel of {name}", f"{cache.engine}-sentinel"
+            yield Listener(path, node, SENTINEL_PORT, description, process, sources, addresses.get(node))

@@ -1,4 +1,4 @@
-"""The nodes of caches: the nodes with data, and the nodes that run Sentinel."""
+"""Declare each cache's groups of nodes, such as its data nodes and the nodes that run Sentinel."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -11,29 +11,29 @@ from cluster_cli.topology.model import Topology
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each cache."""
+    """Yield the groups of nodes for all caches."""
     yield from redis_members(topology)
     yield from memcached.members(topology)
 
 
 def redis_members(topology: Topology) -> Iterator[Members]:
-    """Yield three groups for each cache: the nodes with data, the Sentinels, and all of these nodes together.
+    """Yield three groups for each cache: the data nodes, the Sentinels, and all of these nodes together.
 
-    Without enough replicas, a primary refuses writes. The third group ensures that no two nodes of a cache install
-    updates at the same time.
+    The first group needs the primary and its minimum number of replicas, because the primary refuses writes with
+    fewer. The third group ensures that no two nodes of a cache install updates at the same time.
     """
     for name, cache in redis_caches(topology).items():
         needed = 1 + cache.min_replicas_to_write
-        what = f"cache {name} refuses writes, because it has too few replicas without {{}}"
+        warning = f"cache `{name}` will refuse writes, because it has too few replicas without {{}}"
         yield Members(
             "cache",
             name,
             cache.nodes,
             needed,
-            works=partial(holds_data, name),
-            copies=True,
+            is_healthy=partial(holds_data, name),
+            has_replicas=True,
             state=("caches", name),
-            noticed={node: what.format(node) for node in cache.nodes if len(cache.nodes) <= needed},
+            impact={node: warning.format(node) for node in cache.nodes if len(cache.nodes) <= needed},
         )
         yield Members("cache", name, cache.voters, majority(cache.voters))
         # A node must leave the cache before it is deleted, because it could still become the primary.
@@ -41,5 +41,5 @@ def redis_members(topology: Topology) -> Iterator[Members]:
 
 
 def holds_data(name: str, document: Document, node: str) -> bool:
-    """Return whether the server of a node is the primary or follows it."""
+    """Return whether a node's server is the primary or a connected replica."""
     return document["caches"][name]["nodes"][node]["state"] in (PRIMARY, REPLICA)

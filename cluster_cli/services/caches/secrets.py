@@ -1,4 +1,4 @@
-"""Passwords of the accounts of caches."""
+"""Declare the passwords of Redis and Valkey accounts."""
 
 from collections.abc import Iterator
 
@@ -9,8 +9,8 @@ from cluster_cli.topology.caches import CHECK_ACCOUNT, CLUSTER_ACCOUNT, cache_ac
 from cluster_cli.topology.model import Topology
 
 
-def names(topology: Topology) -> Iterator[str]:
-    """Yield the names of all passwords."""
+def password_names(topology: Topology) -> Iterator[str]:
+    """Yield the secret names of all account passwords."""
     for name, cache in redis_caches(topology).items():
         for account in (CLUSTER_ACCOUNT, CHECK_ACCOUNT, *cache.accounts):
             yield cache_account(name, account)
@@ -21,7 +21,7 @@ SECRETS = (
         cache_account("<cache>", "<account>"),
         "the password of account <account> in cache <cache>",
         password,
-        names,
+        password_names,
         ("caches", "load_balancer"),
     ),
 )

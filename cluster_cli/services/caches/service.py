@@ -1,4 +1,4 @@
-"""Caches: Redis or Valkey with Sentinel, and Memcached."""
+"""Declare the cache service, which runs Redis or Valkey with Sentinel, and Memcached."""
 
 from collections.abc import Iterator
 
@@ -13,59 +13,64 @@ from cluster_cli.services.caches.members import members
 from cluster_cli.services.caches.precheck import PRECHECK
 from cluster_cli.services.caches.rules import RULES
 from cluster_cli.services.caches.secrets import SECRETS
-from cluster_cli.services.caches.sites import each_site_can_work_alone
-from cluster_cli.services.caches.snapshots import backups_are_possible, snapshots
+from cluster_cli.services.caches.sites import check_sites_can_work_alone
+from cluster_cli.services.caches.snapshots import check_cache_backups, snapshots
 from cluster_cli.services.caches.status import STATUS
-from cluster_cli.services.caches.variables import METRICS, caches_by_node, redis_caches, redis_vars
+from cluster_cli.services.caches.variables import METRICS_FILE, caches_by_node, redis_caches, redis_vars
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import virtual_names
 
-SERVER, SENTINEL, REPORTER = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
-REPLICA_GUARD, SITE_GUARD = "cluster-cache-replica", "cluster-cache-site"
+SERVER_UNIT, SENTINEL_UNIT, METRICS_UNIT = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
+REPLICA_GUARD_UNIT, SITE_GUARD_UNIT = "cluster-cache-replica", "cluster-cache-site"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the roles of a node."""
+    """Yield the cache roles of a node."""
     yield from redis_on_node(cluster, node)
     yield from memcached.on_node(cluster, node)
 
 
 def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for nodes with a server or Sentinel."""
-    if found := redis_vars(cluster.topology, node):
-        engine, cache = found["redis_engine"], caches_by_node(cluster.topology)[node][1]
-        runs = {
-            SERVER: node in cache.nodes,
-            SENTINEL: node in cache.voters,
-            REPLICA_GUARD: node in cache.nodes,
-            SITE_GUARD: "redis_site" in found,
-            REPORTER: found["redis_metrics_seconds"],
+    """Yield the role `redis` if the node runs a cache server or Sentinel."""
+    if variables := redis_vars(cluster.topology, node):
+        engine, cache = variables["redis_engine"], caches_by_node(cluster.topology)[node][1]
+        enabled_by_unit = {
+            SERVER_UNIT: node in cache.nodes,
+            SENTINEL_UNIT: node in cache.voters,
+            REPLICA_GUARD_UNIT: node in cache.nodes,
+            SITE_GUARD_UNIT: "redis_site" in variables,
+            METRICS_UNIT: variables["redis_metrics_seconds"],
         }
         packages = (f"{engine}-sentinel", f"{engine}-server", f"{engine}-tools")
-        units = tuple(unit for unit, wanted in runs.items() if wanted)
-        yield Role("redis", found, packages, units, (METRICS,) if runs[REPORTER] else ())
+        units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)
+        yield Role("redis", variables, packages, units, (METRICS_FILE,) if enabled_by_unit[METRICS_UNIT] else ())
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
     """Yield the certificates of a node. The Redis or Valkey certificate also covers the cache's virtual IPs."""
     if node in caches_by_node(topology):
         _, cache = caches_by_node(topology)[node]
-        known = topology.load_balancers
-        virtual = [virtual_names(topology, known[name]) for name in cache.balancers if name in known]
-        names, vips = [name for each, _ in virtual for name in each], [vip for _, each in virtual for vip in each]
+        load_balancers = topology.load_balancers
+        names_and_vips = [
+            virtual_names(topology, load_balancers[name]) for name in cache.balancers if name in load_balancers
+        ]
+        names, vips = (
+            [name for values, _ in names_and_vips for name in values],
+            [vip for _, values in names_and_vips for vip in values],
+        )
         yield Certificate(cache.engine, tuple(names), tuple(vips), usage="both", group=cache.engine)
-    if any(node in balancer.nodes for balancer in balancers(topology)):
-        # The health checks need the CA certificate. A node gets it with any certificate, so request one.
+    if any(node in balancer.nodes for balancer in cache_balancers(topology)):
+        # The health checks need the CA certificate. It is installed with any certificate, so request one.
         yield Certificate("cache-checks", usage="client")
     yield from memcached.certificates(topology, node)
 
 
-def balancers(topology: Topology) -> Iterator[LoadBalancer]:
-    """Yield the load balancers of caches."""
-    known = topology.load_balancers
+def cache_balancers(topology: Topology) -> Iterator[LoadBalancer]:
+    """Yield the load balancers that forward connections to caches."""
+    load_balancers = topology.load_balancers
     for cache in redis_caches(topology).values():
-        yield from (known[name] for name in cache.balancers if name in known)
+        yield from (load_balancers[name] for name in cache.balancers if name in load_balancers)
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -79,7 +84,7 @@ CACHES = Service(
     title="Run caches",
     roles=("redis", "memcached"),
     on_node=on_node,
-    rules=(*RULES, each_site_can_work_alone, backups_are_possible, *memcached.RULES),
+    rules=(*RULES, check_sites_can_work_alone, check_cache_backups, *memcached.RULES),
     frontends=frontends,
     listeners=listeners,
     certificates=certificates,
@@ -90,6 +95,14 @@ CACHES = Service(
     precheck=PRECHECK,
     snapshots=snapshots,
     drills=drills,
-    stop_if_removed=(SERVER, SENTINEL, REPORTER, REPLICA_GUARD, SITE_GUARD, memcached.UNIT, memcached.REPORTER),
-    together=True,
+    stop_if_removed=(
+        SERVER_UNIT,
+        SENTINEL_UNIT,
+        METRICS_UNIT,
+        REPLICA_GUARD_UNIT,
+        SITE_GUARD_UNIT,
+        memcached.UNIT,
+        memcached.METRICS_UNIT,
+    ),
+    starts_jointly=True,
 )

@@ -1,22 +1,22 @@
-"""Variables of role redis."""
+"""Build the variables of the role `redis`."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.cache import cached_per_topology
-from cluster_cli.topology.caches import CHECK_ACCOUNT, CLUSTER_ACCOUNT, REPLICATED, Cache, cache_account
+from cluster_cli.topology.caches import CHECK_ACCOUNT, CLUSTER_ACCOUNT, REPLICATED_ENGINES, Cache, cache_account
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
 
-METRICS = "/run/cluster-cache-metrics/redis.prom"
+METRICS_FILE = "/run/cluster-cache-metrics/redis.prom"
 
 
 def redis_caches(topology: Topology) -> dict[str, Cache]:
-    """Return the caches with an engine that has replicas and Sentinel."""
-    return {name: cache for name, cache in topology.caches.items() if cache.engine in REPLICATED}
+    """Return the Redis and Valkey caches, by name. Only these engines have replicas and Sentinel."""
+    return {name: cache for name, cache in topology.caches.items() if cache.engine in REPLICATED_ENGINES}
 
 
 @cached_per_topology
@@ -26,21 +26,25 @@ def caches_by_node(topology: Topology) -> Mapping[str, tuple[str, Cache]]:
 
 
 def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of a node; empty if it has no cache."""
+    """Return the variables of the role `redis`; empty if the node runs neither a cache server nor Sentinel."""
     if node not in caches_by_node(topology):
         return {}
     name, cache = caches_by_node(topology)[node]
     address_of = address_texts(topology, "cluster")
-    seconds = topology.monitoring.interval_seconds if topology.monitoring else 0
-    site = next((nodes for nodes in nodes_by_site(topology, cache).values() if node in nodes), ())
+    metrics_seconds = topology.monitoring.interval_seconds if topology.monitoring else 0
+    site_nodes = next((nodes for nodes in nodes_by_site(topology, cache).values() if node in nodes), ())
     return {
-        **({"redis_site": [each["address"] for each in addressed(address_of, site)]} if site else {}),
+        **(
+            {"redis_site": [server["address"] for server in nodes_with_addresses(address_of, site_nodes)]}
+            if site_nodes
+            else {}
+        ),
         "redis_cache": name,
         "redis_engine": cache.engine,
         "redis_address": address_of[node],
         "redis_port": cache.service_port,
-        "redis_servers": addressed(address_of, cache.nodes),
-        "redis_sentinels": addressed(address_of, cache.voters),
+        "redis_servers": nodes_with_addresses(address_of, cache.nodes),
+        "redis_sentinels": nodes_with_addresses(address_of, cache.voters),
         "redis_memory_megabytes": mebibytes(cache.memory),
         "redis_eviction": cache.eviction,
         "redis_persistence": cache.persistence,
@@ -57,11 +61,11 @@ def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
         "redis_secret": cache_account(name, CLUSTER_ACCOUNT),
         "redis_watcher_secret": cache_account(name, CHECK_ACCOUNT),
         "redis_certificate": folder(cache.engine),
-        "redis_authority": AUTHORITY,
-        "redis_metrics_seconds": seconds,
+        "redis_authority": CA_FILE,
+        "redis_metrics_seconds": metrics_seconds,
     }
 
 
-def addressed(address_of: Mapping[str, str], nodes: Iterable[str]) -> list[dict[str, str]]:
+def nodes_with_addresses(address_of: Mapping[str, str], nodes: Iterable[str]) -> list[dict[str, str]]:
     """Return these nodes with their addresses."""
     return [{"name": node, "address": address_of[node]} for node in nodes if node in address_of]

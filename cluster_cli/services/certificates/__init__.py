@@ -1,1 +1,1 @@
-"""The certificates of all services."""
+"""Install the TLS certificates that the other services need."""

@@ -1,4 +1,4 @@
-"""Read TLS certificates: names, dates and signatures."""
+"""Read the names, dates and signatures of TLS certificates."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -26,14 +26,14 @@ PURPOSES = {
 
 
 @dataclass(frozen=True)
-class Contents:
+class CertificateInfo:
     """The content of a certificate.
 
     Attributes:
         names: The DNS names for which it is valid.
         addresses: The IP addresses for which it is valid.
         usage: "server", "client" or "both"; empty for any other usage.
-        issuer: The name of the authority that signed it.
+        issuer: The name of the CA that signed it.
         serial: The serial number, in hexadecimal.
         begins: The time from which it is valid.
         ends: The time at which it expires.
@@ -48,16 +48,16 @@ class Contents:
     ends: datetime
 
     @property
-    def life(self) -> timedelta:
-        """Return its lifetime."""
+    def lifetime(self) -> timedelta:
+        """Return the certificate's lifetime."""
         return self.ends - self.begins
 
-    def renewed_from(self) -> datetime:
-        """Return the start of the last third of its lifetime, when it is renewed."""
-        return self.ends - self.life / 3
+    def renewal_time(self) -> datetime:
+        """Return the time at which renewal becomes due: the start of the last third of the lifetime."""
+        return self.ends - self.lifetime / 3
 
     def days_left(self, now: datetime) -> float:
-        """Return the days until it expires, negative if it has expired."""
+        """Return the number of days until the certificate expires; negative if it has expired."""
         return round((self.ends - now) / timedelta(days=1), 1)
 
 
@@ -68,15 +68,15 @@ def read_chain(text: str, where: str = "") -> tuple[x509.Certificate, ...]:
     except ValueError:
         certificates = ()
     if not certificates:
-        hint = "it must begin with -----BEGIN CERTIFICATE-----; to convert it: openssl x509 -inform der"
-        raise ClusterError("this is not a certificate in PEM form", where=where, hint=hint)
+        hint = "it must begin with -----BEGIN CERTIFICATE-----; convert a DER file with `openssl x509 -inform der`"
+        raise ClusterError("this is not a certificate in PEM format", where=where, hint=hint)
     return certificates
 
 
-def describe(certificate: x509.Certificate) -> Contents:
+def describe(certificate: x509.Certificate) -> CertificateInfo:
     """Return the content of a certificate."""
     names, addresses = alternative_names(certificate)
-    return Contents(
+    return CertificateInfo(
         names=names,
         addresses=addresses,
         usage=usage_of(certificate),
@@ -115,7 +115,7 @@ def common_name(name: x509.Name) -> str:
 
 
 def is_signed_by(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
-    """Return whether the authority signed the certificate."""
+    """Return whether this CA signed the certificate."""
     try:
         certificate.verify_directly_issued_by(authority)
     except (ValueError, TypeError, InvalidSignature):
@@ -123,40 +123,42 @@ def is_signed_by(certificate: x509.Certificate, authority: x509.Certificate) -> 
     return True
 
 
-def public_text(certificate: x509.Certificate) -> str:
+def public_key_pem(certificate: x509.Certificate) -> str:
     """Return the public key of a certificate as PEM."""
-    public = certificate.public_key()
-    return public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
+    public_key = certificate.public_key()
+    return public_key.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
 
 
-def is_key_of(public: str, certificate: x509.Certificate) -> bool:
+def is_key_of(public_key: str, certificate: x509.Certificate) -> bool:
     """Return whether a public key (PEM) matches the certificate."""
     try:
-        key = load_pem_public_key(public.encode())
+        key = load_pem_public_key(public_key.encode())
     except ValueError:
         return False
-    return key.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode() == public_text(certificate)
+    return key.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode() == public_key_pem(
+        certificate
+    )
 
 
-def public_of(private: str, where: str = "") -> str:
+def derive_public_key(private_key: str, where: str = "") -> str:
     """Return the public key (PEM) of an unencrypted private key (PEM). Raises ClusterError if it is invalid."""
     try:
-        key = load_pem_private_key(private.encode(), password=None)
+        key = load_pem_private_key(private_key.encode(), password=None)
     except (ValueError, TypeError):
         raise ClusterError(
-            "this is not a private key in PEM form, or it has a passphrase",
+            "this is not a private key in PEM format, or it has a passphrase",
             where=where,
-            hint="to convert it: openssl pkey -in FILE -out NEW_FILE; ansible-vault can encrypt the new file",
+            hint="convert it with `openssl pkey -in FILE -out NEW_FILE`; ansible-vault can encrypt the new file",
         ) from None
     return key.public_key().public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
 
 
 def fingerprint(certificate: x509.Certificate) -> str:
-    """Return the SHA-256 fingerprint in the notation of browsers."""
+    """Return the SHA-256 fingerprint in the format that browsers show."""
     return certificate.fingerprint(SHA256()).hex(":").upper()
 
 
-def to_text(certificates: Iterable[x509.Certificate]) -> str:
+def to_pem(certificates: Iterable[x509.Certificate]) -> str:
     """Return certificates as PEM text."""
     return "".join(certificate.public_bytes(Encoding.PEM).decode() for certificate in certificates)
 
@@ -167,14 +169,14 @@ def split_names(names: Iterable[str]) -> tuple[frozenset[str], frozenset[str]]:
     return frozenset(names) - addresses, addresses
 
 
-def covers(certificate: Contents, name: str) -> bool:
+def covers(certificate: CertificateInfo, name: str) -> bool:
     """Return whether the certificate is valid for this name or address (RFC 9525 section 6.3)."""
     if is_address(name):
         return name in certificate.addresses
-    certified = {each.lower() for each in certificate.names}
+    certified = {dns_name.lower() for dns_name in certificate.names}
     return name.lower() in certified or f"*.{name.lower().partition('.')[2]}" in certified
 
 
 def now() -> datetime:
-    """Return the current time in whole seconds, as in certificates."""
+    """Return the current time, rounded down to whole seconds like the times in certificates."""
     return datetime.now(UTC).replace(microsecond=0)

@@ -1,4 +1,4 @@
-"""The certificates on the nodes, with their expiry dates and warnings."""
+"""Report the certificates on the nodes in `cluster status`, with their expiry dates and warnings."""
 
 from collections.abc import Iterator, Mapping
 from datetime import datetime
@@ -7,41 +7,43 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.limits import WARN_DAYS, WARN_SHARE
-from cluster_cli.contract.status import Answers, Status, StatusProblem
+from cluster_cli.contract.limits import WARN_DAYS, WARN_LIFETIME_DIVISOR
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.topology.model import Topology
 
-QUESTION = (
-    "cd /etc/cluster/certificates 2>/dev/null && for n in */; do echo == ${n%/}; cat $n/cert.pem; done; true"
-)
+QUERY = "cd /etc/cluster/certificates 2>/dev/null && for n in */; do echo == ${n%/}; cat $n/cert.pem; done; true"
 Rows = dict[str, dict[str, Any]]
 
 
-def read_answer(text: str) -> dict[str, str]:
-    """Return the certificates of a node by name, from what QUESTION printed."""
+def parse_output(text: str) -> dict[str, str]:
+    """Return the certificates of a node by name, from the output of QUERY."""
     parts = (part.split("\n", 1) for part in text.split("== ")[1:])
     return {part[0].strip(): part[1] for part in parts if len(part) == 2}
 
 
-def rows(host: Host, chains: Mapping[str, str], moment: datetime) -> Rows:
+def certificate_rows(host: Host, chains: Mapping[str, str], now: datetime) -> Rows:
     """Return a row for each certificate that a node should have. `chains` has the node's PEM files, by name."""
     return {
-        wanted["name"]: row(host.name, wanted["name"], chains.get(wanted["name"], ""), moment)
-        for wanted in host.vars.get("certificates_wanted", ())
+        declared["name"]: certificate_row(host.name, declared["name"], chains.get(declared["name"], ""), now)
+        for declared in host.vars.get("certificates_wanted", ())
     }
 
 
-def row(node: str, name: str, chain: str, moment: datetime) -> dict[str, Any]:
+def certificate_row(node: str, name: str, chain: str, now: datetime) -> dict[str, Any]:
     """Return the content of a certificate, with a warning if it is missing or expires soon."""
     from cluster_cli.services.certificates.reading import describe, fingerprint, read_chain
 
     try:
         certificate = read_chain(chain)[0]
     except ClusterError:
-        return {"expires": None, "days_left": None, "warning": f"it is missing; next: {remedy(node, name, None)}"}
+        return {
+            "expires": None,
+            "days_left": None,
+            "warning": f"it is missing; next: {fix_command(node, name, None)}",
+        }
     contents = describe(certificate)
-    days_left = contents.days_left(moment)
-    problem = expiry_problem(days_left, contents.life.days)
+    days_left = contents.days_left(now)
+    problem = expiry_problem(days_left, contents.lifetime.days)
     return {
         "names": sorted(contents.names),
         "addresses": sorted(contents.addresses),
@@ -52,37 +54,38 @@ def row(node: str, name: str, chain: str, moment: datetime) -> dict[str, Any]:
         "begins": contents.begins.isoformat(),
         "expires": contents.ends.isoformat(),
         "days_left": days_left,
-        "warning": f"{problem}; next: {remedy(node, name, days_left)}" if problem else "",
+        "warning": f"{problem}; next: {fix_command(node, name, days_left)}" if problem else "",
     }
 
 
-def expiry_problem(days_left: float, life: float) -> str:
-    """Return the problem of a certificate that expires soon or has expired; empty if there is none.
-
-    `life` is the lifetime of the certificate in days.
-    """
+def expiry_problem(days_left: float, lifetime_days: float) -> str:
+    """Return a warning if a certificate expires soon or has expired; otherwise an empty string."""
     if days_left <= 0:
         return "it has expired"
-    return f"it expires in {days_left:g} days" if days_left < min(WARN_DAYS, life / WARN_SHARE) else ""
+    return (
+        f"it expires in {days_left:g} days"
+        if days_left < min(WARN_DAYS, lifetime_days / WARN_LIFETIME_DIVISOR)
+        else ""
+    )
 
 
-def remedy(node: str, name: str, days_left: float | None) -> str:
+def fix_command(node: str, name: str, days_left: float | None) -> str:
     """Return the command that renews a certificate, or that creates it if it is missing (`days_left` is None)."""
     return f"cluster up --node {node}" if days_left is None else f"cluster certs renew {name} --node {node}"
 
 
-def described(answers: Answers) -> dict[str, Any]:
+def describe_certificates(answers: QueryResults) -> dict[str, Any]:
     """Return the certificates of each node that needs any."""
-    outcomes = answers.to("certificates")
+    outcomes = answers.for_query("certificates")
     return {
-        host.name: rows(host, certificates_of(outcomes[host.name]), answers.at)
-        for host in answers.group("certificates")
+        host.name: certificate_rows(host, certificates_of(outcomes[host.name]), answers.queried_at)
+        for host in answers.hosts_with_role("certificates")
     }
 
 
 def certificates_of(outcome: Outcome) -> dict[str, str]:
-    """Return the certificates of a node by name, as PEM, from the answer to QUESTION."""
-    return read_answer(outcome.stdout) if outcome.rc == 0 else {}
+    """Return a node's certificates in PEM format, by name; empty if QUERY failed on the node."""
+    return parse_output(outcome.stdout) if outcome.rc == 0 else {}
 
 
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
@@ -91,12 +94,12 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
         for certificate, row in rows.items():
             if row["warning"] and document["nodes"][name]["reachable"]:
                 text = f"{name}: certificate {certificate}: {row['warning']}"
-                yield StatusProblem(text, remedy(name, certificate, row["days_left"]))
+                yield StatusProblem(text, fix_command(name, certificate, row["days_left"]))
 
 
 STATUS = Status(
     "certificates",
-    lambda _, host: {"certificates": QUESTION} if "certificates" in host.groups else {},
-    described,
+    lambda _, host: {"certificates": QUERY} if "certificates" in host.groups else {},
+    describe_certificates,
     problems,
 )

@@ -1,4 +1,4 @@
-"""Variables of role certificates: the certificates that the services of a node declare."""
+"""Build the variables of the role `certificates` from the certificates that a node's services declare."""
 
 from ipaddress import ip_address, ip_network
 from pathlib import Path
@@ -19,26 +19,26 @@ from cluster_cli.topology.walks import networks
 @cached_per_topology
 def node_addresses(topology: Topology, node: str) -> tuple[str, ...]:
     """Return the addresses of a node, on all networks."""
-    everywhere = [
+    address_maps = [
         cluster_addresses(topology),
         ipv6_addresses(topology),
         *(separate_addresses(topology, network) for network, _ in networks(topology)),
     ]
-    return tuple(dict.fromkeys(str(by_node[node]) for by_node in everywhere if node in by_node))
+    return tuple(dict.fromkeys(str(by_node[node]) for by_node in address_maps if node in by_node))
 
 
 def certificates_vars(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return the certificates of the node's services; empty if there are none."""
+    """Return the variables of the role `certificates`; empty if the node's services need no certificates."""
     topology = cluster.topology
-    # The certificates of usage "server", which clients see, come first.
-    declared = sorted(cluster.certificates(name), key=lambda each: each.usage != "server")
+    # Certificates with the usage "server" come first. These are the certificates that clients see.
+    declared = sorted(cluster.certificates(name), key=lambda declaration: declaration.usage != "server")
     if not declared:
         return {}
     return {
         "certificates_wanted": [
             certificate_for_role(topology, cluster.access, name, certificate) for certificate in declared
         ],
-        "certificates_scope": scope(topology, cluster.services),
+        "certificates_scope": ca_scope(topology, cluster.services),
         "certificates_life_seconds": topology.certificates.life // SECOND,
     }
 
@@ -59,8 +59,8 @@ def certificate_for_role(
 
 
 @cached_per_topology
-def scope(topology: Topology, services: Services) -> dict[str, list[str]]:
-    """Return the names and networks that the cluster's authority must be able to certify."""
+def ca_scope(topology: Topology, services: Services) -> dict[str, list[str]]:
+    """Return the DNS names and networks for which the cluster's CA must be able to issue certificates."""
     subnet, suffix = cluster_subnet(topology), domain(topology)
     names, addresses = {suffix}, set()
     for node in topology.nodes:
@@ -68,10 +68,10 @@ def scope(topology: Topology, services: Services) -> dict[str, list[str]]:
             if certificate.source != "files":
                 names |= {*host_names(topology, node), *(name.removeprefix("*.") for name in certificate.names)}
                 addresses |= {*node_addresses(topology, node), *certificate.addresses}
-    outside = {
+    outside_subnet = {
         str(ip_network(address)) for address in addresses if not subnet or ip_address(address) not in subnet
     }
     return {
         "names": sorted(name for name in names if not name.endswith(f".{suffix}")),
-        "networks": sorted({*([str(subnet)] if subnet else []), *outside}),
+        "networks": sorted({*([str(subnet)] if subnet else []), *outside_subnet}),
     }

@@ -1,1 +1,1 @@
-"""Coordination services, which hold locks and configuration."""
+"""Run coordination services (etcd and ZooKeeper), which hold locks and configuration."""

@@ -1,10 +1,10 @@
-"""Variables of role etcd."""
+"""Build the variables of the role `etcd`."""
 
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.services.coordination.names import (
-    ROOT,
+    ROOT_ACCOUNT,
     account_rows,
     certificate_name,
     member_rows,
@@ -17,7 +17,7 @@ from cluster_cli.topology.model import Topology
 
 
 def etcd_vars(topology: Topology, name: str, service: Coordination, node: str) -> dict[str, Any]:
-    """Return the variables of a member."""
+    """Return the variables of the role `etcd` for one node of the service `name`."""
     return {
         "etcd_cluster": f"{topology.name}-{name}",
         "etcd_service": name,
@@ -27,9 +27,9 @@ def etcd_vars(topology: Topology, name: str, service: Coordination, node: str) -
         if topology.monitoring
         else "",
         "etcd_certificate": folder(certificate_name(name)),
-        "etcd_authority": AUTHORITY,
+        "etcd_authority": CA_FILE,
         "etcd_quota_megabytes": mebibytes(service.quota),
-        "etcd_root_secret": password_name(name, ROOT),
+        "etcd_root_secret": password_name(name, ROOT_ACCOUNT),
         "etcd_accounts": [
             {**row, "rights": service.accounts[row["name"]].rights} for row in account_rows(name, service)
         ],

@@ -1,4 +1,4 @@
-"""Names of certificates and secrets, and accounts as the roles expect them."""
+"""Build the certificate names, secret names, member lists and account lists that both engines use."""
 
 from typing import Any
 
@@ -6,16 +6,16 @@ from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.model import Topology
 
-ROOT = "root"  # the account with all rights
+ROOT_ACCOUNT = "root"  # the account with all privileges
 
 
 def certificate_name(service: str) -> str:
-    """Return the name of the certificate that members and clients of a service have."""
+    """Return the name of the certificate that a service's members and clients use."""
     return f"coordination-{service}"
 
 
 def password_name(service: str, account: str) -> str:
-    """Return the name of the secret with an account's password."""
+    """Return the name of the secret that holds an account's password."""
     return f"coordination_{service}.{account}"
 
 
@@ -26,7 +26,7 @@ def member_rows(topology: Topology, service: Coordination) -> list[dict[str, str
 
 
 def account_rows(name: str, service: Coordination) -> list[dict[str, Any]]:
-    """Return the accounts of applications. `name` is the name of the service."""
+    """Return the application accounts, as the roles expect them. `name` is the name of the service."""
     return [
         {"name": account, "secret": password_name(name, account), "prefixes": list(row.prefixes)}
         for account, row in service.accounts.items()

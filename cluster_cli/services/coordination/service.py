@@ -1,4 +1,4 @@
-"""Coordination services: etcd or ZooKeeper on three or five nodes, with accounts for applications."""
+"""Declare the coordination services: etcd or ZooKeeper on three or five nodes, with application accounts."""
 
 from collections.abc import Iterator
 from itertools import product
@@ -10,63 +10,71 @@ from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
 from cluster_cli.services.coordination.engines import ENGINES, service_unit
 from cluster_cli.services.coordination.members import members
-from cluster_cli.services.coordination.names import ROOT, certificate_name, password_name
+from cluster_cli.services.coordination.names import ROOT_ACCOUNT, certificate_name, password_name
 from cluster_cli.services.coordination.rules import RULES
 from cluster_cli.services.coordination.snapshots import (
-    backup_nodes_have_no_server,
-    backups_are_possible,
+    check_backup_nodes_run_no_server,
+    check_coordination_backups,
     snapshots,
 )
 from cluster_cli.services.coordination.status import STATUS
 from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import every_node, nodes
+from cluster_cli.topology.sources import all_node_sources, node_sources
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for the members of a service."""
+    """Yield the engine's role for each service of which the node is a member."""
     topology = cluster.topology
     for name, service in topology.coordination.items():
         if node in service.nodes:
             engine = ENGINES[service.engine]
-            reports = bool(engine.reporter and topology.monitoring)
-            units = (engine.unit, service_unit(service.engine, name), *([engine.reporter] if reports else []))
-            files = (engine.metrics,) if reports else ()
+            writes_metrics = bool(engine.metrics_unit and topology.monitoring)
+            units = (
+                engine.unit,
+                service_unit(service.engine, name),
+                *([engine.metrics_unit] if writes_metrics else []),
+            )
+            files = (engine.metrics_file,) if writes_metrics else ()
             variables = engine.variables(topology, name, service, node)
             yield Role(service.engine, variables, engine.packages, units, files)
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports for clients and for members.
+    """Yield the client ports, and the peer ports that members use to talk to each other.
 
-    The member ports are open to all nodes, because a node removed from the service votes until it is replaced.
+    The peer ports are open to all nodes, because a node that was removed from the service keeps voting until it
+    is replaced.
     """
-    by_node, others = cluster_addresses(topology), every_node(topology)
+    by_node, peer_sources = cluster_addresses(topology), all_node_sources(topology)
     for name, service in topology.coordination.items():
         path: FieldPath = ("coordination", name)
-        engine, users = ENGINES[service.engine], nodes(topology, (*service.nodes, *service.clients))
-        ports = {engine.client_port: users} | dict.fromkeys(engine.peer_ports, others)
+        engine, client_sources = (
+            ENGINES[service.engine],
+            node_sources(topology, (*service.nodes, *service.clients)),
+        )
+        ports = {engine.client_port: client_sources} | dict.fromkeys(engine.peer_ports, peer_sources)
         for node in service.nodes:
             for port, sources in ports.items():
-                what = f"coordination {name}"
-                yield Listener(path, node, port, what, engine.process, sources, by_node.get(node))
+                description = f"coordination {name}"
+                yield Listener(path, node, port, description, engine.process, sources, by_node.get(node))
             if engine.leader_port:
                 # The listener names no process, because a follower does not listen on this port.
-                yield Listener(path, node, engine.leader_port, what, "", others, by_node.get(node))
-        yield from former_members(topology, name)
+                yield Listener(path, node, engine.leader_port, description, "", peer_sources, by_node.get(node))
+        yield from former_member_listeners(topology, name)
 
 
-def former_members(topology: Topology, name: str) -> Iterator[Listener]:
-    """Yield the member ports for the nodes that, according to the topology, do not run the engine.
+def former_member_listeners(topology: Topology, name: str) -> Iterator[Listener]:
+    """Yield the peer ports for the nodes that, according to the topology, do not run the engine.
 
-    Any of these nodes might have been a member until now. It might even be the leader, and its replacement must
-    copy the data from the leader. So the ports stay open.
+    Any of these nodes might be a former member that has not been replaced yet. It might even be the leader, from
+    which its replacement must copy the data. The ports therefore stay open.
     """
     service = topology.coordination[name]
-    engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), every_node(topology)
+    engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), all_node_sources(topology)
     running = {
-        node for each in topology.coordination.values() if each.engine == service.engine for node in each.nodes
+        node for other in topology.coordination.values() if other.engine == service.engine for node in other.nodes
     }
     ports = (*engine.peer_ports, *([engine.leader_port] if engine.leader_port else []))
     for node, port in product((node for node in topology.nodes if node not in running), ports):
@@ -76,7 +84,7 @@ def former_members(topology: Topology, name: str) -> Iterator[Listener]:
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
     """Yield the certificate of a member or client."""
     for name, service in topology.coordination.items():
-        combined = ENGINES[service.engine].combined
+        combined = ENGINES[service.engine].combined_pem
         if node in service.nodes:
             yield Certificate(certificate_name(name), usage="both", combined=combined)
         elif node in service.clients:
@@ -88,14 +96,14 @@ def metrics(topology: Topology) -> Iterator[Target]:
     for name, service in topology.coordination.items():
         if port := ENGINES[service.engine].metrics_port:
             for node in service.nodes:
-                what = f"metrics of coordination {name} on {node}"
-                yield Target(service.engine, node, port, ENGINES[service.engine].process, what)
+                description = f"metrics of coordination {name} on {node}"
+                yield Target(service.engine, node, port, ENGINES[service.engine].process, description)
 
 
-def passwords(topology: Topology) -> Iterator[str]:
-    """Yield the names of the passwords of all accounts."""
+def password_names(topology: Topology) -> Iterator[str]:
+    """Yield the secret names of all account passwords."""
     for name, service in topology.coordination.items():
-        yield from (password_name(name, account) for account in (ROOT, *service.accounts))
+        yield from (password_name(name, account) for account in (ROOT_ACCOUNT, *service.accounts))
 
 
 COORDINATION = Service(
@@ -103,7 +111,7 @@ COORDINATION = Service(
     title="Run coordination services",
     roles=tuple(ENGINES),
     on_node=on_node,
-    rules=(*RULES, backups_are_possible, backup_nodes_have_no_server),
+    rules=(*RULES, check_coordination_backups, check_backup_nodes_run_no_server),
     listeners=listeners,
     certificates=certificates,
     secrets=(
@@ -111,11 +119,12 @@ COORDINATION = Service(
             "coordination_<service>.<account>",
             "the password of account <account> in coordination service <service>",
             password,
-            passwords,
+            password_names,
             stages=("coordination",),
-            fixed="an account has one password, so its clients would be rejected",
-            instead="create another account with the same prefixes, let the application use it, "
-            "and remove this one",
+            why_not_rotatable="an account can have only one password, "
+            "so clients with the old one would be rejected",
+            leak_hint="create another account with the same prefixes, switch the application to it, "
+            "and remove the old account",
         ),
     ),
     members=members,
@@ -126,7 +135,7 @@ COORDINATION = Service(
     status=(STATUS,),
     stop_if_removed=(
         *(service_unit(engine, "") for engine in ENGINES),
-        *(engine.reporter for engine in ENGINES.values() if engine.reporter),
+        *(engine.metrics_unit for engine in ENGINES.values() if engine.metrics_unit),
     ),
-    together=True,
+    starts_jointly=True,
 )

@@ -1,4 +1,4 @@
-"""Backups of coordination services, which are made from their snapshots."""
+"""Declare and validate the backups of coordination services, which are made from the services' snapshots."""
 
 from collections.abc import Iterator
 
@@ -17,7 +17,7 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
                 name=name,
                 place=("coordination", name),
                 nodes=service.nodes,
-                paths=(engine.data,),
+                paths=(engine.data_folder,),
                 program=f"{service.engine}.snapshots",
                 units=(engine.unit,),
                 packages=engine.packages,
@@ -25,26 +25,26 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
             )
 
 
-def backups_are_possible(topology: Topology) -> Iterator[Problem]:
-    """Report backed-up services that have no backup node, or that have the name of a database or cache."""
+def check_coordination_backups(topology: Topology) -> Iterator[Problem]:
+    """Report backed-up services that have no backup node, or that share their name with a database or cache."""
     for name, service in topology.coordination.items():
         if not service.backup:
             continue
         if topology.backup is None:
-            what = "there is no backup node for this service"
-            yield Problem(("coordination", name, "backup"), what, "add a section `backup` with its nodes")
+            message = "there is no backup node for this service"
+            yield Problem(("coordination", name, "backup"), message, "add a section `backup` with `nodes`")
         for kind, others in (("database", topology.databases), ("cache", topology.caches)):
             if name in others:
-                what = f"a {kind} has the same name, and `cluster restore` could mean either"
-                yield Problem(("coordination", name), what, "rename one of them")
+                message = f"a {kind} has the same name, so `cluster restore` would be ambiguous"
+                yield Problem(("coordination", name), message, "rename one of them")
 
 
-def backup_nodes_have_no_server(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that also run a coordination service: the role `backup` would stop its server."""
-    tested = {service.engine for service in topology.coordination.values() if service.backup}
+def check_backup_nodes_run_no_server(topology: Topology) -> Iterator[Problem]:
+    """Report backup nodes that also run a coordination server, because the role `backup` would stop it."""
+    tested_engines = {service.engine for service in topology.coordination.values() if service.backup}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         for name, service in topology.coordination.items():
-            stops = service.engine in tested and ENGINES[service.engine].packaged_unit
-            if stops and node in service.nodes and not service.backup:
-                what = f"{node} tests backups with {service.engine}, so it cannot be a node of {name}"
-                yield Problem(("backup", "nodes", i), what, "use another node")
+            would_be_stopped = service.engine in tested_engines and ENGINES[service.engine].packaged_unit
+            if would_be_stopped and node in service.nodes and not service.backup:
+                message = f"{node} uses {service.engine} for restore tests, so it cannot be a member of `{name}`"
+                yield Problem(("backup", "nodes", i), message, "use another node")

@@ -1,4 +1,4 @@
-"""The state of coordination services, computed from the answers of their nodes without any I/O."""
+"""Compute the state of coordination services from their nodes' replies. This module does no I/O."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -7,28 +7,28 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import majority
-from cluster_cli.contract.status import Answers, Status, StatusProblem
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.model import Topology
 
-QUESTION = "python3 -IB /usr/local/lib/cluster/{engine} status"
-VOTING = ("leader", "follower")
+QUERY = "python3 -IB /usr/local/lib/cluster/{engine} status"
+VOTING_STATES = ("leader", "follower")
 
 
-def described(answers: Answers) -> dict[str, Any]:
+def describe_services(answers: QueryResults) -> dict[str, Any]:
     """Return the state of each service."""
     return {
-        name: state(service, answers.to(f"coordination_{service.engine}"))
+        name: describe_service(service, answers.for_query(f"coordination_{service.engine}"))
         for name, service in answers.topology.coordination.items()
     }
 
 
-def state(service: Coordination, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
-    """Return the state of a service. `outcomes` has the answer of each node to QUESTION."""
-    nodes = {node: read(outcomes.get(node)) for node in service.nodes}
-    working = [node for node, row in nodes.items() if row["state"] in VOTING]
-    tolerated = len(working) - majority(nodes)
+def describe_service(service: Coordination, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
+    """Return the state of a service. `outcomes` has the outcome of QUERY on each node."""
+    nodes = {node: parse_reply(outcomes.get(node)) for node in service.nodes}
+    voting = [node for node, row in nodes.items() if row["state"] in VOTING_STATES]
+    tolerated = len(voting) - majority(nodes)
     return {
         "engine": service.engine,
         "leader": next((node for node, row in nodes.items() if row["state"] == "leader"), None),
@@ -39,24 +39,23 @@ def state(service: Coordination, outcomes: Mapping[str, Outcome]) -> dict[str, A
     }
 
 
-def read(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the answer of a node. If the node did not answer, `state` is None."""
-    answer: dict[str, Any] = outcome.json({}) if outcome else {}
-    return {"state": answer.get("state"), "megabytes": answer.get("megabytes"), "full": answer.get("full", False)}
+def parse_reply(outcome: Outcome | None) -> dict[str, Any]:
+    """Return the parsed reply of a node. If the node did not reply, `state` is None."""
+    reply: dict[str, Any] = outcome.json({}) if outcome else {}
+    return {"state": reply.get("state"), "megabytes": reply.get("megabytes"), "full": reply.get("full", False)}
 
 
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield each service that accepts no writes, and each reachable node that does not vote."""
+    """Yield a problem for each service that refuses writes, and for each reachable node that does not vote."""
     for name, row in document["coordination"].items():
         if row["full"]:
-            text = f"{name} has used up its quota, so it accepts no writes: delete keys, or increase `quota`"
-            yield StatusProblem(
-                text, f"cluster exec -n {row['leader']} -- systemctl start cluster-etcd-defragment"
-            )
+            text = f"`{name}` has used up its quota, so it accepts no writes; delete keys, or increase `quota`"
+            node = row["leader"] or next(iter(row["nodes"]))
+            yield StatusProblem(text, f"cluster exec -n {node} -- systemctl start cluster-etcd-defragment")
         elif not row["majority"]:
             yield StatusProblem(f"coordination service {name} has no majority, so it accepts no writes")
         for node, member in row["nodes"].items():
-            if document["nodes"][node]["reachable"] and member["state"] not in VOTING:
+            if document["nodes"][node]["reachable"] and member["state"] not in VOTING_STATES:
                 text = f"is {member['state']}" if member["state"] else "does not answer"
                 yield StatusProblem(
                     f"{node}: {row['engine']} {text}", f"cluster logs -n {node} -s {ENGINES[row['engine']].unit}"
@@ -64,23 +63,21 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
 
 
 def rows(part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield a row for each service on the screen of `cluster status`."""
+    """Yield each service's rows for the table of `cluster status`."""
     for name, row in part.items():
-        more = (
+        tolerance = (
             f"{count(row['may_fail'], 'more node')} can fail without stopping writes"
             if row["may_fail"]
-            else "if one more node fails, writes stop"
+            else "if one more node fails, writes will stop"
         )
         nodes = ", ".join(f"{node} {member['state'] or 'DOWN'}" for node, member in row["nodes"].items())
-        yield f"coordination {name}", more if row["majority"] and not row["full"] else "accepts no writes"
+        yield f"coordination {name}", tolerance if row["majority"] and not row["full"] else "accepts no writes"
         yield "", nodes
 
 
-def questions(_: Topology, host: Host) -> dict[str, str]:
-    """Return the commands for nodes of services, by engine."""
-    return {
-        f"coordination_{engine}": QUESTION.format(engine=engine) for engine in ENGINES if engine in host.groups
-    }
+def queries(_: Topology, host: Host) -> dict[str, str]:
+    """Return one status query for each coordination engine that the node runs."""
+    return {f"coordination_{engine}": QUERY.format(engine=engine) for engine in ENGINES if engine in host.groups}
 
 
-STATUS = Status("coordination", questions, described, problems, rows)
+STATUS = Status("coordination", queries, describe_services, problems, rows)

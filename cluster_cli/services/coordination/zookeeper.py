@@ -1,10 +1,10 @@
-"""Variables of role zookeeper."""
+"""Build the variables of the role `zookeeper`."""
 
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.services.coordination.names import (
-    ROOT,
+    ROOT_ACCOUNT,
     account_rows,
     certificate_name,
     member_rows,
@@ -16,15 +16,15 @@ from cluster_cli.topology.model import Topology
 
 
 def zookeeper_vars(topology: Topology, name: str, service: Coordination, node: str) -> dict[str, Any]:
-    """Return the variables of a member."""
+    """Return the variables of the role `zookeeper` for one node of the service `name`."""
     return {
         "zookeeper_service": name,
         "zookeeper_node": node,
         "zookeeper_members": member_rows(topology, service),
         "zookeeper_certificate": folder(certificate_name(name)),
-        "zookeeper_authority": AUTHORITY,
+        "zookeeper_authority": CA_FILE,
         "zookeeper_memory_megabytes": mebibytes(service.memory),
         "zookeeper_metrics_seconds": topology.monitoring.interval // SECOND if topology.monitoring else 0,
-        "zookeeper_root_secret": password_name(name, ROOT),
+        "zookeeper_root_secret": password_name(name, ROOT_ACCOUNT),
         "zookeeper_accounts": account_rows(name, service),
     }

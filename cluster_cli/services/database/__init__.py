@@ -1,1 +1,1 @@
-"""Databases and their standbys."""
+"""Run the databases and their standbys."""

@@ -1,4 +1,4 @@
-"""Certificates of database nodes."""
+"""Declare the certificates of database nodes."""
 
 from collections.abc import Iterator
 
@@ -11,10 +11,12 @@ from cluster_cli.topology.site_pairs import balancers_of
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate of the database on a node, for clients and for the other nodes."""
-    for name, database in by_node.votes(topology).get(node, {}).items():
-        virtual = [virtual_names(topology, topology.load_balancers[each]) for each in balancers_of(topology, name)]
-        names = [each for of_balancer, _ in virtual for each in of_balancer]
-        vips = [each for _, of_balancer in virtual for each in of_balancer]
+    """Yield the certificate that a database node presents to clients and to the other nodes."""
+    for name, database in by_node.voting_databases(topology).get(node, {}).items():
+        names_and_vips = [
+            virtual_names(topology, topology.load_balancers[item]) for item in balancers_of(topology, name)
+        ]
+        names = [item for values, _ in names_and_vips for item in values]
+        vips = [item for _, values in names_and_vips for item in values]
         group = "mysql" if node in database.nodes else "root"
         yield Certificate(certificate_name(name), tuple(names), tuple(vips), usage="both", group=group)

@@ -1,4 +1,4 @@
-"""Variables of role group_replication: the group of a MySQL database."""
+"""Build the variables of the role `group_replication`, which joins the nodes of a MySQL database into a group."""
 
 import uuid
 from typing import Any
@@ -14,23 +14,23 @@ from cluster_cli.topology.site_pairs import first_site, pair_of
 
 
 def group_replication_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of role group_replication; empty if the node is not in a MySQL group."""
-    found = database_of(topology, name, "group_replication")
-    if found is None:
+    """Return the variables of the role `group_replication`; empty if the node is not in a MySQL group."""
+    entry = database_of(topology, name, "group_replication")
+    if entry is None:
         return {}
-    key, database = found
+    database_name, database = entry
     address_of = cluster_addresses(topology)
     return server_vars(topology, name, "group_replication") | {
-        "group_replication_group": group_id(topology, key),
+        "group_replication_group": group_id(topology, database_name),
         "group_replication_members": [str(address_of[node]) for node in database.nodes],
         "group_replication_account": {
             "name": REPLICATION_ACCOUNT,
-            "secret": database_account(first_site(topology, key), REPLICATION_ACCOUNT),
+            "secret": database_account(first_site(topology, database_name), REPLICATION_ACCOUNT),
         },
-        **({"group_replication_site": key} if pair_of(topology, key) else {}),
+        **({"group_replication_site": database_name} if pair_of(topology, database_name) else {}),
     }
 
 
 def group_id(topology: Topology, database: str) -> str:
-    """Return the UUID of a group, which is always the same for the same names (RFC 4122 section 4.3)."""
+    """Return the UUID of a group. It is derived from the group's name, so it is stable (RFC 4122 section 4.3)."""
     return str(uuid.uuid5(uuid.NAMESPACE_DNS, f"{group_name(topology, database)}.internal"))

@@ -1,4 +1,4 @@
-"""The state of a MySQL group, and what it guarantees for writes."""
+"""Report the state of a MySQL group, and the guarantee that the group gives for writes."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -10,7 +10,8 @@ from cluster_node.base.majority import majority_of
 from cluster_node.mysql.group import ONLINE, PRIMARY, UNREACHABLE, has_majority
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
-# MySQL's manual, "Performance Schema Replication Tables". The lag is the age of the oldest write being applied.
+# See "Performance Schema Replication Tables" in MySQL's manual. The lag is the age of the oldest transaction that
+# is being applied.
 SQL = """
 SELECT 'uuid', @@server_uuid;
 SELECT 'read_only', @@GLOBAL.read_only;
@@ -26,39 +27,39 @@ SELECT 'lag', COALESCE(MAX(GREATEST(0, TIMESTAMPDIFF(MICROSECOND, applying_trans
   NOW(6)))), 0) / 1000000 FROM performance_schema.replication_applier_status_by_worker
   WHERE channel_name = 'group_replication_applier' AND applying_transaction <> '';
 """
-QUESTION = f'mysql --no-defaults --connect-timeout=3 -BN --raw -e "{" ".join(SQL.split())}"'
+STATE_COMMAND = f'mysql --no-defaults --connect-timeout=3 -BN --raw -e "{" ".join(SQL.split())}"'
 
 
 def member(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the state that a node reports. Each `member` row of its answer has: uuid, state, role, address."""
+    """Return a node's reported state. Each `member` row of STATE_COMMAND has a UUID, state, role and address."""
     lines = outcome.stdout.splitlines() if outcome and outcome.rc == 0 else []
     rows = [line.split("\t", 1) for line in lines if "\t" in line]
-    said = {row[0]: row[1] for row in rows}
+    values = {row[0]: row[1] for row in rows}
     group = [row[1].split(" ") for row in rows if row[0] == "member"]
-    mine = next((each for each in group if each[0] == said.get("uuid")), None)
+    own_entry = next((entry for entry in group if entry[0] == values.get("uuid")), None)
     return {
-        "state": (mine[1] if mine else "OFFLINE") if "uuid" in said else None,
-        "role": mine[2] if mine else "",
-        "uuid": said.get("uuid", ""),
-        "read_only": said.get("read_only") == "1",
-        "offline": said.get("offline") == "1",
+        "state": (own_entry[1] if own_entry else "OFFLINE") if "uuid" in values else None,
+        "role": own_entry[2] if own_entry else "",
+        "uuid": values.get("uuid", ""),
+        "read_only": values.get("read_only") == "1",
+        "offline": values.get("offline") == "1",
         "members": len(group),
-        "unreachable": sum(each[1] == UNREACHABLE for each in group),
+        "unreachable": sum(entry[1] == UNREACHABLE for entry in group),
         "has": str(union(GtidSet.parse(row[1]) for row in rows if row[0] == "has")),
-        "waiting": int(said.get("waiting", 0)),
-        # The appliers of a primary may still show changes from before its election.
-        "lag_seconds": 0.0 if mine and mine[2] == PRIMARY else float(said.get("lag", 0)),
+        "waiting": int(values.get("waiting", 0)),
+        # A primary's applier threads may still show changes from before its election, so ignore their lag.
+        "lag_seconds": 0.0 if own_entry and own_entry[2] == PRIMARY else float(values.get("lag", 0)),
     }
 
 
-def takes_part(row: Mapping[str, Any]) -> bool:
+def is_healthy_member(row: Mapping[str, Any]) -> bool:
     """Return whether a node is online and in the group with the majority."""
     return row["state"] == ONLINE and has_majority(row["members"], row["unreachable"]) and not row["offline"]
 
 
 def is_primary(row: Mapping[str, Any]) -> bool:
     """Return whether a node is the primary of the group."""
-    return takes_part(row) and row["role"] == PRIMARY
+    return is_healthy_member(row) and row["role"] == PRIMARY
 
 
 def describe(
@@ -67,66 +68,68 @@ def describe(
     chosen: str | None,  # noqa: ARG001
 ) -> dict[str, Any]:
     """Return the state of the whole database. `chosen` is not used, because the group reports its primary."""
-    good = [name for name, row in nodes.items() if takes_part(row)]
-    primary = next((name for name in good if is_primary(nodes[name])), None)
-    # The group still counts a failed node for a few seconds, so cap the votes at the number of nodes that answer.
+    healthy = [name for name, row in nodes.items() if is_healthy_member(row)]
+    primary = next((name for name in healthy if is_primary(nodes[name])), None)
+    # The group still counts a failed node for a few seconds, so cap the votes at the number of nodes that reply.
     votes = min(member_count(nodes), sum(row["state"] is not None for row in nodes.values()))
     tolerated = max(0, votes - majority_of(votes))
-    everything = union(GtidSet.parse(nodes[name]["has"]) for name in good)
+    all_transactions = union(GtidSet.parse(nodes[name]["has"]) for name in healthy)
     return {
         "primary": primary,
         "writable": primary is not None and not nodes[primary]["read_only"],
-        "quorum": {"votes": len(database.nodes), "present": votes, "has": bool(good)},
+        "quorum": {"votes": len(database.nodes), "present": votes, "has": bool(healthy)},
         "may_fail": tolerated,
         "replicas": {
             name: {
-                "running": takes_part(row),
-                "lag_seconds": row["lag_seconds"] if takes_part(row) else None,
-                "behind": len(everything - GtidSet.parse(row["has"])) if row["state"] else None,
+                "running": is_healthy_member(row),
+                "lag_seconds": row["lag_seconds"] if is_healthy_member(row) else None,
+                "behind": len(all_transactions - GtidSet.parse(row["has"])) if row["state"] else None,
             }
             for name, row in nodes.items()
             if name != primary
         },
-        "guarantee": guarantee(len(good), votes, tolerated),
+        "guarantee": describe_guarantee(len(healthy), votes, tolerated),
     }
 
 
 def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
     """Return the number of reachable members according to the group."""
-    return max((row["members"] - row["unreachable"] for row in nodes.values() if takes_part(row)), default=0)
+    return max(
+        (row["members"] - row["unreachable"] for row in nodes.values() if is_healthy_member(row)), default=0
+    )
 
 
-def guarantee(good: int, votes: int, tolerated: int) -> str:
+def describe_guarantee(healthy: int, votes: int, tolerated: int) -> str:
     """Return a sentence about the safety of writes.
 
     Args:
-        good: The number of nodes that have all data.
+        healthy: The number of nodes that have all the data.
         votes: The number of reachable members.
         tolerated: The number of further nodes that can fail without stopping writes.
     """
-    if not good:
-        return "no node takes writes; acknowledged writes are on the disks of a majority of the nodes"
-    more = (
+    if not healthy:
+        return "no node accepts writes; acknowledged writes are on the disks of a majority of the nodes"
+    tolerance = (
         f"{count(tolerated, 'node')} can fail"
         if tolerated
-        else "if one more node fails, writes stop until it is back"
+        else "if one more node fails, writes will stop until it is back"
     )
     if votes == 1:
-        return "every acknowledged write is on 1 node, the only one left; if it fails, writes stop"
-    return f"a majority of {votes} nodes received every write before it was acknowledged; {more}"
+        return "every acknowledged write is on 1 node, the only one left; if it fails, writes will stop"
+    return f"a majority of the {votes} nodes received every write before it was acknowledged; {tolerance}"
 
 
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
-    for node, each in row["nodes"].items():
-        if not takes_part(each):
-            yield node, f"is not in the group ({each['state'] or 'its server does not answer'})"
+    for node, node_state in row["nodes"].items():
+        if not is_healthy_member(node_state):
+            yield node, f"is not in the group ({node_state['state'] or 'its server does not answer'})"
     if (voting := member_count(row["nodes"])) > len(database.nodes):
         yield (
             "",
             f"its group has {voting} nodes, but the topology has {len(database.nodes)}: stop the extra server",
         )
-    primaries = [name for name, each in row["nodes"].items() if is_primary(each)]
+    primaries = [name for name, node_state in row["nodes"].items() if is_primary(node_state)]
     if len(primaries) > 1:
         yield "", f"{' and '.join(primaries)} both claim to be primary"
 
@@ -136,7 +139,7 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     if not row["quorum"]["has"]:
         return f"cluster recover {name}"
     if not node and not row["writable"]:
-        return f"cluster db unfence {name}"  # the group works, but its primary is read-only
+        return f"cluster db unfence {name}"  # the group is healthy, but its primary is read-only
     if node and row["nodes"][node]["state"] is not None:
         return f"cluster rejoin {node}"
     return f"cluster up --only database{f' --node {node}' if node else ''}"

@@ -1,13 +1,13 @@
-"""The nodes of databases: those with data, and those that vote."""
+"""Declare each database's groups of nodes: its data nodes and its voting nodes."""
 
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, answers, majority
+from cluster_cli.contract.members import Document, Members, is_node_healthy, majority
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 
-INSTEAD = "first replace it with a spare node: cluster db replace {node}"
+REMOVAL_HINT = "first replace it with a spare node: cluster db replace {node}"
 
 
 def members(topology: Topology) -> Iterator[Members]:
@@ -17,22 +17,22 @@ def members(topology: Topology) -> Iterator[Members]:
             "database",
             name,
             database.nodes,
-            works=partial(holds_data, name),
-            copies=True,
+            is_healthy=partial(holds_data, name),
+            has_replicas=True,
             state=("databases", name),
-            instead=INSTEAD,
+            removal_hint=REMOVAL_HINT,
         )
         if database.mode != "replication":
-            needed, works = majority(database.voters), partial(votes, name, database)
+            needed, works = majority(database.voters), partial(is_voting, name, database)
             yield Members("database", name, database.voters, needed, works)
 
 
 def holds_data(name: str, document: Document, node: str) -> bool:
-    """Return whether a node has all data of a database, or is receiving the latest changes."""
+    """Return whether a node has all of a database's data, or is receiving the latest changes."""
     row = document["databases"][name]
     return node == row["primary"] or bool(row["replicas"].get(node, {}).get("running"))
 
 
-def votes(name: str, database: Database, document: Document, node: str) -> bool:
+def is_voting(name: str, database: Database, document: Document, node: str) -> bool:
     """Return whether a node votes. A data node counts only if its server is up to date."""
-    return holds_data(name, document, node) if node in database.nodes else answers(document, node)
+    return holds_data(name, document, node) if node in database.nodes else is_node_healthy(document, node)

@@ -1,4 +1,4 @@
-"""Variables of role replication. They do not say which node is the primary, because that changes."""
+"""Build the variables of the role `replication`. They do not name the primary, because the primary can change."""
 
 from typing import Any
 
@@ -13,19 +13,19 @@ from cluster_cli.topology.site_pairs import first_site, other_site_nodes, pair_o
 
 
 def replication_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of role replication; empty if the node is not in a database in mode `replication`."""
-    found = database_of(topology, name, "replication")
-    if found is None:
+    """Return the variables of the role `replication`; empty unless the node's database uses that mode."""
+    entry = database_of(topology, name, "replication")
+    if entry is None:
         return {}
-    key, database = found
+    database_name, database = entry
     address_of = cluster_addresses(topology)
-    followers = [str(address_of[node]) for node in (*database.standby, *other_site_nodes(topology, key))]
+    followers = [str(address_of[node]) for node in (*database.standby, *other_site_nodes(topology, database_name))]
     return server_vars(topology, name, "replication") | {
         "replication_engine": database.engine,
         "replication_addresses": {node: str(address_of[node]) for node in database.nodes},
-        "replication_domain_id": domain_id(topology, key),
-        "replication_secret": database_account(first_site(topology, key), REPLICATION_ACCOUNT),
+        "replication_domain_id": domain_id(topology, database_name),
+        "replication_secret": database_account(first_site(topology, database_name), REPLICATION_ACCOUNT),
         **({"replication_followers": followers} if followers else {}),
-        **({"replication_site": key} if pair_of(topology, key) else {}),
+        **({"replication_site": database_name} if pair_of(topology, database_name) else {}),
         **({"replication_delay": delay} if (delay := database.delay(name)) else {}),
     }

@@ -1,4 +1,4 @@
-"""The state that a node reports, for databases in mode `replication`."""
+"""Parse and describe the state that a node reports, for databases in mode `replication`."""
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
@@ -6,11 +6,11 @@ from dataclasses import dataclass, fields
 
 from cluster_node.mysql import positions
 
-# The error with which a source refuses a replica: the source lacks transactions that the replica has, or it no
-# longer has the transactions that the replica needs next. The numbers are from "Error Codes" in MariaDB's
-# documentation, and "Server Error Message Reference" in MySQL's.
+# A source refuses a replica with this error in two cases. Either the source lacks transactions that the replica
+# has, or it has purged the transactions that the replica needs next. The numbers are from "Error Codes" in
+# MariaDB's documentation, and from "Server Error Message Reference" in MySQL's.
 DIVERGED, MYSQL_DIVERGED = 1236, 13114
-UNITS = ((86400, "d"), (3600, "h"), (60, "m"))
+TIME_UNITS = ((86400, "d"), (3600, "h"), (60, "m"))
 STUCK_SECONDS = 5  # a healthy primary acknowledges all writes within this time
 TWO_WRITERS_HINT = "cluster rejoin NODE, where NODE is the node whose writes you discard (--dry-run shows them)"
 
@@ -20,18 +20,18 @@ class NodeState:
     """The state of a node, as the program on the node prints it (cluster_node/replication/state.py).
 
     Attributes:
-        running: Whether its database server answers.
+        running: Whether its database server responds.
         blank: Whether it has no data, or only an incomplete copy.
-        foreign: Whether it has schemas, but was never part of a database of the cluster.
+        foreign: Whether it has schemas, but has never belonged to one of the cluster's databases.
         fenced: Whether a fence blocks its writes.
         held: Whether an operator stopped it from applying changes.
         read_only: Whether its server is read-only.
         master: Whether it acknowledges a write only after a replica has received it.
-        site_primary: Whether it is the primary of one of two sites. It takes writes only at the active site.
+        site_primary: Whether it is the primary of one of two sites. It accepts writes only at the active site.
         clients: The number of replicas that acknowledge its writes.
         stalled: The number of client sessions that wait for an acknowledgement.
         stalled_seconds: How long the oldest of these sessions has waited.
-        follows: The name of the node that it replicates from, or the source's address if it is no known node.
+        follows: The name of the node that it replicates from, or the source's address if the node is unknown.
         io: The state of the replication thread that receives changes; "Yes" if it runs.
         sql: The state of the replication thread that applies changes; "Yes" if it runs.
         errno: The number of the last replication error.
@@ -44,8 +44,8 @@ class NodeState:
         stale_password: Whether its replication password is outdated.
         delay: The delay with which it applies changes, in seconds.
         stale_delay: Whether `delay` differs from the configured delay.
-        strangers: The addresses that replicate from it as nodes of the database, but are not in the topology.
-        why: The error message if its server does not answer.
+        strangers: The addresses of servers that replicate from it as database nodes, but are not in the topology.
+        why: The error message if its server does not respond.
     """
 
     running: bool = False
@@ -87,31 +87,31 @@ class NodeState:
 
     @property
     def writable(self) -> bool:
-        """Return whether the node takes writes."""
+        """Return whether the node accepts writes."""
         return self.follows_nobody and not self.read_only
 
     @property
-    def leads(self) -> bool:
-        """Return whether the node takes writes, or would take them if its site were the active one."""
+    def acts_as_primary(self) -> bool:
+        """Return whether the node accepts writes, or would accept them if its site were the active one."""
         return self.writable or (self.site_primary and not self.fenced)
 
     @property
     def is_fenced_primary(self) -> bool:
-        """Return whether only the fence keeps the node from taking writes."""
+        """Return whether only the fence keeps the node from accepting writes."""
         return self.follows_nobody and self.waits_for_replicas and self.fenced
 
     @property
-    def stuck(self) -> bool:
+    def is_stuck(self) -> bool:
         """Return whether writes on this node wait for an acknowledgement that will not come.
 
-        This has two causes. A replica can be gone: the primary does not notice a broken connection for a quarter
-        of an hour (tcp_retries2 in tcp(7)). Or an acknowledgement came too late, and a replica does not repeat it.
+        There are two possible causes. A replica may be gone, which the primary does not notice for 15 minutes (see
+        tcp_retries2 in tcp(7)). Or an acknowledgement came too late, and the replica does not send it again.
         """
         return self.stalled_seconds >= STUCK_SECONDS
 
     @property
     def replicates(self) -> bool:
-        """Return whether both replication threads run, and the source answers."""
+        """Return whether both replication threads run, and the source responds."""
         return self.running and bool(self.follows) and self.io == "Yes" and self.sql == "Yes"
 
     @property
@@ -122,46 +122,48 @@ class NodeState:
     @property
     def latest_position(self) -> str:
         """Return the position up to which the node has applied or received changes."""
-        return positions.joined((self.position, self.received))
+        return positions.combine((self.position, self.received))
 
     @property
-    def waiting(self) -> int:
+    def unapplied_count(self) -> int:
         """Return the number of transactions that the node has received but not applied."""
         return positions.distance(self.received, self.position)
 
 
 def nodes_without_delay(states: Mapping[str, NodeState | None], names: Iterable[str]) -> list[str]:
-    """Return the nodes among `names` that answered and have no replication delay."""
+    """Return the nodes among `names` that responded and have no replication delay."""
     return [name for name in names if (state := states.get(name)) and not state.delay]
 
 
-def span(seconds: int) -> str:
-    """Return a delay in the notation of the topology, in the largest unit that fits."""
-    size, unit = next((each for each in UNITS if seconds % each[0] == 0), (1, "s"))
+def format_delay(seconds: int) -> str:
+    """Return a delay as it is written in the topology, in the largest unit that divides it evenly."""
+    size, unit = next((candidate for candidate in TIME_UNITS if seconds % candidate[0] == 0), (1, "s"))
     return f"{seconds // size}{unit}"
 
 
-def read(text: str) -> NodeState:
+def parse_state(text: str) -> NodeState:
     """Return the state in the first line of the program's output. Raises ValueError if it is not valid."""
     lines = text.splitlines()
     row = json.loads(lines[0]) if lines else None
     if not isinstance(row, dict):
-        raise ValueError(f"not an answer: {text[:80]!r}")
-    names = {each.name for each in fields(NodeState)}
+        raise ValueError(f"the output is not a node state: {text[:80]!r}")
+    names = {field.name for field in fields(NodeState)}
     return NodeState(**{name: value for name, value in row.items() if name in names})
 
 
-def shown(name: str, state: NodeState | None) -> str:
+def describe_state(name: str, state: NodeState | None) -> str:
     """Return one line about the state of a node."""
     if state is None:
         return f"{name} did not answer"
     if state.blank:
         return f"{name} holds no data"
     if not state.running:
-        return f"{name}: its server does not run{f' ({state.why})' if state.why else ''}"
-    part = f"follows {state.follows}" if state.follows else "takes writes" if state.writable else "follows no node"
-    part += " and is held" if state.held else ""
-    part += f" delayed by {span(state.delay)}" if state.delay else ""
-    more = f", received up to {state.received}" if state.waiting else ""
-    trouble = f" ({state.error})" if state.error else ""
-    return f"{name} {part}, is at {state.position or 'nothing'}{more}{trouble}"
+        return f"{name}: its server is not running{f' ({state.why})' if state.why else ''}"
+    role = (
+        f"follows {state.follows}" if state.follows else "accepts writes" if state.writable else "follows no node"
+    )
+    role += ", is on hold" if state.held else ""
+    role += f", is delayed by {format_delay(state.delay)}" if state.delay else ""
+    received = f", has received up to {state.received}" if state.unapplied_count else ""
+    error_suffix = f" ({state.error})" if state.error else ""
+    return f"{name} {role}, is at position {state.position or '(none)'}{received}{error_suffix}"

@@ -1,4 +1,4 @@
-"""The state of a database with a primary, and what it guarantees for writes."""
+"""Report the state of a database in mode `replication`, and how safe its writes are."""
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -6,36 +6,36 @@ from dataclasses import asdict, replace
 from typing import Any
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, read, span
+from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, format_delay, parse_state
 from cluster_cli.topology.databases import Database
 from cluster_node.mysql import positions
 
 PROGRAM = "python3 /usr/local/lib/cluster/replication"  # roles/replication installs it
-QUESTION = f"{PROGRAM} look"
+STATE_COMMAND = f"{PROGRAM} look"
 NO_ANSWER = "it does not answer"
 
 
 def member(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the state that a node reports: the fields of NodeState, and its role under the key `state`."""
+    """Return a node's status row: the fields of its NodeState, plus its role under the key `state`."""
     state = reported_state(outcome)
     return asdict(state) | {"state": role_of(state) if state.running else None}
 
 
 def reported_state(outcome: Outcome | None) -> NodeState:
-    """Return the state in a node's answer. Without a valid answer, its server counts as not running."""
+    """Parse the state from a node's output. If the output is invalid, the server counts as not running."""
     if outcome and outcome.rc == 0:
         with suppress(ValueError, TypeError):
-            return read(outcome.stdout)
+            return parse_state(outcome.stdout)
     return NodeState(why=NO_ANSWER)
 
 
 def state_of(row: Mapping[str, Any]) -> NodeState:
-    """Return the NodeState from which a row was made."""
+    """Return the NodeState from which a node's status row was built."""
     return NodeState(**{name: value for name, value in row.items() if name != "state"})
 
 
 def role_of(state: NodeState) -> str:
-    """Return the role of a node whose server runs."""
+    """Return the role of a node whose server is running."""
     if state.blank:
         return "empty"
     if state.follows_nobody:
@@ -49,21 +49,23 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
     """Return the state of the whole database. `chosen` is not used, because the servers report the primary."""
     states = {name: state_of(row) for name, row in nodes.items()}
     writers = [name for name, state in states.items() if state.writable]
-    # A primary that takes no writes is fenced, or is being switched over.
+    # A primary that is fenced or in a switchover accepts no writes, so it is not among `writers`.
     primaries = [name for name, state in states.items() if state.follows_nobody and state.waits_for_replicas]
     primary = next(iter(writers or primaries), None) if len(writers or primaries) == 1 else None
-    good = [name for name, state in states.items() if primary and state.follows == primary and state.replicates]
+    following = [
+        name for name, state in states.items() if primary and state.follows == primary and state.replicates
+    ]
     clients = states[primary].clients if primary else 0
-    takes = len(writers) == 1 and clients > 0 and states[writers[0]].waits_for_replicas
+    accepts_writes = len(writers) == 1 and clients > 0 and states[writers[0]].waits_for_replicas
     return {
         "primary": primary,
         "writers": writers,
-        "writable": takes and not states[writers[0]].stuck,
+        "writable": accepts_writes and not states[writers[0]].is_stuck,
         "quorum": None,
-        "may_fail": max(0, min(clients, len(good)) - 1) if primary else 0,
+        "may_fail": max(0, min(clients, len(following)) - 1) if primary else 0,
         "acknowledging": clients,
         "replicas": {
-            name: replica(state, states[primary] if primary else None, running=name in good)
+            name: describe_replica(state, states[primary] if primary else None, running=name in following)
             for name, state in states.items()
             if name != primary
         },
@@ -74,7 +76,7 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
 def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None) -> NodeState | None:
     """Return the state of the primary, with failed replicas left out of `clients`.
 
-    The primary itself still counts a failed replica for a few seconds.
+    This is needed because the primary keeps counting a failed replica for a few seconds.
     """
     if primary is None:
         return None
@@ -82,7 +84,7 @@ def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None
     return replace(states[primary], clients=min(states[primary].clients, running))
 
 
-def replica(state: NodeState, primary: NodeState | None, *, running: bool) -> dict[str, Any]:
+def describe_replica(state: NodeState, primary: NodeState | None, *, running: bool) -> dict[str, Any]:
     """Return the state of a replica. Its key `behind` is the number of transactions that it has not applied."""
     return {
         "running": running,
@@ -96,71 +98,79 @@ def replica(state: NodeState, primary: NodeState | None, *, running: bool) -> di
     }
 
 
-def guarantee(primary: NodeState | None, nodes: int) -> str:
-    """Return a sentence about the safety of writes."""
+def guarantee(primary: NodeState | None, node_count: int) -> str:
+    """Return a sentence that says how safe acknowledged writes are."""
     if primary is None:
-        return "no node takes writes; acknowledged writes are on the nodes' disks"
+        return "no node accepts writes; acknowledged writes are on the nodes' disks"
     if not primary.waits_for_replicas:
         return "writes are acknowledged before a replica has them: if the primary fails, they are lost"
     if primary.clients == 0:
-        return "no replica acknowledges, so writes wait until one does; none is lost"
-    if primary.stuck:
+        return "writes wait until a replica can acknowledge them; no write is lost"
+    if primary.is_stuck:
         return (
-            f"writes have waited for a replica for {primary.stalled_seconds} s; none is lost: cluster failover, "
-            "unless its replicas return soon"
+            f"writes have waited for a replica for {primary.stalled_seconds} s; no write is lost. "
+            "Unless the replicas return soon, run `cluster failover`"
         )
     if primary.clients == 1:
         return "every acknowledged write is on the primary and one replica; if that replica fails, writes wait"
     return (
-        f"every acknowledged write is on the primary and one of {min(primary.clients, nodes - 1)} replicas; "
+        f"every acknowledged write is on the primary and one of {min(primary.clients, node_count - 1)} replicas; "
         "a failover needs all remaining nodes"
     )
 
 
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
+    """Yield problems as (node, message). The node is empty if the problem affects the whole database."""
     if len(row["writers"]) > 1:
-        where = " and ".join(f"{name} (at {row['nodes'][name]['position']})" for name in row["writers"])
-        yield "", f"{where} both take writes: {TWO_WRITERS_HINT}"
+        writers = " and ".join(f"{name} (at {row['nodes'][name]['position']})" for name in row["writers"])
+        yield "", f"{writers} both accept writes: {TWO_WRITERS_HINT}"
     primary = row["nodes"].get(row["primary"] or "")
-    if primary and (not (primary["master"] and primary["clients"]) or state_of(primary).stuck):
+    if primary and (not (primary["master"] and primary["clients"]) or state_of(primary).is_stuck):
         yield "", row["guarantee"]
     for address in primary["strangers"] if primary else ():
         yield (
             "",
             f"{address} is not a node of the database, but acknowledges its writes (cluster up --only database)",
         )
-    for name, each in row["nodes"].items():
-        if each["why"] == NO_ANSWER:
+    for name, node_row in row["nodes"].items():
+        if node_row["why"] == NO_ANSWER:
             yield name, "does not answer, so its server may or may not be running"
-        elif each["state"] is None:
-            yield name, f"its server does not run ({each['why'] or 'no reason given'})"
-        elif each["held"]:
+        elif node_row["state"] is None:
+            yield name, f"its server is not running ({node_row['why'] or 'no reason given'})"
+        elif node_row["held"]:
             yield name, f"is on hold and applies no changes (cluster db release {name})"
         elif name not in (*row["writers"], row["primary"]) and not row["replicas"].get(name, {}).get("running"):
-            yield name, f"does not follow {row['primary'] or 'a primary'} ({reason_of(each)})"
-        elif name in row["replicas"] and each["delay"] != (wanted := database.delay(name)):
-            now, wish = (f"a delay of {span(delay)}" if delay else "no delay" for delay in (each["delay"], wanted))
-            yield name, f"has {now}, but should have {wish} (cluster up --only database)"
+            yield name, f"does not follow {row['primary'] or 'a primary'} ({not_following_reason(node_row)})"
+        elif name in row["replicas"] and node_row["delay"] != (expected_delay := database.delay(name)):
+            actual, expected = (
+                f"a delay of {format_delay(delay)}" if delay else "no delay"
+                for delay in (node_row["delay"], expected_delay)
+            )
+            yield name, f"has {actual}, but should have {expected} (cluster up --only database)"
 
 
 def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
-    """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
+    """Return the command that fixes a problem on `node`, or in the whole database if `node` is empty."""
     if len(row["writers"]) > 1:
         least_followed = min(row["writers"], key=lambda writer: row["nodes"][writer]["clients"])
         return f"cluster rejoin {least_followed} --dry-run"
     if not row["writers"] and not row.get("read_only_site"):
         return f"cluster failover {name}"
-    each = row["nodes"].get(node)
-    if each and each["held"]:
+    node_row = row["nodes"].get(node)
+    if node_row and node_row["held"]:
         return f"cluster db release {node}"
-    if each and not row["replicas"].get(node, {}).get("running"):
+    if node_row and not row["replicas"].get(node, {}).get("running"):
         return f"cluster rejoin {node}"
     return "cluster up --only database"
 
 
-def reason_of(each: Mapping[str, Any]) -> str:
+def not_following_reason(node_row: Mapping[str, Any]) -> str:
     """Return a short reason why a node does not follow the primary."""
-    if each["follows"]:
-        return each["error"] or f"it follows {each['follows']}: receives {each['io']}, applies {each['sql']}"
-    return "it holds no data: cluster rejoin" if each["blank"] else "it follows no node: cluster rejoin"
+    if node_row["follows"]:
+        return (
+            node_row["error"]
+            or f"it follows {node_row['follows']}; I/O thread: {node_row['io']}, SQL thread: {node_row['sql']}"
+        )
+    return (
+        "it has no data; run `cluster rejoin`" if node_row["blank"] else "it follows no node; run `cluster rejoin`"
+    )

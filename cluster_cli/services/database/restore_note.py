@@ -1,4 +1,7 @@
-"""The note about a restore of a running database. Nodes keep it so that the restore can be continued or undone."""
+"""Define the restore note, a file that records the progress of restoring a running database.
+
+The nodes keep the note so that the restore can be continued or undone.
+"""
 
 import json
 import shlex
@@ -7,15 +10,22 @@ from dataclasses import asdict, dataclass, fields
 from typing import Any
 
 PATH = "/var/lib/cluster/restore.json"
-QUESTION = f"test -e {PATH} && echo restore $(cat {PATH})"
-# The phases of a restore, in order: the data is replaced; the first nodes copy the restored data; writes are
-# allowed again; the remaining nodes copy the data; the restore is complete.
+READ_COMMAND = f"test -e {PATH} && echo restore $(cat {PATH})"
+# The phases of a restore, in order:
+# - RESTORING: the data is being replaced.
+# - JOINING: the first nodes copy the restored data.
+# - OPENING: writes are allowed again.
+# - FILLING: the remaining nodes copy the restored data.
+# - RESTORED: the restore is complete.
 RESTORING, JOINING, OPENING, FILLING, RESTORED = "restoring", "joining", "opening", "filling", "restored"
-# The phases of an undo, in order: the old data is put back; the nodes start again; the undo is complete.
+# The phases of an undo, in order:
+# - UNDOING: the old data is being put back.
+# - REOPENING: the nodes start again.
+# - UNDONE: the undo is complete.
 UNDOING, REOPENING, UNDONE = "undoing", "reopening", "undone"
-HALF = (RESTORING, UNDOING)  # phases in which data is being replaced, so no server may be started
-SHUT = (*HALF, JOINING)  # phases in which no writes are allowed
-ENDED = (RESTORED, UNDONE)
+REPLACING_PHASES = (RESTORING, UNDOING)  # the data is being replaced, so no server may be started
+NO_WRITE_PHASES = (*REPLACING_PHASES, JOINING)  # no writes are allowed in these phases
+FINISHED_PHASES = (RESTORED, UNDONE)
 
 
 @dataclass(frozen=True)
@@ -27,14 +37,14 @@ class Note:
         phase: One of the phases above.
         seed: The node that gets the restored data first. The other nodes copy the data from it.
         source: The backup node that provides the backup.
-        to: The time or position that is restored, as text for messages.
+        to: The time or position to which the data is restored, as text for messages.
         at: The value of the option `--at` of `cluster restore`.
         backup: The value of the option `--backup` of `cluster restore`.
         sequence: The first GTID sequence number after the restore; 0 while it is unknown.
         fenced: Whether the database was fenced before the restore.
         began: When the restore began, in ISO 8601 format.
         node: The node that is restored; empty if the whole database is restored.
-        group: The Galera group of the restored data. If a whole Galera database is restored, it is the new group.
+        group: The Galera group of the restored data. Restoring a whole Galera database creates a new group.
         seqno: The sequence number of the restored data in that Galera group.
         spent: Only for MySQL: the GTIDs that must not be used again in the restored history (see
             operations/backups/gtid_numbers.py).
@@ -58,38 +68,39 @@ class Note:
     spent: str = ""
     unspent: str = ""
 
-    def text(self) -> str:
+    def to_json(self) -> str:
         """Return the note as JSON."""
         return json.dumps(asdict(self))
 
 
-def read(document: Mapping[str, Any] | None) -> Note | None:
-    """Return a node's note; None if there is none. Fields of a newer version are ignored."""
+def from_document(document: Mapping[str, Any] | None) -> Note | None:
+    """Return the note in a JSON document; None if the document is empty. Unknown, newer fields are ignored."""
     if not document:
         return None
-    names = {each.name for each in fields(Note)}
+    names = {field.name for field in fields(Note)}
     return Note(**{name: value for name, value in document.items() if name in names})
 
 
-def parse_answer(text: str) -> Note | None:
-    """Return the note in the output of QUESTION. Other lines of the output are ignored."""
-    line = next((each for each in text.splitlines() if each.startswith("restore {")), "")
+def parse_output(output: str) -> Note | None:
+    """Parse the note from the output of READ_COMMAND. Other lines of the output are ignored."""
+    line = next((candidate for candidate in output.splitlines() if candidate.startswith("restore {")), "")
     try:
-        return read(json.loads(line.removeprefix("restore "))) if line else None
+        return from_document(json.loads(line.removeprefix("restore "))) if line else None
     except (ValueError, TypeError):
         return None
 
 
-def told(notes: Iterable[Note]) -> Note | None:
+def most_important(notes: Iterable[Note]) -> Note | None:
     """Return the most important of several notes.
 
-    A note on the whole database comes before a note on one node, and an unfinished restore before a finished one.
+    A restore of the whole database ranks above a restore of one node. Within each of these kinds, an unfinished
+    restore ranks above a finished one.
     """
-    return min(notes, key=lambda note: (bool(note.node), note.phase in ENDED), default=None)
+    return min(notes, key=lambda note: (bool(note.node), note.phase in FINISHED_PHASES), default=None)
 
 
 def next_command(database: str, phase: str, node: str) -> str:
-    """Return the command that continues an interrupted restore of `node`; of the database if `node` is empty."""
+    """Return the command that continues an interrupted restore. `node` is empty for the whole database."""
     command = f"cluster restore {shlex.quote(database)}"
     if node:
         command += f" --node {shlex.quote(node)}"
@@ -98,21 +109,27 @@ def next_command(database: str, phase: str, node: str) -> str:
     return f"{command} --undo" if phase in (UNDOING, REOPENING) else command
 
 
-def sentence(note: Note) -> str:
-    """Return a note as a sentence about the database."""
-    return f"{note.database} {predicate(note)}"
+def describe(note: Note) -> str:
+    """Describe the state of a restore in a sentence that begins with the database's name."""
+    return f"{note.database} {describe_progress(note)}"
 
 
-def predicate(note: Note) -> str:
-    """Return a note as a sentence without its subject, the database."""
+def describe_progress(note: Note) -> str:
+    """Describe the state of a restore and the next step, in text that can follow the database's name."""
     name = shlex.quote(note.database)
     if note.node:
-        return node_predicate(note, f"cluster restore {name} --node {shlex.quote(note.node)}")
+        return describe_node_progress(note, f"cluster restore {name} --node {shlex.quote(note.node)}")
     if note.phase == RESTORED:
         kept = "the old data is kept"
-        return f"was restored to {note.to}; {kept}: cluster restore {name} --delete-previous, or --undo"
+        return (
+            f"was restored to {note.to}; {kept}; to delete it: cluster restore {name} --delete-previous; "
+            f"to go back: cluster restore {name} --undo"
+        )
     if note.phase == UNDONE:
-        return f"has its old data again; the restored data is kept: cluster restore {name} --delete-previous"
+        return (
+            "has its old data again; the restored data is kept; "
+            f"to delete it: cluster restore {name} --delete-previous"
+        )
     if note.phase == FILLING:
         return (
             f"was restored to {note.to} and is in use, but not all its nodes have the data yet; "
@@ -126,12 +143,18 @@ def predicate(note: Note) -> str:
     )
 
 
-def node_predicate(note: Note, verb: str) -> str:
-    """Return a note on a single node as a sentence without its subject. `verb` is the restore command."""
+def describe_node_progress(note: Note, command: str) -> str:
+    """Like `describe_progress`, but for the restore of one node. `command` is the restore command."""
     if note.phase == RESTORED:
-        return f"has {note.node} restored from a backup; the old data is kept: {verb} --delete-previous, or --undo"
+        return (
+            f"had its node {note.node} restored from a backup; the old data is kept; "
+            f"to delete it: {command} --delete-previous; to go back: {command} --undo"
+        )
     if note.phase == UNDONE:
-        return f"has {note.node} on its old data again; the restored data is kept: {verb} --delete-previous"
+        return (
+            f"has the old data on {note.node} again; the restored data is kept; "
+            f"to delete it: {command} --delete-previous"
+        )
     if note.phase == UNDOING:
-        return f"has an interrupted undo of the restore of {note.node}; to continue: {verb} --undo"
-    return f"has an interrupted restore of {note.node}; to continue: {verb}; to go back: {verb} --undo"
+        return f"has an interrupted undo of the restore of {note.node}; to continue: {command} --undo"
+    return f"has an interrupted restore of {note.node}; to continue: {command}; to go back: {command} --undo"

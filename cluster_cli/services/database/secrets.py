@@ -1,4 +1,4 @@
-"""Passwords of database accounts."""
+"""Declare the passwords of database accounts as secrets."""
 
 from collections.abc import Iterator
 
@@ -10,15 +10,15 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import pairs
 
 
-def applications(topology: Topology) -> Iterator[str]:
-    """Yield the secret names of the passwords of application accounts."""
+def application_secret_names(topology: Topology) -> Iterator[str]:
+    """Yield the name of the password secret for each application account."""
     for name, database in topology.databases.items():
         if not database.second_site:
             yield from (database_account(name, account) for account in database.accounts)
 
 
-def followers(topology: Topology) -> Iterator[str]:
-    """Yield the secret names of the passwords of replication accounts."""
+def replication_secret_names(topology: Topology) -> Iterator[str]:
+    """Yield the name of the password secret for each replication account."""
     for name, database in topology.databases.items():
         if not database.second_site and (database.mode != "galera" or database.standby or name in pairs(topology)):
             yield database_account(name, REPLICATION_ACCOUNT)
@@ -30,14 +30,14 @@ SECRETS = (
         database_account("<database>", REPLICATION_ACCOUNT),
         f"the password of account {REPLICATION_ACCOUNT} in database <database>",
         mysql_password,
-        followers,
+        replication_secret_names,
         STAGES,
     ),
     SecretDeclaration(
         database_account("<database>", "<account>"),
         "the password of account <account> in database <database>",
         password,
-        applications,
+        application_secret_names,
         STAGES,
     ),
 )

@@ -1,4 +1,4 @@
-"""Server variables and lines for my.cnf, in the form that the roles expect."""
+"""Convert a database's `settings` and `my_cnf` to the form that the roles expect."""
 
 import re
 from collections.abc import Iterator
@@ -6,34 +6,34 @@ from typing import Any, NamedTuple
 
 from cluster_cli.topology.databases import Database
 
-ZONE = "default_time_zone"
-TIME_ZONE_PACKAGE = "tzdata"  # the package with time zones
-OFFSET = re.compile(r"system|[+-]\d{1,2}:\d{2}", re.IGNORECASE)
+TIME_ZONE_VARIABLE = "default_time_zone"
+TIME_ZONE_PACKAGE = "tzdata"
+ZONE_OFFSET = re.compile(r"system|[+-]\d{1,2}:\d{2}", re.IGNORECASE)
 # Variables whose values are YES and NO. All other boolean variables need ON or OFF, because the server would read
 # `yes` as OFF.
-YES_NO = {"updatable_views_with_limit", "secure_timestamp", "slave_run_triggers_for_rbr"}
-WORDS = {"yes": "ON", "no": "OFF"}
+YES_NO_VARIABLES = {"updatable_views_with_limit", "secure_timestamp", "slave_run_triggers_for_rbr"}
+BOOLEAN_SPELLINGS = {"yes": "ON", "no": "OFF"}
 
 
-class Line(NamedTuple):
+class Option(NamedTuple):
     """An option in my.cnf. `value` is None for an option without a value."""
 
     name: str
     value: str | None
 
 
-def lines(my_cnf: str | None) -> Iterator[Line]:
-    """Yield the options of a text for my.cnf, without comments."""
-    for text in (my_cnf or "").splitlines():
-        name, sign, value = text.strip().partition("=")
+def parse_options(my_cnf: str | None) -> Iterator[Option]:
+    """Parse text in my.cnf format and yield its options. Comment lines are skipped."""
+    for line in (my_cnf or "").splitlines():
+        name, equals_sign, value = line.strip().partition("=")
         if name and name[0] not in "#;":
-            yield Line(name.strip(), value.strip() if sign else None)
+            yield Option(name.strip(), value.strip() if equals_sign else None)
 
 
 def named_zone(database: Database) -> str:
     """Return the server's time zone if it is given by name; empty if it is an offset, or is not set."""
-    zone = str(database.settings.get(ZONE, ""))
-    return "" if OFFSET.fullmatch(zone) else zone
+    zone = str(database.settings.get(TIME_ZONE_VARIABLE, ""))
+    return "" if ZONE_OFFSET.fullmatch(zone) else zone
 
 
 def server_options(database: Database) -> dict[str, Any]:
@@ -43,9 +43,9 @@ def server_options(database: Database) -> dict[str, Any]:
     until its time zone tables are loaded.
     """
     zone = named_zone(database)
-    settings = {name: written(name, value) for name, value in database.settings.items()}
+    settings = {name: normalise_value(name, value) for name, value in database.settings.items()}
     if zone:
-        del settings[ZONE]
+        del settings[TIME_ZONE_VARIABLE]
     return {
         "settings": settings,
         **({"time_zone": zone} if zone else {}),
@@ -53,8 +53,8 @@ def server_options(database: Database) -> dict[str, Any]:
     }
 
 
-def written(name: str, value: int | str) -> int | str:
-    """Return a value as the server understands it."""
-    if name in YES_NO:
+def normalise_value(name: str, value: int | str) -> int | str:
+    """Return the value of a server variable, with booleans spelt as the server expects them."""
+    if name in YES_NO_VARIABLES:
         return {"ON": "YES", "OFF": "NO"}.get(str(value), value)
-    return WORDS.get(str(value).lower(), value)
+    return BOOLEAN_SPELLINGS.get(str(value).lower(), value)

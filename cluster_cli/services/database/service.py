@@ -1,4 +1,4 @@
-"""Databases: MariaDB and MySQL, with Galera, Group Replication, or a primary and replicas."""
+"""Define the database service: MariaDB or MySQL, with Galera, Group Replication, or a primary and replicas."""
 
 from collections.abc import Iterator
 
@@ -20,11 +20,14 @@ from cluster_cli.services.database.variables import doorbell_vars, spare_vars
 from cluster_cli.topology import by_node
 from cluster_cli.topology.model import Topology
 
-MARIADB, MYSQL = ("mariadb-backup", "mariadb-client", "mariadb-server"), ("mysql-client", "mysql-server")
-CLIENT = "python3-pymysql"
-REPLICATION = {
-    "mariadb": (*MARIADB, CLIENT, "socat", TIME_ZONE_PACKAGE),
-    "mysql": (*MYSQL, CLIENT, TIME_ZONE_PACKAGE),
+MARIADB_PACKAGES, MYSQL_PACKAGES = (
+    ("mariadb-backup", "mariadb-client", "mariadb-server"),
+    ("mysql-client", "mysql-server"),
+)
+CLIENT_PACKAGE = "python3-pymysql"
+REPLICATION_PACKAGES = {
+    "mariadb": (*MARIADB_PACKAGES, CLIENT_PACKAGE, "socat", TIME_ZONE_PACKAGE),
+    "mysql": (*MYSQL_PACKAGES, CLIENT_PACKAGE, TIME_ZONE_PACKAGE),
 }
 DISK_GUARD = "cluster-room"  # the unit that stops a database server before its disk is full
 
@@ -32,24 +35,34 @@ DISK_GUARD = "cluster-room"  # the unit that stops a database server before its 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield a node's database roles, including `doorbell`, which answers the load balancers' health checks."""
     topology = cluster.topology
-    if found := spare_vars(topology, node):
-        yield Role("spare", found)
-    if found := galera_vars(topology, node):
-        yield Role("galera", found, ("galera-4", *MARIADB, "socat", TIME_ZONE_PACKAGE), ("mariadb", DISK_GUARD))
-    if found := garbd_vars(topology, node):
-        yield Role("garbd", found, ("galera-arbitrator-4",), ("garb",))
-    if found := group_replication_vars(topology, node):
-        yield Role("group_replication", found, (*MYSQL, CLIENT, TIME_ZONE_PACKAGE), ("mysql", DISK_GUARD))
-    if found := replication_vars(topology, node):
-        engine = found["replication_engine"]
-        yield Role("replication", found, REPLICATION[engine], (engine,))
-    if found := doorbell_vars(topology, node):
-        yield Role("doorbell", found, (CLIENT,), ("cluster-doorbell",))
+    if variables := spare_vars(topology, node):
+        yield Role("spare", variables)
+    if variables := galera_vars(topology, node):
+        yield Role(
+            "galera",
+            variables,
+            ("galera-4", *MARIADB_PACKAGES, "socat", TIME_ZONE_PACKAGE),
+            ("mariadb", DISK_GUARD),
+        )
+    if variables := garbd_vars(topology, node):
+        yield Role("garbd", variables, ("galera-arbitrator-4",), ("garb",))
+    if variables := group_replication_vars(topology, node):
+        yield Role(
+            "group_replication",
+            variables,
+            (*MYSQL_PACKAGES, CLIENT_PACKAGE, TIME_ZONE_PACKAGE),
+            ("mysql", DISK_GUARD),
+        )
+    if variables := replication_vars(topology, node):
+        engine = variables["replication_engine"]
+        yield Role("replication", variables, REPLICATION_PACKAGES[engine], (engine,))
+    if variables := doorbell_vars(topology, node):
+        yield Role("doorbell", variables, (CLIENT_PACKAGE,), ("cluster-doorbell",))
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
     """Yield the MySQL log file; MariaDB writes to the journal."""
-    if any(each.engine == "mysql" for each in by_node.databases(topology).get(node, {}).values()):
+    if any(database.engine == "mysql" for database in by_node.databases(topology).get(node, {}).values()):
         yield "mysql", "/var/log/mysql/error.log"
 
 
@@ -68,5 +81,5 @@ DATABASE = Service(
     log_files=log_files,
     drills=drills,
     status=(STATUS,),
-    together=True,
+    starts_jointly=True,
 )

@@ -1,7 +1,7 @@
-"""Clients and quoting for SQL statements from the control machine."""
+"""Provide client commands and quoting for the SQL statements that the control machine sends."""
 
 # The client commands for the local socket of a server. MariaDB needs --skip-ssl: from 11.4 on, its client uses TLS
-# on the socket too, and refuses the certificates of a private authority.
+# on the socket too, and rejects certificates from a private CA.
 CLIENT_COMMANDS = {"mariadb": "mariadb --no-defaults --skip-ssl", "mysql": "mysql --no-defaults"}
 MARIADB_COMMAND = CLIENT_COMMANDS["mariadb"]
 # Prints the transactions that a MySQL server no longer has in its binary logs, as one GTID set.
@@ -10,11 +10,11 @@ PURGED_GTIDS_COMMAND = (
 )
 
 
-def quoted(name: str) -> str:
-    """Return a name in quotes for SQL."""
+def quote_identifier(name: str) -> str:
+    """Return a name as a quoted SQL identifier."""
     return "`" + name.replace("`", "``") + "`"
 
 
-def text(value: str) -> str:
-    """Return a string literal for SQL."""
+def quote_literal(value: str) -> str:
+    """Return a value as an SQL string literal."""
     return "'" + value.replace("\\", "\\\\").replace("'", "''") + "'"

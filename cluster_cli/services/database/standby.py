@@ -1,9 +1,9 @@
-"""Standbys: nodes that keep a copy of databases, and run one database server for each of them."""
+"""Define the standby service. A standby node replicates databases, and runs a separate server for each one."""
 
 from collections.abc import Iterator
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, BACKUP, folder
+from cluster_cli.contract.certificate_files import BACKUP, CA_FILE, folder
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.database.server_options import TIME_ZONE_PACKAGE, server_options
@@ -15,32 +15,34 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
 from cluster_cli.topology.site_pairs import first_site
 
-MEMORY_PERCENT = 40  # share of the node's memory for the buffer pools of all its standby servers together
+MEMORY_PERCENT = 40  # the buffer pools of all standby servers on a node share this much of its memory
 SECOND = 1000
-METRICS = "/var/lib/cluster-standby/{}/standby.prom"
+METRICS_FILE = "/var/lib/cluster-standby/{}/standby.prom"
 
 
 def standby_vars(topology: Topology, node: str) -> dict[str, Any]:
     """Return the variables of a standby; empty for other nodes."""
-    found = standby_databases(topology, node)
-    if not found:
+    databases = standby_databases(topology, node)
+    if not databases:
         return {}
     return {
         "standby_server_id": int(cluster_addresses(topology)[node]),
         "standby_source_port": SOURCE_PORT,
         "standby_certificate": folder(BACKUP),
-        "standby_authority": AUTHORITY,
-        "standby_memory_percent": max(1, MEMORY_PERCENT // len(found)),
-        "standby_databases": [described(topology, node, name, each) for name, each in found.items()],
+        "standby_authority": CA_FILE,
+        "standby_memory_percent": max(1, MEMORY_PERCENT // len(databases)),
+        "standby_databases": [
+            database_entry(topology, node, name, database) for name, database in databases.items()
+        ],
     }
 
 
-def described(topology: Topology, node: str, name: str, database: Database) -> dict[str, Any]:
-    """Return a database, as the role expects it."""
+def database_entry(topology: Topology, node: str, name: str, database: Database) -> dict[str, Any]:
+    """Return the entry of a database in the role variable `standby_databases`."""
     address_of = cluster_addresses(topology)
     return {
         "name": name,
-        "nodes": [{"name": each, "address": str(address_of[each])} for each in database.nodes],
+        "nodes": [{"name": member, "address": str(address_of[member])} for member in database.nodes],
         "port": DATABASE_PORT,
         "domain": domain_id(topology, name),
         "delay": database.standby[node] // SECOND,
@@ -51,11 +53,11 @@ def described(topology: Topology, node: str, name: str, database: Database) -> d
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes that are standbys."""
-    if found := standby_vars(cluster.topology, node):
-        names = [each["name"] for each in found["standby_databases"]]
+    if variables := standby_vars(cluster.topology, node):
+        names = [entry["name"] for entry in variables["standby_databases"]]
         packages = ("mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql", TIME_ZONE_PACKAGE)
         units = tuple(f"{unit}@{name}" for name in names for unit in ("mariadb", "cluster-standby"))
-        yield Role("standby", found, packages, units, tuple(METRICS.format(name) for name in names))
+        yield Role("standby", variables, packages, units, tuple(METRICS_FILE.format(name) for name in names))
 
 
 STANDBY = Service(name="standby", title="Set up standby copies of databases", roles=("standby",), on_node=on_node)

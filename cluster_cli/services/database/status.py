@@ -1,12 +1,12 @@
-"""The state of databases of all modes."""
+"""Build the database part of `cluster status`, for all modes."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any, Protocol
 
-from cluster_cli.base.haproxy import table_server
+from cluster_cli.base.haproxy import stick_table_server
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.status import Answers, Status, StatusProblem, reachable
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem, node_reachability
 from cluster_cli.services.database import galera_status as galera
 from cluster_cli.services.database import group_replication_status as group_replication
 from cluster_cli.services.database import replication_status as replication
@@ -17,16 +17,16 @@ from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import balancers_of, first_site, pair_of, writer_candidates
 
-FENCES = {"mariadb": "/etc/mysql/mariadb.conf.d/99-fenced.cnf", "mysql": "/etc/mysql/conf.d/99-fenced.cnf"}
+FENCE_FILES = {"mariadb": "/etc/mysql/mariadb.conf.d/99-fenced.cnf", "mysql": "/etc/mysql/conf.d/99-fenced.cnf"}
 
 # Role doorbell (the health check service) writes this file when it stops a server because the disk is full.
-NO_ROOM = "/run/cluster-room/ended"
+DISK_FULL_FILE = "/run/cluster-room/ended"
 
 
 class Mode(Protocol):
-    """The functions of a mode's status module."""
+    """The interface that the status module of each database mode implements."""
 
-    QUESTION: str
+    STATE_COMMAND: str  # the shell command that prints the state of a node's server
 
     def member(self, outcome: Outcome | None) -> dict[str, Any]:
         """Return the state that a node reports. Its key `state` is None if the server does not answer."""
@@ -37,10 +37,10 @@ class Mode(Protocol):
         """Return the state of the whole database. `chosen` is the node to which load balancers send writes."""
 
     def problems(self, database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-        """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
+        """Yield problems as (node, message). The node is empty if the problem affects the whole database."""
 
     def next_command(self, name: str, row: Mapping[str, Any], node: str) -> str:
-        """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
+        """Return the command that fixes a problem on `node`, or in the whole database if `node` is empty."""
 
 
 MODES: Mapping[str, Mode] = {
@@ -50,43 +50,43 @@ MODES: Mapping[str, Mode] = {
 }
 
 
-def question(database: Database) -> str:
+def state_command(database: Database) -> str:
     """Return the shell command that reads the state of a node."""
-    fenced = f"test -e {FENCES[database.engine]} && echo fenced"
-    no_room = f"test -e {NO_ROOM} && echo no_room"
-    return f"{MODES[database.mode].QUESTION}; {notes.QUESTION}; {no_room}; {fenced}; true"
+    fence_check = f"test -e {FENCE_FILES[database.engine]} && echo fenced"
+    disk_full_check = f"test -e {DISK_FULL_FILE} && echo no_room"
+    return f"{MODES[database.mode].STATE_COMMAND}; {notes.READ_COMMAND}; {disk_full_check}; {fence_check}; true"
 
 
-def described(
+def describe_database(
     topology: Topology,
     name: str,
-    found: Mapping[str, Outcome],
+    outcomes: Mapping[str, Outcome],
     chosen: str | None = None,
-    standby_answers: Mapping[str, Outcome] | None = None,
+    standby_outcomes: Mapping[str, Outcome] | None = None,
 ) -> dict[str, Any]:
     """Return the state of a database, its nodes and its standbys.
 
     Args:
         topology: The topology of the cluster.
         name: The name of the database.
-        found: The answer of each database node to the command from `question`.
+        outcomes: The outcome of `state_command` on each database node.
         chosen: The node to which load balancers send writes, if any.
-        standby_answers: The answer of each standby node to `standby.QUESTION`.
+        standby_outcomes: The outcome of `standby.STATE_COMMAND` on each standby node.
     """
     database = topology.databases[name]
     mode = MODES[database.mode]
-    nodes = {node: mode.member(found.get(node)) for node in database.nodes}
+    nodes = {node: mode.member(outcomes.get(node)) for node in database.nodes}
     row: dict[str, Any] = {
         "engine": database.engine,
         "mode": database.mode,
         "through": database.through,
         "addresses": client_addresses(topology, database),
-        "fenced": any(answer.stdout.endswith("fenced\n") for answer in found.values()),
-        "restore": restore(found),
-        "no_room": [node for node, answer in found.items() if "no_room" in answer.stdout.splitlines()],
+        "fenced": any(outcome.stdout.endswith("fenced\n") for outcome in outcomes.values()),
+        "restore": describe_restore(outcomes),
+        "no_room": [node for node, outcome in outcomes.items() if "no_room" in outcome.stdout.splitlines()],
         "nodes": nodes,
         "standby": {
-            node: standby.member(standby.rows((standby_answers or {}).get(node)).get(name))
+            node: standby.member(standby.parse_reports((standby_outcomes or {}).get(node)).get(name))
             for node in database.standby
         },
     }
@@ -98,9 +98,9 @@ def described(
 
 
 def has_quorum(row: Mapping[str, Any]) -> bool:
-    """Return whether enough nodes work to take writes.
+    """Return whether enough nodes are healthy for the database to accept writes.
 
-    That needs a majority or, in mode `replication`, a primary that would take writes if its site were active.
+    A group needs a majority. Mode `replication` needs a primary that would accept writes if its site were active.
     """
     if row["quorum"]:
         return bool(row["quorum"]["has"])
@@ -108,21 +108,23 @@ def has_quorum(row: Mapping[str, Any]) -> bool:
 
 
 def is_working(row: Mapping[str, Any]) -> bool:
-    """Return whether a database takes writes, or is a site that is read-only although it works."""
+    """Return whether a database accepts writes, or is the healthy, read-only site of a two-site database."""
     return bool(row["writable"] or row.get("read_only_site"))
 
 
-def restore(found: Mapping[str, Outcome]) -> dict[str, str] | None:
-    """Return the unconfirmed restore of a database; None if there is none.
+def describe_restore(outcomes: Mapping[str, Outcome]) -> dict[str, str] | None:
+    """Return a database's unfinished or unconfirmed restore; None if no node has a restore note.
 
-    In the result, `node` is the restored node, or empty for the whole database. `told` is a sentence about the
-    state and the next step.
+    In the result, `node` is the restored node, or empty for the whole database. `told` describes the state of the
+    restore and the next step.
     """
-    note = notes.told(each for answer in found.values() if (each := notes.parse_answer(answer.stdout)))
+    note = notes.most_important(
+        parsed for outcome in outcomes.values() if (parsed := notes.parse_output(outcome.stdout))
+    )
     if note is None:
         return None
     row = {"phase": note.phase, "to": note.to, "began": note.began, "node": note.node}
-    return {**row, "told": notes.predicate(note)}
+    return {**row, "told": notes.describe_progress(note)}
 
 
 def client_addresses(topology: Topology, database: Database) -> dict[str, str]:
@@ -139,90 +141,93 @@ def problems(
 ) -> Iterator[StatusProblem]:
     """Yield each problem. `reachable` says which nodes answered; unreachable nodes are reported elsewhere."""
     for name, row in rows.items():
-        yield from problems_of_all(name, row, unreachable=not any(reachable.get(node) for node in row["nodes"]))
-        yield from problems_of_nodes(name, topology.databases[name], row, reachable)
+        yield from database_problems(name, row, unreachable=not any(reachable.get(node) for node in row["nodes"]))
+        yield from node_problems(name, topology.databases[name], row, reachable)
 
 
-def fenced(name: str) -> str:
-    """Return the sentence about a fenced database. `cluster verify` uses it too."""
-    return f"database {name} is fenced: it takes no writes until `cluster db unfence {name}`"
+def fenced_message(name: str) -> str:
+    """Return the message about a fenced database. `cluster verify` uses it too."""
+    return f"database {name} is fenced and accepts no writes; run `cluster db unfence {name}`"
 
 
-def problems_of_all(name: str, row: Mapping[str, Any], *, unreachable: bool) -> Iterator[StatusProblem]:
-    """Yield the problems of a whole database: an unfinished restore, a fence, and no node that takes writes.
+def database_problems(name: str, row: Mapping[str, Any], *, unreachable: bool) -> Iterator[StatusProblem]:
+    """Yield the problems of a whole database: an unfinished restore, a fence, and the lack of a writable node.
 
     `unreachable` is true if no node of the database answers. Then only `cluster up` can help.
     """
-    if (restore := row["restore"]) and restore["phase"] not in notes.ENDED:
+    if (restore := row["restore"]) and restore["phase"] not in notes.FINISHED_PHASES:
         command = notes.next_command(name, restore["phase"], restore["node"])
         yield StatusProblem(f"database {name}: {restore['told']}", command)
     if row["fenced"]:
-        yield StatusProblem(fenced(name), f"cluster db unfence {name}")
+        yield StatusProblem(fenced_message(name), f"cluster db unfence {name}")
     elif not is_working(row):
         command = "cluster up" if unreachable else MODES[row["mode"]].next_command(name, row, "")
-        yield StatusProblem(f"database {name}: no node takes writes", command)
+        yield StatusProblem(f"database {name}: no node accepts writes", command)
 
 
-def problems_of_nodes(
+def node_problems(
     name: str, database: Database, row: Mapping[str, Any], reachable: Mapping[str, bool]
 ) -> Iterator[StatusProblem]:
-    """Yield the problems of a database's reachable nodes and standbys, and mode-specific database problems."""
+    """Yield the problems of a database's reachable nodes and standbys, and the problems that its mode reports."""
     for node in row["no_room"]:
-        text = f"{node}: its disk is full, so its server of {name} was stopped; it starts when there is space"
+        text = (
+            f"{node}: its disk is full, so its server for database {name} was stopped; "
+            "the server will start when there is free space"
+        )
         yield StatusProblem(text, f"cluster exec -n {node} 'df -h'")
     mode = MODES[row["mode"]]
-    found = [(node, text, mode.next_command(name, row, node)) for node, text in mode.problems(database, row)]
-    found += [
+    reported = [(node, text, mode.next_command(name, row, node)) for node, text in mode.problems(database, row)]
+    reported += [
         (node, text, standby.next_command(name, row["standby"][node], node))
         for node, text in standby.problems(name, database, row["standby"])
     ]
-    for node, text, command in found:
+    for node, text, command in reported:
         if not node:
             yield StatusProblem(f"database {name}: {text}", command)
         elif node not in row["no_room"] and reachable.get(node):
             yield StatusProblem(f"{node}: {text} in database {name}", command)
 
 
-def writer(answers: Answers, name: str) -> str | None:
+def selected_writer(answers: QueryResults, name: str) -> str | None:
     """Return the node to which all reachable load balancers send writes; None if they do not agree."""
-    topology, tables = answers.topology, answers.to("tables")
+    topology, tables = answers.topology, answers.for_query("tables")
     backend, servers = f"{first_site(topology, name)}-{WRITE}", writer_candidates(topology, name)
-    said = {
-        table_server(tables.get(node, NOT_RUN), backend, servers)
+    writers = {
+        stick_table_server(tables.get(node, NOT_RUN), backend, servers)
         for balancer in balancers_of(topology, name)
         for node in topology.load_balancers[balancer].nodes
     } - {None}
-    return said.pop() if len(said) == 1 else None
+    return writers.pop() if len(writers) == 1 else None
 
 
-def questions(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the commands for database nodes and standbys."""
-    held = next((each for each in topology.databases.values() if host.name in each.nodes), None)
+def queries(topology: Topology, host: Host) -> dict[str, str]:
+    """Return the status commands to run on a database node or a standby."""
+    database = next((candidate for candidate in topology.databases.values() if host.name in candidate.nodes), None)
     return {
-        **({"database": question(held)} if held else {}),
-        **({"standby": standby.QUESTION} if "standby" in host.groups else {}),
+        **({"database": state_command(database)} if database else {}),
+        **({"standby": standby.STATE_COMMAND} if "standby" in host.groups else {}),
     }
 
 
-def described_all(answers: Answers) -> dict[str, Any]:
+def describe_databases(answers: QueryResults) -> dict[str, Any]:
     """Return the state of each database."""
-    own, standby_answers = answers.to("database"), answers.to("standby")
+    outcomes, standby_outcomes = answers.for_query("database"), answers.for_query("standby")
     return {
-        name: described(
+        name: describe_database(
             answers.topology,
             name,
-            {node: own[node] for node in each.nodes},
-            writer(answers, name),
-            {node: standby_answers[node] for node in each.standby},
+            {node: outcomes[node] for node in database.nodes},
+            selected_writer(answers, name),
+            {node: standby_outcomes[node] for node in database.standby},
         )
-        for name, each in answers.topology.databases.items()
+        for name, database in answers.topology.databases.items()
     }
 
 
 STATUS = Status(
     "databases",
-    questions,
-    described_all,
-    lambda topology, document: problems(topology, document["databases"], reachable(document)),
-    shows_split=lambda rows: any(row["guarantee"] == galera.SPLIT for row in rows.values()),
+    queries,
+    describe_databases,
+    lambda topology, document: problems(topology, document["databases"], node_reachability(document)),
+    shows_split_brain=lambda rows: any(row["guarantee"] == galera.SPLIT_GUARANTEE for row in rows.values()),
 )

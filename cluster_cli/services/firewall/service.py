@@ -1,4 +1,4 @@
-"""The firewall of every node: it opens the ports that services declare, and no others."""
+"""Define the firewall service. On every node, it opens only the ports that the services declare."""
 
 from collections.abc import Iterator
 
@@ -8,7 +8,7 @@ from cluster_cli.services.firewall.variables import firewall_vars
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for every node. If the firewall is disabled, the role removes it."""
+    """Yield the role for every node. If the firewall is disabled, the role removes the firewall."""
     units = ("cluster-firewall",) if cluster.topology.firewall.enabled else ()
     yield Role("firewall", firewall_vars(cluster, node), ("nftables",), units)
 
@@ -19,5 +19,5 @@ FIREWALL = Service(
     roles=("firewall",),
     on_node=on_node,
     rules=RULES,
-    rules_on_all=(ports_are_free,),
+    cluster_rules=(ports_are_free,),
 )

@@ -1,4 +1,4 @@
-"""Variables of role firewall: the allowed connections of a node."""
+"""Build the variables of role firewall, which list the connections that a node accepts."""
 
 from ipaddress import IPv6Network, ip_network
 from typing import Any
@@ -8,18 +8,18 @@ from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.fields import SECOND, IPAddress
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.sources import collapsed
+from cluster_cli.topology.sources import collapse_sources
 from cluster_cli.topology.virtual_ips import NodeNetwork, node_networks, vrrp_network
 
-VRRP_GROUP = "224.0.0.18"  # address of multicast advertisements (RFC 5798 section 5.1.1.2)
+VRRP_GROUP = "224.0.0.18"  # the multicast address for advertisements (RFC 5798 section 5.1.1.2)
 VRRP_GROUP_IPV6 = "ff02::12"  # RFC 5798 section 5.1.2.2
 LINK_LOCAL = (IPv6Network("fe80::/10"),)
-LONGEST_COMMENT = 100  # the limit of nft is 128 bytes
+MAX_COMMENT_LENGTH = 100  # nft limits a comment to 128 bytes
 Rule = dict[str, Any]
 
 
 def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return a node's firewall variables, even if the firewall is disabled: the role then removes the firewall."""
+    """Return a node's firewall variables. If the firewall is disabled, they make the role remove it."""
     topology = cluster.topology
     enabled = topology.firewall.enabled
     resets = reset_rules(cluster, name) if enabled else []
@@ -33,40 +33,42 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
 
 def rules(cluster: Cluster, name: str) -> list[Rule]:
     """Return a rule for each port with all its sources, and rules for VRRP."""
-    open_to: dict[tuple[str, int, str], list[Listener]] = {}
+    listeners_by_port: dict[tuple[str, int, str], list[Listener]] = {}
     for listener in cluster.listeners_by_node().get(name, ()):
         if listener.sources:
             key = (listener.protocol, listener.port, str(listener.destination or listener.address or ""))
-            open_to.setdefault(key, []).append(listener)
-    of_ports = [port_rule(cluster.topology, *key, listeners) for key, listeners in sorted(open_to.items())]
-    return [rule for rule in of_ports if rule["sources"]] + vrrp_rules(cluster.topology, name)
+            listeners_by_port.setdefault(key, []).append(listener)
+    port_rules = [
+        port_rule(cluster.topology, *key, listeners) for key, listeners in sorted(listeners_by_port.items())
+    ]
+    return [rule for rule in port_rules if rule["sources"]] + vrrp_rules(cluster.topology, name)
 
 
 def port_rule(topology: Topology, protocol: str, port: int, address: str, listeners: list[Listener]) -> Rule:
     """Return the rule for a port. An empty `address` means all addresses of the node."""
-    sources = collapsed(topology, *(listener.sources for listener in listeners))
+    sources = collapse_sources(topology, *(listener.sources for listener in listeners))
     if address and any(is_ipv6(source) != is_ipv6(address) for source in sources):
         sources = [source for source in sources if is_ipv6(source) == is_ipv6(address)]
     return {
         "name": f"{protocol}_{port}" + (f"_{counter_name(address)}" if address else ""),
-        "who": ", ".join(dict.fromkeys(listener.description for listener in listeners))[:LONGEST_COMMENT],
+        "who": ", ".join(dict.fromkeys(listener.description for listener in listeners))[:MAX_COMMENT_LENGTH],
         "protocol": protocol,
         "port": port,
         "addresses": [address] if address else [],
         "sources": sources,
-        "limited": any(listener.limited for listener in listeners),
+        "limited": any(listener.rate_limited for listener in listeners),
     }
 
 
 def reset_rules(cluster: Cluster, name: str) -> list[Rule]:
-    """Return the ports of other nodes whose stale connections this node resets."""
+    """Return the addresses and ports of the other nodes for which this node resets stale connections."""
     by_node = cluster.listeners_by_node()
-    services = {listener.path for listener in by_node.get(name, ()) if listener.needs_resets}
-    others = (listener for node in by_node if services and node != name for listener in by_node[node])
+    service_paths = {listener.path for listener in by_node.get(name, ()) if listener.needs_resets}
+    others = (listener for node in by_node if service_paths and node != name for listener in by_node[node])
     return [
         {"address": str(listener.address), "port": listener.port}
         for listener in others
-        if listener.needs_resets and listener.path in services and listener.address
+        if listener.needs_resets and listener.path in service_paths and listener.address
     ]
 
 
@@ -101,16 +103,16 @@ def vrrp_rules(topology: Topology, name: str) -> list[Rule]:
 def vrrp_rule(
     topology: Topology, balancer: str, network: NodeNetwork, address: IPAddress, peers: list[IPAddress]
 ) -> Rule:
-    """Return the rule for the advertisements in a network."""
-    ipv6, main = network.name == "ipv6", next(node_networks(topology), network).name
+    """Return the rule for the VRRP advertisements in one network."""
+    uses_ipv6, main_network = network.name == "ipv6", next(node_networks(topology), network).name
     sources = tuple(ip_network(peer) for peer in peers)
     return {
-        "name": "vrrp" if network.name == main else f"vrrp_{network.name}",
+        "name": "vrrp" if network.name == main_network else f"vrrp_{network.name}",
         "who": f"VRRP of {balancer}",
         "protocol": "vrrp",
         "port": 0,
-        "addresses": [str(address), VRRP_GROUP_IPV6 if ipv6 else VRRP_GROUP],
-        # Multicast advertisements in IPv6 have the link-local address of their sender.
-        "sources": collapsed(topology, sources, LINK_LOCAL if ipv6 else ()),
+        "addresses": [str(address), VRRP_GROUP_IPV6 if uses_ipv6 else VRRP_GROUP],
+        # IPv6 multicast advertisements come from the sender's link-local address, so allow those addresses too.
+        "sources": collapse_sources(topology, sources, LINK_LOCAL if uses_ipv6 else ()),
         "limited": False,
     }

@@ -1,9 +1,9 @@
-"""Security settings, and security updates that redundant nodes install in turns."""
+"""Define the hardening service: security settings, and security updates at staggered times."""
 
 from collections.abc import Iterator
 
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.hardening.updates import the_window_holds_every_turn
+from cluster_cli.services.hardening.updates import window_fits_all_slots
 from cluster_cli.services.hardening.variables import hardening_vars
 
 
@@ -18,5 +18,5 @@ HARDENING = Service(
     title="Harden the nodes",
     roles=("hardening",),
     on_node=on_node,
-    rules_on_all=(the_window_holds_every_turn,),
+    cluster_rules=(window_fits_all_slots,),
 )

@@ -1,7 +1,8 @@
 """Schedule the security updates of each node, so that enough redundant nodes stay available.
 
-Debian's own timer starts the updates on the node, without the control machine. A node does not check whether the
-other nodes are healthy before it begins, so the schedule relies on synchronised clocks.
+The update window is divided into slots of equal length, and each node is assigned to one slot. Debian's own timer
+starts the updates on the node, without the control machine. A node does not check whether the other nodes are
+healthy before it begins, so the schedule relies on synchronised clocks.
 """
 
 from collections import Counter
@@ -16,11 +17,11 @@ from cluster_cli.topology.fields import MINUTE
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
-MINUTES_A_DAY = 24 * 60
-SHORTEST = 15  # minimum length of a slot in minutes: enough for the package index, a few packages and a reboot
+MINUTES_PER_DAY = 24 * 60
+MIN_SLOT_MINUTES = 15  # enough to fetch the package index, install a few packages and reboot
 # In a group of this size or more, several nodes may update at once, because the default window has only 16 slots.
-LARGE = 17
-WORKING_SHARE = 0.75  # share of a slot that is for the updates; the rest is for the reboot
+LARGE_GROUP_SIZE = 17
+UPDATE_FRACTION = 0.75  # the fraction of a slot that is for the updates; the rest is for the reboot
 
 
 @dataclass(frozen=True)
@@ -36,13 +37,13 @@ class Slot:
     length: int
 
     @property
-    def working(self) -> int:
-        """Return the minutes for updates, before a reboot."""
-        return int(self.length * WORKING_SHARE)
+    def update_minutes(self) -> int:
+        """Return the number of minutes that the updates may take before the reboot."""
+        return int(self.length * UPDATE_FRACTION)
 
     @property
     def end(self) -> int:
-        """Return the end in minutes after the start of the window."""
+        """Return the end of the slot, in minutes after the start of the window."""
         return self.begin + self.length
 
 
@@ -51,74 +52,76 @@ class Limit:
     """How many nodes of a group may install updates at the same time."""
 
     nodes: frozenset[str]
-    at_once: int = 1
+    max_concurrent: int = 1
 
 
 def limits(cluster: Cluster) -> list[Limit]:
     """Return how many nodes may update at once, for each group of nodes that do the same work.
 
-    The limit is one node. If the window is too short for that, the limit is a quarter of each group. A group with
-    `one_at_a_time` and fewer than LARGE nodes always updates one node at a time.
+    The limit is normally one node. If the window is too short for that, the limit is a quarter of each group.
+    A group with `one_at_a_time` and fewer than LARGE_GROUP_SIZE nodes always updates one node at a time.
     """
     topology, window = cluster.topology, window_minutes(cluster.topology)
     groups = [(group, frozenset(group.nodes) & topology.nodes.keys()) for group in cluster.members()]
     strict = [Limit(nodes) for _, nodes in groups]
     largest = max((len(limit.nodes) for limit in strict), default=0)
-    too_short = largest * SHORTEST > window  # avoids the assignment, which is slow for large groups
-    if not too_short and shortest_window(assign(topology, strict)) <= window:
+    too_short = largest * MIN_SLOT_MINUTES > window  # if so, skip the slow slot assignment
+    if not too_short and shortest_window(assign_slots(topology, strict)) <= window:
         return strict
-    return [Limit(nodes, 1 if strictly_in_turns(group) else max(1, len(nodes) // 4)) for group, nodes in groups]
+    return [Limit(nodes, 1 if must_update_serially(group) else max(1, len(nodes) // 4)) for group, nodes in groups]
 
 
-def strictly_in_turns(group: Members) -> bool:
-    """Return whether only one node of a group may be unavailable, however short the window is."""
-    return group.one_at_a_time and len(group.nodes) < LARGE
+def must_update_serially(group: Members) -> bool:
+    """Return whether a group must update one node at a time, however short the window is."""
+    return group.one_at_a_time and len(group.nodes) < LARGE_GROUP_SIZE
 
 
-def assign(topology: Topology, group_limits: Sequence[Limit]) -> dict[str, int]:
-    """Return the turn of each node, counted from 0.
+def assign_slots(topology: Topology, group_limits: Sequence[Limit]) -> dict[str, int]:
+    """Assign a slot number to each node, starting at 0.
 
-    A node gets the first turn in which none of its groups is at its limit. This is greedy graph colouring, in the
+    A node gets the first slot in which none of its groups is at its limit. This is greedy graph colouring, in the
     order of the topology file.
     """
-    used: Counter[tuple[int, int]] = Counter()  # number of nodes, by group and turn
-    turn_of: dict[str, int] = {}
-    limits_of: dict[str, list[tuple[int, int]]] = {}  # for each node: (number of a group, limit of that group)
+    used: Counter[tuple[int, int]] = Counter()  # number of nodes, by group and slot
+    slot_of: dict[str, int] = {}
+    limits_of: dict[str, list[tuple[int, int]]] = {}  # (group number, limit) for each group of a node
     for number, limit in enumerate(group_limits):
         for node in limit.nodes:
-            limits_of.setdefault(node, []).append((number, limit.at_once))
+            limits_of.setdefault(node, []).append((number, limit.max_concurrent))
     for node in topology.nodes:
-        own = limits_of.get(node, [])
-        turn = next(turn for turn in count() if all(used[number, turn] < most for number, most in own))
-        used.update((number, turn) for number, _ in own)
-        turn_of[node] = turn
-    return turn_of
+        node_limits = limits_of.get(node, [])
+        slot = next(
+            slot for slot in count() if all(used[number, slot] < maximum for number, maximum in node_limits)
+        )
+        used.update((number, slot) for number, _ in node_limits)
+        slot_of[node] = slot
+    return slot_of
 
 
 @cached_per_topology
-def turns(topology: Topology, services: Services) -> dict[str, int]:
-    """Return the turn of each node, starting at 0."""
-    return assign(topology, limits(Cluster(topology, services)))
+def slot_numbers(topology: Topology, services: Services) -> dict[str, int]:
+    """Return the slot number of each node, starting at 0."""
+    return assign_slots(topology, limits(Cluster(topology, services)))
 
 
-def shortest_window(turn_of: Mapping[str, int]) -> int:
-    """Return the minimum length of the update window in minutes for these turns."""
-    return (max(turn_of.values(), default=0) + 1) * SHORTEST
+def shortest_window(slot_of: Mapping[str, int]) -> int:
+    """Return how many minutes the update window must have for these slot numbers."""
+    return (max(slot_of.values(), default=0) + 1) * MIN_SLOT_MINUTES
 
 
 @cached_per_topology
 def slots(topology: Topology, services: Services) -> dict[str, Slot]:
-    """Return the slot of each node. The window has equal parts, one for each turn."""
-    turn_of = turns(topology, services)
-    length = window_minutes(topology) // (max(turn_of.values(), default=0) + 1)
-    return {node: Slot(turn * length, length) for node, turn in turn_of.items()}
+    """Return the slot of each node. All slots have the same length, and together they fill the window."""
+    slot_of = slot_numbers(topology, services)
+    length = window_minutes(topology) // (max(slot_of.values(), default=0) + 1)
+    return {node: Slot(number * length, length) for node, number in slot_of.items()}
 
 
-def clock(topology: Topology, minute: int) -> str:
+def time_of_day(topology: Topology, offset: int) -> str:
     """Return the time of day, in the format "HH:MM", at a number of minutes after the start of the window."""
-    hours, rest = topology.hardening.updates.start.split(":")
-    at = (int(hours) * 60 + int(rest) + minute) % MINUTES_A_DAY
-    return f"{at // 60:02}:{at % 60:02}"
+    hours, minutes = topology.hardening.updates.start.split(":")
+    minute_of_day = (int(hours) * 60 + int(minutes) + offset) % MINUTES_PER_DAY
+    return f"{minute_of_day // 60:02}:{minute_of_day % 60:02}"
 
 
 def window_minutes(topology: Topology) -> int:
@@ -126,14 +129,14 @@ def window_minutes(topology: Topology) -> int:
     return topology.hardening.updates.span // MINUTE
 
 
-def the_window_holds_every_turn(cluster: Cluster) -> Iterator[Problem]:
-    """Report an update window that is too short for all turns."""
+def window_fits_all_slots(cluster: Cluster) -> Iterator[Problem]:
+    """Report an update window that is too short for all slots."""
     topology = cluster.topology
     if not topology.hardening.enabled or not topology.hardening.updates.enabled:
         return
-    shortest = shortest_window(turns(topology, cluster.services))
-    if window_minutes(topology) < shortest:
-        what = f"too short: redundant nodes are updated in turns, which needs {shortest} minutes here"
-        longer = f"set `span: {shortest}m` or more"
-        hint = longer if shortest <= MINUTES_A_DAY else "disable `updates`, and install updates by hand"
-        yield Problem(("hardening", "updates", "span"), what, hint)
+    min_minutes = shortest_window(slot_numbers(topology, cluster.services))
+    if window_minutes(topology) < min_minutes:
+        message = f"is too short: updating redundant nodes one after another takes {min_minutes} minutes"
+        extend_hint = f"set `span: {min_minutes}m` or more"
+        hint = extend_hint if min_minutes <= MINUTES_PER_DAY else "disable `updates`, and install updates by hand"
+        yield Problem(("hardening", "updates", "span"), message, hint)

@@ -1,10 +1,10 @@
-"""Variables of role hardening."""
+"""Build the variables of role hardening."""
 
 from typing import Any
 
-from cluster_cli.contract.connection import ssh_of
+from cluster_cli.contract.connection import ssh_settings
 from cluster_cli.contract.service import Cluster
-from cluster_cli.services.hardening.updates import clock, slots
+from cluster_cli.services.hardening.updates import slots, time_of_day
 from cluster_cli.topology.base import DEFAULT_USER
 
 
@@ -15,18 +15,18 @@ def hardening_vars(cluster: Cluster, name: str) -> dict[str, Any]:
         return {}
     return {
         "hardening_banner": topology.hardening.banner,
-        "hardening_admin_user": ssh_of(topology, topology.nodes[name]).user or DEFAULT_USER,
-        "hardening_updates": updates(cluster, name),
+        "hardening_admin_user": ssh_settings(topology, topology.nodes[name]).user or DEFAULT_USER,
+        "hardening_updates": update_vars(cluster, name),
     }
 
 
-def updates(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return the start and the length of a node's security updates."""
-    wanted = cluster.topology.hardening.updates
+def update_vars(cluster: Cluster, name: str) -> dict[str, Any]:
+    """Return the settings of a node's security updates, including their start time and duration."""
+    settings = cluster.topology.hardening.updates
     slot = slots(cluster.topology, cluster.services)[name]
     return {
-        "enabled": wanted.enabled,
-        "start": clock(cluster.topology, slot.begin),
-        "minutes": slot.working,
-        "reboot": wanted.reboot,
+        "enabled": settings.enabled,
+        "start": time_of_day(cluster.topology, slot.begin),
+        "minutes": slot.update_minutes,
+        "reboot": settings.reboot,
     }

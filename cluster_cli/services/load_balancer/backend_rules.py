@@ -1,8 +1,8 @@
-"""Rules on the servers of backends, and on settings that the engine cannot use."""
+"""Validate backends: their servers, and whether the load balancer's engine supports their settings."""
 
 from collections.abc import Iterator
 
-from cluster_cli.services.load_balancer.backend_variables import is_drained, names_in_hosts, weight
+from cluster_cli.services.load_balancer.backend_variables import etc_hosts_names, is_drained, weight
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.model import Topology
@@ -16,21 +16,25 @@ def backends_have_servers(topology: Topology) -> Iterator[Problem]:
     for path, _, backend in backends(topology):
         if not backend.server_names:
             yield Problem(
-                path, "has no servers", "add `nodes: [web1]`, or `servers` for those outside of the cluster"
+                path, "has no servers", "add `nodes: [web1]`, or `servers` for servers outside the cluster"
             )
         for name, server in backend.servers.items():
-            at = (*path, "servers", name)
+            field_path = (*path, "servers", name)
             if bool(server.node) == bool(server.address):
-                what = "a server is either on a node or at an address outside of the cluster"
-                yield Problem(at, what, "set either `node` or `address`")
-            elif server.address and (known := nodes_by_name(topology).get(server.address)):
-                what = f"{server.address} is node {known[0]}, whose firewall would drop the traffic"
-                yield Problem((*at, "address"), what, f"use `node: {known[0]}`")
+                message = "a server must be either on a node or at an address outside the cluster"
+                yield Problem(field_path, message, "set either `node` or `address`")
+            elif server.address and (owners := nodes_by_name(topology).get(server.address)):
+                message = f"{server.address} belongs to node {owners[0]}, whose firewall would drop the traffic"
+                yield Problem((*field_path, "address"), message, f"use `node: {owners[0]}`")
             elif name in backend.nodes:
-                yield Problem(at, f"`nodes` already has a server {name}", "rename one, or remove it from `nodes`")
+                yield Problem(
+                    field_path,
+                    f"`nodes` already has a server {name}",
+                    "rename this server, or remove it from `nodes`",
+                )
 
 
-def backups_are_servers(topology: Topology) -> Iterator[Problem]:
+def backup_servers_exist(topology: Topology) -> Iterator[Problem]:
     """Report backup servers that do not exist, and backends that have only backup servers."""
     for path, _, backend in backends(topology):
         for i, name in enumerate(backend.backup):
@@ -47,64 +51,68 @@ def backends_have_weight(topology: Topology) -> Iterator[Problem]:
     """Report backends whose servers are all drained, or have weight 0."""
     for path, _, backend in backends(topology):
         servers = backend.all_servers.values()
-        known = [each for each in servers if not each.node or each.node in topology.nodes]
-        if not known or len(known) < len(servers) or any(weight(topology, each) for each in known):
+        valid_servers = [server for server in servers if not server.node or server.node in topology.nodes]
+        if (
+            not valid_servers
+            or len(valid_servers) < len(servers)
+            or any(weight(topology, server) for server in valid_servers)
+        ):
             continue
-        if any(is_drained(topology, each) for each in known):
-            what = "every server of this backend is drained or has weight 0, so none would get traffic"
-            yield Problem((*path, "nodes"), what, "undrain one of them: cluster node undrain NODE")
+        if any(is_drained(topology, server) for server in valid_servers):
+            message = "every server of this backend is drained or has weight 0, so none would get traffic"
+            yield Problem((*path, "nodes"), message, "undrain one of them: cluster node undrain NODE")
         else:
-            what = "every server of this backend has weight 0, so none would get traffic"
-            yield Problem((*path, "nodes"), what, "give one of them a weight of 1 or more")
+            message = "every server of this backend has weight 0, so none would get traffic"
+            yield Problem((*path, "nodes"), message, "give one of them a weight of 1 or more")
 
 
 def verified_servers_have_a_name(topology: Topology) -> Iterator[Problem]:
-    """Report backends with `tls.verify` but no `tls.name`. They would accept any certificate of the authority."""
+    """Report backends with `tls.verify` but no `tls.name`. They would accept any certificate from the CA."""
     for path, _, backend in backends(topology):
         if backend.tls and backend.tls.verify and not backend.tls.name:
-            what = "the certificates of the servers cannot be verified without a name"
-            yield Problem((*path, "tls"), what, "add `name: app.example.com`, or `verify: false`")
+            message = "the servers' certificates cannot be verified without a name"
+            yield Problem((*path, "tls"), message, "add `name: app.example.com`, or `verify: false`")
 
 
 def http_settings_have_an_effect(topology: Topology) -> Iterator[Problem]:
-    """Report settings for HTTP in mode tcp."""
+    """Report HTTP settings of backends in mode tcp."""
     for path, _, backend in backends(topology):
         for field in ("protocol", "error_page", "retry_timeouts") if backend.mode == "tcp" else ():
             if field in backend.model_fields_set:
-                what = f"mode tcp does not read requests, so {field} would have no effect"
-                yield Problem((*path, field), what, "remove it, or use `mode: http`")
+                message = f"mode tcp does not read requests, so {field} would have no effect"
+                yield Problem((*path, field), message, "remove it, or use `mode: http`")
 
 
 def nginx_supports_settings(topology: Topology) -> Iterator[Problem]:
-    """Report settings of backends that nginx does not support."""
+    """Report backend settings that nginx does not support."""
     for path, balancer, backend in backends(topology):
         if balancer.engine == "nginx":
-            for at, what, hint in unsupported(topology, backend):
-                yield Problem((*path, *at), f"engine nginx {what}", f"{hint}, or use `engine: haproxy`")
+            for field_path, message, hint in unsupported_by_nginx(topology, backend):
+                yield Problem((*path, *field_path), f"engine nginx {message}", f"{hint}, or use `engine: haproxy`")
 
 
-def unsupported(topology: Topology, backend: Backend) -> Iterator[tuple[FieldPath, str, str]]:
+def unsupported_by_nginx(topology: Topology, backend: Backend) -> Iterator[tuple[FieldPath, str, str]]:
     """Yield (path, problem, hint) for each setting of a backend that nginx does not support."""
     if backend.protocol == "h2":
-        what = "uses HTTP/2 to servers only for gRPC"
-        yield ("protocol",), what, "use `protocol: grpc`, or remove it"
+        message = "supports HTTP/2 connections to servers only for gRPC"
+        yield ("protocol",), message, "use `protocol: grpc`, or remove it"
     if backend.send_proxy and backend.mode == "http":
         yield ("send_proxy",), "sends the PROXY protocol only in mode tcp", "use `mode: tcp`"
     elif backend.send_proxy == "v2":
         yield ("send_proxy",), "sends only version 1 of the PROXY protocol", "use `send_proxy: v1`"
     if backend.backup and (backend.balance == "source" or backend.sticky != "none"):
-        what = "does not support backup servers if clients are kept on one server"
-        yield ("backup",), what, "use `balance: roundrobin` and `sticky: none`"
+        message = "does not support backup servers if each client sticks to one server"
+        yield ("backup",), message, "use `balance: roundrobin` and `sticky: none`"
     for name, server in backend.servers.items():
         address = server.address or ""
-        if address and not is_address(address) and address not in names_in_hosts(topology):
-            what = f"does not start if DNS cannot resolve {address}, and does not follow DNS changes"
-            yield ("servers", name, "address"), what, "use its IP address"
+        if address and not is_address(address) and address not in etc_hosts_names(topology):
+            message = f"does not start if DNS cannot resolve {address}, and does not follow DNS changes"
+            yield ("servers", name, "address"), message, "use its IP address"
 
 
 RULES = (
     backends_have_servers,
-    backups_are_servers,
+    backup_servers_exist,
     backends_have_weight,
     verified_servers_have_a_name,
     http_settings_have_an_effect,

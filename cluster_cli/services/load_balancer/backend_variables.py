@@ -1,4 +1,4 @@
-"""Variables of backends for roles haproxy and nginx."""
+"""Build the backend variables of roles haproxy and nginx."""
 
 from collections.abc import Mapping
 from pathlib import Path
@@ -15,18 +15,21 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_entries
 from cluster_cli.topology.servers import Check, Server, ServerTls
 
-FAST_CHECK_FRACTION = 5  # a server that just failed is checked five times as often
+FAST_CHECK_DIVISOR = 5  # a server that just failed is checked five times as often
 
 
 @cached_per_topology
 def backends_vars(topology: Topology, balancer: str, access: Access) -> list[dict[str, Any]]:
     """Return the backends of a load balancer, which are the same on all its nodes."""
-    found = topology.load_balancers[balancer]
-    return [backend_vars(topology, found.engine, name, each, access) for name, each in found.backends.items()]
+    settings = topology.load_balancers[balancer]
+    return [
+        backend_vars(topology, settings.engine, name, backend, access)
+        for name, backend in settings.backends.items()
+    ]
 
 
 def backend_vars(topology: Topology, engine: str, name: str, backend: Backend, access: Access) -> dict[str, Any]:
-    """Return a backend with its servers for the role."""
+    """Return the role variables of a backend and its servers."""
     options: dict[str, Any] = {
         "one_at_a_time": backend.one_at_a_time,
         "protocol": backend.protocol if backend.protocol != "http/1.1" else "",
@@ -58,7 +61,7 @@ def cookie_name(backend: str) -> str:
 
 
 def tls_vars(tls: ServerTls, access: Access) -> dict[str, Any]:
-    """Return the settings of TLS to the servers. `authority` is a path on the control machine, or empty."""
+    """Return the TLS settings for backend servers. `authority` is a path on the control machine, or empty."""
     return {"name": tls.name or "", "verify": tls.verify, "authority": file_path(access, tls.authority)}
 
 
@@ -71,14 +74,14 @@ def check_type(topology: Topology, engine: str, backend: Backend) -> str:
     """Return the type of the health check.
 
     nginx has no active checks, so `cluster status` and the monitoring check its servers instead. If the cluster
-    does not manage the web service, its health page is unknown, so these checks use TCP.
+    does not manage the web service, the health page is unknown. In that case, these checks use TCP.
     """
     kind = backend.check_type
     return "tcp" if engine == "nginx" and kind == "http" and not managed_health_path(topology, backend) else kind
 
 
 def check_vars(check: Check, kind: str, path: str) -> dict[str, Any]:
-    """Return a health check for the role. `path` is used if the check has no path of its own."""
+    """Return the role variables of a health check. `path` is used if the check has no path of its own."""
     return {
         "type": kind,
         **({"port": check.port} if check.port else {}),
@@ -86,7 +89,7 @@ def check_vars(check: Check, kind: str, path: str) -> dict[str, Any]:
         "host": check.host or "",
         "expect": check.expect,
         "interval_ms": check.interval,
-        "fast_interval_ms": max(50, check.interval // FAST_CHECK_FRACTION),
+        "fast_interval_ms": max(50, check.interval // FAST_CHECK_DIVISOR),
         "timeout_ms": check.timeout,
         "fall": check.fall,
         "rise": check.rise,
@@ -94,21 +97,21 @@ def check_vars(check: Check, kind: str, path: str) -> dict[str, Any]:
 
 
 def servers_vars(topology: Topology, backend: Backend) -> list[dict[str, Any]]:
-    """Return the servers of a backend: those of `nodes`, then those of `servers`."""
-    addresses, names = address_texts(topology, "cluster"), names_in_hosts(topology)
+    """Return the servers of a backend: first those listed in `nodes`, then those in `servers`."""
+    addresses, names = address_texts(topology, "cluster"), etc_hosts_names(topology)
     return [
         {
             "name": name,
-            **place(server, addresses, names),
+            **address_vars(server, addresses, names),
             "port": server.port or backend.port,
-            **share(topology, backend, name, server),
+            **weight_vars(topology, backend, name, server),
             **({"options": server.options} if server.options else {}),
         }
         for name, server in backend.all_servers.items()
     ]
 
 
-def place(server: Server, addresses: Mapping[str, str], names: frozenset[str]) -> dict[str, Any]:
+def address_vars(server: Server, addresses: Mapping[str, str], names: frozenset[str]) -> dict[str, Any]:
     """Return the address of a server, and whether its name must be resolved by DNS."""
     if server.node:
         return {"address": addresses[server.node]}
@@ -118,16 +121,16 @@ def place(server: Server, addresses: Mapping[str, str], names: frozenset[str]) -
     return {"address": address} | ({} if is_address(address) or address in names else {"resolve": True})
 
 
-def share(topology: Topology, backend: Backend, name: str, server: Server) -> dict[str, Any]:
+def weight_vars(topology: Topology, backend: Backend, name: str, server: Server) -> dict[str, Any]:
     """Return the weight of a server, and whether it gets traffic only while all other servers are down.
 
-    In a backend with `one_at_a_time`, the service decides which server accepts connections, and that can be a
-    drained one. So a drained server becomes a backup server there, instead of getting weight 0.
+    In a backend with `one_at_a_time`, the service decides which server accepts connections, and it may choose a
+    drained server. In such a backend, a drained server therefore becomes a backup server and keeps its weight.
     """
-    last = backend.one_at_a_time and is_drained(topology, server)
+    is_last_resort = backend.one_at_a_time and is_drained(topology, server)
     return {
-        "weight": own_weight(topology, server) if last else weight(topology, server),
-        "backup": last or name in backend.backup,
+        "weight": configured_weight(topology, server) if is_last_resort else weight(topology, server),
+        "backup": is_last_resort or name in backend.backup,
     }
 
 
@@ -138,16 +141,16 @@ def is_drained(topology: Topology, server: Server) -> bool:
 
 def weight(topology: Topology, server: Server) -> int:
     """Return the weight of a server, which is 0 on a drained node."""
-    return 0 if is_drained(topology, server) else own_weight(topology, server)
+    return 0 if is_drained(topology, server) else configured_weight(topology, server)
 
 
-def own_weight(topology: Topology, server: Server) -> int:
-    """Return the weight of a server in the topology. The default is that of its node."""
-    own = topology.nodes[server.node].weight if server.node else 1
-    return own if server.weight is None else server.weight
+def configured_weight(topology: Topology, server: Server) -> int:
+    """Return the weight of a server in the topology. The default is the weight of its node."""
+    node_weight = topology.nodes[server.node].weight if server.node else 1
+    return node_weight if server.weight is None else server.weight
 
 
 @cached_per_topology
-def names_in_hosts(topology: Topology) -> frozenset[str]:
+def etc_hosts_names(topology: Topology) -> frozenset[str]:
     """Return the names that every node has in /etc/hosts."""
     return frozenset(name for row in host_entries(topology) for name in row["names"])

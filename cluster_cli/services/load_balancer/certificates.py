@@ -1,4 +1,4 @@
-"""Certificates of frontends with TLS."""
+"""Declare the certificates of frontends that use TLS."""
 
 from collections.abc import Iterator
 from typing import Literal
@@ -14,41 +14,41 @@ from cluster_cli.topology.names import virtual_names
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
     """Yield the certificates of all frontends with TLS."""
-    found = balancer_of(topology, node)
-    if found is None:
+    entry = balancer_of(topology, node)
+    if entry is None:
         return
-    key, balancer = found
+    balancer_name, balancer = entry
     names, vips = virtual_names(topology, balancer)
-    for front_name, frontend in balancer.frontends.items():
-        for number, each in enumerate(frontend.tls.all_certificates if frontend.tls else ()):
-            asked = tuple(name.lower() for name in each.names)
+    for frontend_name, frontend in balancer.frontends.items():
+        for number, certificate in enumerate(frontend.tls.all_certificates if frontend.tls else ()):
+            requested = tuple(name.lower() for name in certificate.names)
             yield Certificate(
-                name=frontend_certificate(key, front_name, number),
-                names=(*(name for name in asked if not is_address(name)), *names),
-                addresses=(*(name for name in asked if is_address(name)), *vips),
+                name=frontend_certificate(balancer_name, frontend_name, number),
+                names=(*(name for name in requested if not is_address(name)), *names),
+                addresses=(*(name for name in requested if is_address(name)), *vips),
                 combined=balancer.engine == "haproxy",
-                source=source(each),
-                files=certificate_files(each),
+                source=certificate_source(certificate),
+                files=certificate_files(certificate),
             )
 
 
 def certificate_names(owner: str, name: str, frontend: Frontend) -> list[str]:
-    """Return the names of a frontend's certificates on the nodes."""
-    number = len(frontend.tls.all_certificates) if frontend.tls else 0
-    return [frontend_certificate(owner, name, each) for each in range(number)]
+    """Return the names under which the nodes store a frontend's certificates."""
+    count = len(frontend.tls.all_certificates) if frontend.tls else 0
+    return [frontend_certificate(owner, name, index) for index in range(count)]
 
 
-def named_certificates(owner: str, name: str, frontend: Frontend) -> dict[str, str]:
-    """Return the directory of the certificate for each name, if the frontend has several certificates."""
+def certificates_by_host(owner: str, name: str, frontend: Frontend) -> dict[str, str]:
+    """Return the certificate directory for each host name; empty unless the frontend has several certificates."""
     if frontend.tls is None or not frontend.tls.certificates:
         return {}
     folders = map(folder, certificate_names(owner, name, frontend))
-    every = list(zip(frontend.tls.all_certificates, folders, strict=True))
-    return {each.lower(): where for certificate, where in reversed(every) for each in certificate.names}
+    pairs = list(zip(frontend.tls.all_certificates, folders, strict=True))
+    return {host.lower(): directory for certificate, directory in reversed(pairs) for host in certificate.names}
 
 
-def source(certificate: ServerCertificate) -> Literal["authority", "files", "acme"]:
-    """Return the source of a certificate."""
+def certificate_source(certificate: ServerCertificate) -> Literal["authority", "files", "acme"]:
+    """Return where a certificate comes from: the cluster's CA, the user's own files, or ACME."""
     if certificate_files(certificate):
         return "files"
     return "acme" if certificate.acme else "authority"
@@ -56,5 +56,5 @@ def source(certificate: ServerCertificate) -> Literal["authority", "files", "acm
 
 def certificate_files(certificate: ServerCertificate) -> tuple[str, str] | None:
     """Return the paths of the user's own certificate and key; None unless both are given."""
-    given = certificate.certificate, certificate.key
-    return (given[0], given[1]) if given[0] and given[1] else None
+    paths = certificate.certificate, certificate.key
+    return (paths[0], paths[1]) if paths[0] and paths[1] else None

@@ -1,4 +1,4 @@
-"""Ports of load balancers."""
+"""Declare the ports on which load balancers listen."""
 
 from collections.abc import Iterator
 
@@ -9,10 +9,16 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.site_pairs import linked_balancers
-from cluster_cli.topology.sources import balancers_using, clients, nodes, probe_sources, statistics_readers
+from cluster_cli.topology.sources import (
+    balancers_using,
+    client_sources,
+    node_sources,
+    probe_sources,
+    statistics_readers,
+)
 
-AGREE_PORT = 10025  # for the stick tables with which haproxy nodes agree on the server of a backend
-PEERS_PORT = 10024  # for the stick tables that a haproxy process hands to the new process at a reload
+SHARED_TABLES_PORT = 10025  # haproxy nodes share stick tables here, so that all use the same backend server
+PEERS_PORT = 10024  # on a reload, the old haproxy process hands its stick tables to the new one here
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -23,29 +29,36 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, node: str) -> Iterator[Listener]:
-    """Yield the ports of a load balancer's frontends, for clients, and of its statistics, for operators."""
+    """Yield a load balancer's ports on one node: for its statistics, its frontends and its stick tables."""
     path: FieldPath = ("load_balancers", name)
-    here = traffic_addresses(topology, "management").get(node)
-    # Nodes with virtual IPs ask each other on the statistics port whether they have a working server. So they need
-    # access even if `stats.allow` does not list them.
-    asking = nodes(topology, balancer.nodes, "management") if balancer.virtual_ips else ()
-    readers = tuple(dict.fromkeys((*statistics_readers(topology, balancer), *asking)))
-    for address, sources in ((here, readers), (LOOPBACK, ())):
-        at, who = (*path, "stats", "port"), f"the stats page of {name}"
-        yield Listener(at, node, balancer.stats.port, who, balancer.engine, sources, address)
-    for front_name, front in balancer.frontends.items():
-        at, who = port_field(name, front_name, front), f"frontend {front_name} of {name}"
-        asking = nodes(topology, balancers_using(topology, node, front.bind))
-        sources = clients(topology) + asking + probe_sources(topology)
-        for place in frontend_addresses(topology, balancer, node, front) or (None,):
-            yield Listener(at, node, front.bind, who, balancer.engine, sources, place)
-    if balancer.engine == "haproxy" and any(each.sticky == "source" for each in balancer.backends.values()):
+    management_address = traffic_addresses(topology, "management").get(node)
+    # Nodes with virtual IPs query each other's statistics port to learn which of them reach a healthy server. They
+    # therefore need access even if `stats.allow` does not list them.
+    peers = node_sources(topology, balancer.nodes, "management") if balancer.virtual_ips else ()
+    readers = tuple(dict.fromkeys((*statistics_readers(topology, balancer), *peers)))
+    for address, sources in ((management_address, readers), (LOOPBACK, ())):
+        field_path, description = (*path, "stats", "port"), f"the stats page of {name}"
+        yield Listener(field_path, node, balancer.stats.port, description, balancer.engine, sources, address)
+    for frontend_name, frontend in balancer.frontends.items():
+        field_path, description = port_field(name, frontend_name, frontend), f"frontend {frontend_name} of {name}"
+        peers = node_sources(topology, balancers_using(topology, node, frontend.bind))
+        sources = client_sources(topology) + peers + probe_sources(topology)
+        for bind_address in frontend_addresses(topology, balancer, node, frontend) or (None,):
+            yield Listener(field_path, node, frontend.bind, description, balancer.engine, sources, bind_address)
+    if balancer.engine == "haproxy" and any(backend.sticky == "source" for backend in balancer.backends.values()):
         yield Listener(path, node, PEERS_PORT, f"the stick tables of {name}", "haproxy", (), LOOPBACK)
-    if any(each.one_at_a_time for each in balancer.backends.values()):
-        others, at_home = nodes(topology, agreeing_nodes(topology, name)), cluster_addresses(topology).get(node)
-        yield Listener(path, node, AGREE_PORT, f"the balancers of {name}", "haproxy", others, at_home)
+    if any(backend.one_at_a_time for backend in balancer.backends.values()):
+        table_peers, cluster_address = (
+            node_sources(topology, peer_nodes(topology, name)),
+            cluster_addresses(topology).get(node),
+        )
+        yield Listener(
+            path, node, SHARED_TABLES_PORT, f"the balancers of {name}", "haproxy", table_peers, cluster_address
+        )
 
 
-def agreeing_nodes(topology: Topology, name: str) -> tuple[str, ...]:
+def peer_nodes(topology: Topology, name: str) -> tuple[str, ...]:
     """Return the nodes that share the stick tables of a load balancer, including those at another site."""
-    return tuple(node for each in linked_balancers(topology, name) for node in topology.load_balancers[each].nodes)
+    return tuple(
+        node for linked in linked_balancers(topology, name) for node in topology.load_balancers[linked].nodes
+    )

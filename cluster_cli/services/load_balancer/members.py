@@ -1,4 +1,4 @@
-"""The nodes of load balancers, and the servers to which they send requests."""
+"""Declare the groups of redundant members: the nodes of each load balancer, and the servers of each backend."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -12,17 +12,17 @@ from cluster_cli.topology.servers import Server
 
 def members(topology: Topology) -> Iterator[Members]:
     """Yield the nodes of each load balancer, then the servers of each backend."""
-    yield from balancers(topology)
+    yield from balancer_groups(topology)
     for name, balancer in topology.load_balancers.items():
-        yield from servers(topology, name, balancer)
+        yield from backend_groups(topology, name, balancer)
 
 
-def balancers(topology: Topology) -> Iterator[Members]:
+def balancer_groups(topology: Topology) -> Iterator[Members]:
     """Yield the nodes of each load balancer."""
     for name, balancer in topology.load_balancers.items():
         vips = tuple(str(vip.address) for vip in balancer.virtual_ips)
-        alone = len(balancer.nodes) == 1 or vips
-        what = (
+        needs_no_warning = len(balancer.nodes) == 1 or vips
+        message = (
             f"clients of load balancer {name} on {{}} must use another node: the load balancer has no virtual IP"
         )
         yield Members(
@@ -30,37 +30,39 @@ def balancers(topology: Topology) -> Iterator[Members]:
             name,
             balancer.nodes,
             addresses=vips,
-            noticed={} if alone else {node: what.format(node) for node in balancer.nodes},
+            impact={} if needs_no_warning else {node: message.format(node) for node in balancer.nodes},
             leaves_first=bool(vips),  # otherwise the node would keep virtual IPs that other nodes already use
         )
 
 
-def servers(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[Members]:
+def backend_groups(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[Members]:
     """Yield one group for each backend. Its members are nodes, or addresses outside the cluster.
 
-    For a backend with `one_at_a_time`, the service behind it declares how many servers must work.
+    For a backend with `one_at_a_time`, the service behind it declares how many servers must be healthy.
     """
-    for key, backend in balancer.backends.items():
+    for backend_name, backend in balancer.backends.items():
         yield Members(
             "backend",
-            key,
-            tuple(dict.fromkeys(place(server) for server in backend.all_servers.values())),
+            backend_name,
+            tuple(dict.fromkeys(server_location(server) for server in backend.all_servers.values())),
             needed=0 if backend.one_at_a_time else 1,
-            works=partial(serves, topology, name, key),
+            is_healthy=partial(is_serving, topology, name, backend_name),
             one_at_a_time=False,
             balanced=True,
         )
 
 
-def serves(topology: Topology, balancer: str, key: str, document: Document, where: str) -> bool:
-    """Return whether a server on the node or at the address `where` gets requests and is up."""
-    rows = document["load_balancers"][balancer]["backends"][key]["servers"]
-    servers = topology.load_balancers[balancer].backends[key].all_servers
+def is_serving(topology: Topology, balancer: str, backend: str, document: Document, location: str) -> bool:
+    """Return whether a server on the node or at the address `location` gets requests and is up."""
+    rows = document["load_balancers"][balancer]["backends"][backend]["servers"]
+    servers = topology.load_balancers[balancer].backends[backend].all_servers
     return any(
-        rows[name]["up"] for name, server in servers.items() if place(server) == where and weight(topology, server)
+        rows[name]["up"]
+        for name, server in servers.items()
+        if server_location(server) == location and weight(topology, server)
     )
 
 
-def place(server: Server) -> str:
-    """Return the node of a server, or its address outside of the cluster."""
+def server_location(server: Server) -> str:
+    """Return the node of a server, or its address outside the cluster."""
     return str(server.node or server.address)

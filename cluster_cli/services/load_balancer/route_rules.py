@@ -1,8 +1,8 @@
-"""Rules on frontends: where their traffic goes, and settings that the engine cannot use."""
+"""Validate frontends: where their traffic goes, and whether the engine supports their settings."""
 
 from collections.abc import Iterator
 
-from cluster_cli.services.load_balancer.frontend_variables import limit
+from cluster_cli.services.load_balancer.frontend_variables import rate_limit
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -15,18 +15,18 @@ MINUTE = 60_000  # milliseconds
 def frontends_have_backends(topology: Topology) -> Iterator[Problem]:
     """Report frontends and routes whose backend does not exist, or has a different mode than the frontend."""
     for path, balancer, frontend in frontends(topology):
-        named: list[tuple[FieldPath, str | None]] = [(path, frontend.backend)]
-        named += [((*path, "routes", i), route.backend) for i, route in enumerate(frontend.routes)]
-        for at, name in named:
+        references: list[tuple[FieldPath, str | None]] = [(path, frontend.backend)]
+        references += [((*path, "routes", i), route.backend) for i, route in enumerate(frontend.routes)]
+        for field_path, name in references:
             if name is None:
                 continue
             backend = balancer.backends.get(name)
             if backend is None:
                 hint = did_you_mean(name, balancer.backends) or f"add it under `backends` of {path[1]}"
-                yield Problem((*at, "backend"), f'there is no backend "{name}"', hint)
+                yield Problem((*field_path, "backend"), f'there is no backend "{name}"', hint)
             elif backend.mode != frontend.mode:
-                what = f"mode {frontend.mode} cannot use backend {name} of mode {backend.mode}"
-                yield Problem((*path, "mode"), what, "give both the same mode")
+                message = f"the frontend has mode {frontend.mode}, but backend {name} has mode {backend.mode}"
+                yield Problem((*path, "mode"), message, "give both the same mode")
 
 
 def backends_are_used(topology: Topology) -> Iterator[Problem]:
@@ -36,11 +36,13 @@ def backends_are_used(topology: Topology) -> Iterator[Problem]:
     that the user meant.
     """
     for name, balancer in topology.load_balancers.items():
-        used = {each for frontend in balancer.frontends.values() for each in backend_names(frontend)}
-        own_lines = "\n".join(
-            [balancer.config or "", *(each.config or "" for each in balancer.frontends.values())]
+        used = {item for frontend in balancer.frontends.values() for item in backend_names(frontend)}
+        custom_config = "\n".join(
+            [balancer.config or "", *(item.config or "" for item in balancer.frontends.values())]
         )
-        used |= {key for key in balancer.backends if key in own_lines.split()}  # such as `use_backend KEY if ...`
+        used |= {
+            key for key in balancer.backends if key in custom_config.split()
+        }  # such as `use_backend KEY if ...`
         for key in balancer.backends if used <= set(balancer.backends) else ():
             if key not in used:
                 path = ("load_balancers", name, "backends", key)
@@ -58,56 +60,58 @@ def routes_are_distinct(topology: Topology) -> Iterator[Problem]:
     for path, _, frontend in frontends(topology):
         seen: dict[tuple[str, str], int] = {}
         for i, route in enumerate(frontend.routes):
-            at = (*path, "routes", i)
+            field_path = (*path, "routes", i)
             if route.hosts is None and route.paths is None:
-                yield Problem(at, "needs `hosts` or `paths`", "set one of them, or use `backend` of the frontend")
+                yield Problem(
+                    field_path, "needs `hosts` or `paths`", "set one of them, or use the frontend's `backend`"
+                )
             for host in route.hosts or ("",):
                 for prefix in route.paths or ("/",):
                     if seen.setdefault((host.lower(), prefix), i) != i:
-                        what = f"there is already a route for {host}{prefix}"
-                        yield Problem(at, what, "remove one of them")
+                        message = f"there is already a route for {host}{prefix}"
+                        yield Problem(field_path, message, "remove one of them")
 
 
-def tcp_routes_have_names(topology: Topology) -> Iterator[Problem]:
+def tcp_routes_have_no_paths(topology: Topology) -> Iterator[Problem]:
     """Report routes by path in mode tcp."""
     for path, _, frontend in frontends(topology):
         for i, route in enumerate(frontend.routes if frontend.mode == "tcp" else ()):
             if route.paths is not None:
-                what = "mode tcp does not read requests, so it has no paths"
-                yield Problem((*path, "routes", i, "paths"), what, "use `hosts`, or `mode: http`")
+                message = "mode tcp does not read requests, so it cannot route by path"
+                yield Problem((*path, "routes", i, "paths"), message, "use `hosts`, or `mode: http`")
 
 
 def nginx_supports_frontends(topology: Topology) -> Iterator[Problem]:
-    """Report settings of frontends that nginx does not support."""
+    """Report frontend settings that nginx does not support."""
     for path, balancer, frontend in frontends(topology):
         if balancer.engine == "nginx":
-            for field, what, hint in unsupported(balancer, frontend):
-                yield Problem((*path, field), f"engine nginx {what}", f"{hint}, or use `engine: haproxy`")
+            for field, message, hint in unsupported_by_nginx(balancer, frontend):
+                yield Problem((*path, field), f"engine nginx {message}", f"{hint}, or use `engine: haproxy`")
 
 
-def unsupported(balancer: LoadBalancer, frontend: Frontend) -> Iterator[tuple[str, str, str]]:
+def unsupported_by_nginx(balancer: LoadBalancer, frontend: Frontend) -> Iterator[tuple[str, str, str]]:
     """Yield (field, problem, hint) for each setting of a frontend that nginx does not support."""
-    allowed = limit(frontend)
-    if allowed and frontend.mode == "tcp":
+    rate = rate_limit(frontend)
+    if rate and frontend.mode == "tcp":
         yield "limit", "limits only the rate of HTTP requests", "remove it"
-    elif allowed and allowed["requests"] * MINUTE < allowed["period_ms"]:
-        yield "limit", "cannot limit clients to less than one request a minute", "raise it"
+    elif rate and rate["requests"] * MINUTE < rate["period_ms"]:
+        yield "limit", "cannot limit clients to less than one request a minute", "raise the limit"
     if frontend.mode == "tcp" and frontend.tls and frontend.tls.certificates:
-        yield "tls", "chooses certificates by name only in mode http", "use another port for each"
+        yield "tls", "chooses certificates by name only in mode http", "use a separate port for each certificate"
     used = [balancer.backends[name] for name in backend_names(frontend) if name in balancer.backends]
     protocols = {backend.protocol for backend in used}
     if frontend.tls is None and "grpc" in protocols and len(protocols) > 1:
-        yield "routes", "serves either gRPC or HTTP/1.1 on a port without TLS", "add `tls: {}`"
+        yield "routes", "cannot serve both gRPC and HTTP/1.1 on a port without TLS", "add `tls: {}`"
     for field in ("tls", "send_proxy", "config") if frontend.mode == "tcp" else ():
         if len({getattr(backend, field) for backend in used}) > 1:
-            what = f"needs the same `{field}` in all backends of a frontend in mode tcp"
-            yield "routes", what, "use another port for each"
+            message = f"needs the same `{field}` in all backends of a frontend in mode tcp"
+            yield "routes", message, "use a separate port for each backend"
 
 
 RULES = (
     frontends_have_backends,
     backends_are_used,
     routes_are_distinct,
-    tcp_routes_have_names,
+    tcp_routes_have_no_paths,
     nginx_supports_frontends,
 )

@@ -1,8 +1,8 @@
 """Find the backend and the certificate for each host name of a frontend.
 
-The most specific host applies: an exact name, then the longest wildcard, then the routes without a host. Among the
-paths of that host, the longest applies. nginx chooses one `server` block by the host name, so each block must have
-all paths for its names.
+The most specific host applies: an exact name, then the longest wildcard, then the routes without a host. Among
+that host's paths, the longest match applies. nginx chooses a single `server` block by the host name, so each block
+must list all paths that apply to its names.
 """
 
 from collections.abc import Iterable, Mapping
@@ -10,61 +10,70 @@ from typing import Any
 
 from cluster_cli.topology.frontends import Frontend
 
-ALL = ""  # stands for the host of a route without `hosts`
+ANY_HOST = ""  # stands for the host of a route without `hosts`
 Paths = tuple[tuple[str, str], ...]  # (path, backend), the longest path first
 
 
-def hosts(frontend: Frontend, certificates: Mapping[str, str]) -> list[dict[str, Any]]:
+def host_entries(frontend: Frontend, certificates: Mapping[str, str]) -> list[dict[str, Any]]:
     """Return the host names with their paths and certificate, the most specific names first.
 
-    Names with the same paths and certificate share one entry. `certificates` has the certificate of each name; it
-    is empty if the engine chooses certificates by itself.
+    Names with the same paths and certificate share one entry. `certificates` maps each name to its certificate.
+    It is empty if the engine chooses certificates by itself.
     """
-    known = routes(frontend)
-    found: dict[tuple[int, Paths, str], list[str]] = {}
-    for name in sorted({*known, *certificates, ALL}, key=specificity, reverse=True):
-        certificate = next((certificates[each] for each in covering(name, certificates)), "")
-        found.setdefault((specificity(name)[0], paths(name, known), certificate), []).append(name)
+    host_routes = routes_by_host(frontend)
+    groups: dict[tuple[int, Paths, str], list[str]] = {}
+    for name in sorted({*host_routes, *certificates, ANY_HOST}, key=specificity, reverse=True):
+        certificate = next((certificates[match] for match in matching_hosts(name, certificates)), "")
+        groups.setdefault((specificity(name)[0], paths_for_host(name, host_routes), certificate), []).append(name)
     return [
         {
             "names": sorted(filter(None, names)),
-            "paths": [{"path": path, "backend": backend} for path, backend in there],
+            "paths": [{"path": path, "backend": backend} for path, backend in host_paths],
             **({"certificate": certificate} if certificate else {}),
         }
-        for (_, there, certificate), names in found.items()
-        if there or certificate or len(found) > 1
+        for (_, host_paths, certificate), names in groups.items()
+        if host_paths or certificate or len(groups) > 1
     ]
 
 
-def routes(frontend: Frontend) -> dict[str, dict[str, str]]:
+def routes_by_host(frontend: Frontend) -> dict[str, dict[str, str]]:
     """Return the backends of a frontend's routes by host, then by path."""
-    found: dict[str, dict[str, str]] = {}
+    by_host: dict[str, dict[str, str]] = {}
     for route in frontend.routes:
-        for host in route.hosts or (ALL,):
-            found.setdefault(host.lower(), {}).update(dict.fromkeys(route.paths or ("/",), route.backend))
-    return found
+        for host in route.hosts or (ANY_HOST,):
+            by_host.setdefault(host.lower(), {}).update(dict.fromkeys(route.paths or ("/",), route.backend))
+    return by_host
 
 
 def specificity(name: str) -> tuple[int, str]:
-    """Return the sort key of a host: exact names are above wildcards, and longer wildcards above shorter ones."""
+    """Return the sort key of a host: exact names rank above wildcards, and longer wildcards above shorter."""
     return (len(name) if name.startswith("*.") or not name else 1000), name
 
 
-def covering(name: str, known: Iterable[str]) -> list[str]:
-    """Return the hosts among `known` that match a name or a wildcard, the most specific first."""
-    found = [each for each in known if each in (name, ALL) or (each[:2] == "*." and name.endswith(each[1:]))]
-    return sorted(found, key=specificity, reverse=True)
+def matching_hosts(name: str, candidates: Iterable[str]) -> list[str]:
+    """Return the hosts in `candidates` that match `name`, the most specific first. `name` may be a wildcard."""
+    matches = [
+        host for host in candidates if host in (name, ANY_HOST) or (host[:2] == "*." and name.endswith(host[1:]))
+    ]
+    return sorted(matches, key=specificity, reverse=True)
 
 
-def paths(name: str, known: Mapping[str, Mapping[str, str]]) -> Paths:
-    """Return the paths for a host. It inherits the paths of less specific hosts, unless its own cover them."""
-    found: dict[str, str] = {}
-    for host in covering(name, known):
-        new = {path: to for path, to in known[host].items() if not any(is_below(path, each) for each in found)}
-        found |= new
-    return tuple(sorted(found.items(), key=lambda row: (-len(row[0]), row[0])))
+def paths_for_host(name: str, host_routes: Mapping[str, Mapping[str, str]]) -> Paths:
+    """Return the paths for a host.
+
+    The host inherits each path of a less specific host, unless one of its own paths already covers that path.
+    """
+    backend_of: dict[str, str] = {}
+    for host in matching_hosts(name, host_routes):
+        inherited = {
+            path: backend
+            for path, backend in host_routes[host].items()
+            if not any(is_below(path, prefix) for prefix in backend_of)
+        }
+        backend_of |= inherited
+    return tuple(sorted(backend_of.items(), key=lambda row: (-len(row[0]), row[0])))
 
 
 def is_below(path: str, other: str) -> bool:
-    """Return whether a path begins with another one, in whole segments."""
+    """Return whether `path` equals `other` or lies below it. Only whole path segments are compared."""
     return path == other or path.startswith(other if other.endswith("/") else f"{other}/")

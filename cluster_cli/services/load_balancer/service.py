@@ -1,4 +1,4 @@
-"""Load balancers: haproxy or nginx."""
+"""Define the load balancer service, which runs haproxy or nginx."""
 
 from collections.abc import Iterator
 
@@ -21,31 +21,34 @@ PACKAGES = {
     "haproxy": ("ca-certificates", "haproxy", "socat"),
     "nginx": ("ca-certificates", "nginx-light", "libnginx-mod-stream"),
 }
-CHECKS = {"haproxy": ("haproxy", "-c", "-q", "-f", "/etc/haproxy/haproxy.cfg"), "nginx": ("nginx", "-t", "-q")}
+CONFIG_CHECKS = {
+    "haproxy": ("haproxy", "-c", "-q", "-f", "/etc/haproxy/haproxy.cfg"),
+    "nginx": ("nginx", "-t", "-q"),
+}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for the nodes of load balancers. The role is named after the engine."""
-    for engine, found in balancer_vars(cluster.topology, node, cluster.access).items():
-        variables = {**found, **haproxy_metrics_vars(cluster.topology, node)}
+    for engine, engine_vars in balancer_vars(cluster.topology, node, cluster.access).items():
+        variables = {**engine_vars, **haproxy_metrics_vars(cluster.topology, node)}
         yield Role(engine, variables, PACKAGES[engine], (engine,))
 
 
-def operable(topology: Topology, node: str) -> Iterator[RestartableUnit]:
-    """Yield the load balancer of a node."""
-    if found := balancer_of(topology, node):
-        yield RestartableUnit(found[1].engine, CHECKS[found[1].engine])
+def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:
+    """Yield the unit of the node's load balancer, with the command that checks its configuration."""
+    if entry := balancer_of(topology, node):
+        yield RestartableUnit(entry[1].engine, CONFIG_CHECKS[entry[1].engine])
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
     """Yield the nginx log files; haproxy writes to the journal."""
-    found = balancer_of(topology, node)
-    if found and found[1].engine == "nginx":
+    entry = balancer_of(topology, node)
+    if entry and entry[1].engine == "nginx":
         yield "nginx", "/var/log/nginx/*.log"
 
 
 def metrics(topology: Topology) -> Iterator[Target]:
-    """Yield the metrics of haproxy. For nginx, role node_exporter reports which servers are up."""
+    """Yield haproxy's scrape targets. For nginx, role node_exporter reports which servers are up."""
     for balancer in topology.load_balancers.values():
         for node in balancer.nodes if balancer.engine == "haproxy" else ():
             yield Target("haproxy", node, BALANCER_PORT, "haproxy", f"metrics of the balancer of {node}")
@@ -64,14 +67,14 @@ LOAD_BALANCER = Service(
             "stats_password",
             'the password of the load balancers\' statistics and metrics (user "stats")',
             password,
-            needed=lambda topology: ["stats_password"] if topology.load_balancers else [],
+            needed_names=lambda topology: ["stats_password"] if topology.load_balancers else [],
             stages=("load_balancer",),
         ),
     ),
     members=members,
     metrics=metrics,
     alerts=alerts,
-    operable=operable,
+    restartable_units=restartable_units,
     log_files=log_files,
     drills=drills,
     status=(STATUS,),

@@ -1,4 +1,4 @@
-"""The state of backend servers, according to the load balancers."""
+"""Report the state of the backend servers, as the load balancers see it."""
 
 import json
 import shlex
@@ -8,17 +8,17 @@ from typing import Any
 from cluster_cli.base.haproxy import drained_servers, haproxy_servers
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.status import Answers, Status, StatusProblem
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.services.load_balancer.backend_variables import weight
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-# Prints the upstream and the name of each server that gets no requests.
-MARKED_DOWN = (
+# Prints the upstream and the name of each server that is marked `down` in nginx.conf, and so gets no requests.
+MARKED_DOWN_COMMAND = (
     """awk '$1 == "upstream" {u = $2} $1 == "server" && / down[ ;]/ {print u, $NF}' /etc/nginx/nginx.conf"""
 )
-ADMIN = "echo '{}' | socat -t 2 stdio /run/haproxy/admin.sock"
-PROBE = """
+ADMIN_COMMAND = "echo '{}' | socat -t 2 stdio /run/haproxy/admin.sock"
+PROBE_PROGRAM = """
 import json, socket, sys, urllib.request
 def up(s):
     try:
@@ -35,8 +35,8 @@ print(json.dumps({s["key"]: up(s) for s in json.loads(sys.argv[1])}))
 """
 
 
-def probes(host_vars: Mapping[str, Any]) -> str:
-    """Return the servers for PROBE as JSON. nginx does not report their state, so its node must check them."""
+def probe_targets_json(host_vars: Mapping[str, Any]) -> str:
+    """Return the servers for PROBE_PROGRAM as JSON. nginx does not report their state, so they must be probed."""
     return json.dumps(
         [
             {
@@ -54,48 +54,50 @@ def probes(host_vars: Mapping[str, Any]) -> str:
     )
 
 
-def probed_servers(outcome: Outcome) -> dict[str, dict[str, bool]]:
+def parse_probe_output(outcome: Outcome) -> dict[str, dict[str, bool]]:
     """Return whether each server is up, by backend, from the output of the probe."""
     try:
         rows: Mapping[str, bool] = json.loads(outcome.stdout or "{}")
     except ValueError:
         return {}
-    found: dict[str, dict[str, bool]] = {}
+    by_backend: dict[str, dict[str, bool]] = {}
     for key, up in rows.items():
         backend, server = key.split("/", 1)
-        found.setdefault(backend, {})[server] = up
-    return found
+        by_backend.setdefault(backend, {})[server] = up
+    return by_backend
 
 
-def marked_down(outcome: Outcome) -> set[tuple[str, str]]:
+def parse_marked_down(outcome: Outcome) -> set[tuple[str, str]]:
     """Return the nginx upstream servers that get no requests, as (backend, server)."""
     rows = (line.partition(" ") for line in outcome.stdout.splitlines())
-    # An upstream is named MODE_BACKEND.
+    # An upstream is named MODE_BACKEND, so the backend is the part after the first underscore.
     return {(upstream.partition("_")[2], server) for upstream, _, server in rows}
 
 
-def backends(balancer: LoadBalancer, found: Mapping[str, Mapping[str, Outcome]]) -> dict[str, Any]:
-    """Return the state of each server, and what each load balancer node reports about it.
+def describe_backends(
+    balancer: LoadBalancer, outcomes_by_node: Mapping[str, Mapping[str, Outcome]]
+) -> dict[str, Any]:
+    """Return the state of each server, both overall and according to each load balancer node.
 
     A server is up if all reachable load balancer nodes report it as up.
     """
-    seen: dict[str, dict[str, dict[str, bool]]] = {}
+    views_by_node: dict[str, dict[str, dict[str, bool]]] = {}
     drained: set[tuple[str, str]] = set()
     for name in balancer.nodes:
-        outcomes = found.get(name, {})
+        outcomes = outcomes_by_node.get(name, {})
         if balancer.engine == "haproxy":
-            views = haproxy_servers(outcomes.get("backends", NOT_RUN))
+            view = haproxy_servers(outcomes.get("backends", NOT_RUN))
             drained |= drained_servers(outcomes.get("backends", NOT_RUN))
         else:
-            views = probed_servers(outcomes.get("probe", NOT_RUN))
-            drained |= marked_down(outcomes.get("drained", NOT_RUN))
-        if views:
-            seen[name] = views
+            view = parse_probe_output(outcomes.get("probe", NOT_RUN))
+            drained |= parse_marked_down(outcomes.get("drained", NOT_RUN))
+        if view:
+            views_by_node[name] = view
     return {
         key: {
             "one_at_a_time": backend.one_at_a_time,
             "servers": {
-                server: {**server_row(seen, key, server), "drained": (key, server) in drained}
+                server: {**server_row(views_by_node, key, server), "drained": (key, server) in drained}
                 for server in backend.server_names
             },
         }
@@ -103,56 +105,61 @@ def backends(balancer: LoadBalancer, found: Mapping[str, Mapping[str, Outcome]])
     }
 
 
-def server_row(seen: Mapping[str, Mapping[str, Mapping[str, bool]]], backend: str, server: str) -> dict[str, Any]:
-    """Return the state of a server."""
-    by = {balancer: views.get(backend, {}).get(server, False) for balancer, views in seen.items()}
-    return {"up": bool(by) and all(by.values()), "seen_by": by}
+def server_row(
+    views_by_node: Mapping[str, Mapping[str, Mapping[str, bool]]], backend: str, server: str
+) -> dict[str, Any]:
+    """Return whether a server is up, both overall and according to each load balancer node."""
+    seen_by = {balancer: view.get(backend, {}).get(server, False) for balancer, view in views_by_node.items()}
+    return {"up": bool(seen_by) and all(seen_by.values()), "seen_by": seen_by}
 
 
-def questions(_: Topology, host: Host) -> dict[str, str]:
-    """Return the commands for load balancers. For nginx, the command checks the servers."""
+def queries(_: Topology, host: Host) -> dict[str, str]:
+    """Return the status commands to run on a load balancer node. For nginx, one of them probes the servers."""
     if "nginx" in host.groups:
-        probe = f"python3 -c {shlex.quote(PROBE)} {shlex.quote(probes(host.vars))}"
-        return {"probe": probe, "drained": MARKED_DOWN}
+        probe = f"python3 -c {shlex.quote(PROBE_PROGRAM)} {shlex.quote(probe_targets_json(host.vars))}"
+        return {"probe": probe, "drained": MARKED_DOWN_COMMAND}
     if "haproxy" not in host.groups:
         return {}
-    tables = [each["name"] for each in host.vars["haproxy_backends"] if each.get("one_at_a_time")]
-    words = "; ".join(f"show table {name}" for name in tables)
-    return {"backends": ADMIN.format("show stat"), **({"tables": ADMIN.format(words)} if tables else {})}
-
-
-def described(answers: Answers) -> dict[str, Any]:
-    """Return the servers of each load balancer."""
+    tables = [backend["name"] for backend in host.vars["haproxy_backends"] if backend.get("one_at_a_time")]
+    commands = "; ".join(f"show table {name}" for name in tables)
     return {
-        name: {"engine": balancer.engine, "backends": backends(balancer, answers.outcomes)}
+        "backends": ADMIN_COMMAND.format("show stat"),
+        **({"tables": ADMIN_COMMAND.format(commands)} if tables else {}),
+    }
+
+
+def describe_balancers(answers: QueryResults) -> dict[str, Any]:
+    """Return the engine and the state of the backends for each load balancer."""
+    return {
+        name: {"engine": balancer.engine, "backends": describe_backends(balancer, answers.outcomes)}
         for name, balancer in answers.topology.load_balancers.items()
     }
 
 
 def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
-    """Yield each server that is down, or that is drained although the topology does not say so.
+    """Yield a problem for each server that is down, or that is drained although the topology says otherwise.
 
     For a backend with `one_at_a_time`, servers that are down are a problem only if no server is up.
     """
     for name, balancer in document["load_balancers"].items():
         for key, backend in balancer["backends"].items():
-            alone = backend["one_at_a_time"]
-            if alone and not any(row["up"] for row in backend["servers"].values()):
+            one_at_a_time = backend["one_at_a_time"]
+            if one_at_a_time and not any(row["up"] for row in backend["servers"].values()):
                 yield f"{name}: no server of backend {key} is up"
             for server, row in backend["servers"].items():
-                if not row["up"] and not alone:
+                if not row["up"] and not one_at_a_time:
                     yield f"{name}: server {server} of backend {key} is down"
-                elif row["drained"] and is_used(topology, name, key, server):
-                    what = f"{name}: server {server} of backend {key} gets no requests"
+                elif row["drained"] and should_get_requests(topology, name, key, server):
+                    message = f"{name}: server {server} of backend {key} gets no requests"
                     yield StatusProblem(
-                        f"{what}: a change was interrupted, or an operator drained it", "cluster up"
+                        f"{message}: a change was interrupted, or an operator drained it", "cluster up"
                     )
 
 
-def is_used(topology: Topology, balancer: str, backend: str, server: str) -> bool:
-    """Return whether a server gets requests according to the topology."""
-    found = topology.load_balancers[balancer].backends[backend]
-    return weight(topology, found.all_servers[server]) > 0
+def should_get_requests(topology: Topology, balancer: str, backend: str, server: str) -> bool:
+    """Return whether a server should get requests according to the topology."""
+    settings = topology.load_balancers[balancer].backends[backend]
+    return weight(topology, settings.all_servers[server]) > 0
 
 
-STATUS = Status("load_balancers", questions, described, problems)
+STATUS = Status("load_balancers", queries, describe_balancers, problems)

@@ -1,30 +1,33 @@
-"""Variables of roles haproxy and nginx, which differ only in their prefix."""
+"""Build the variables of roles haproxy and nginx. Apart from the prefix, both roles use the same names."""
 
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, MONITORING, folder
+from cluster_cli.contract.certificate_files import CA_FILE, MONITORING, folder
 from cluster_cli.contract.connection import NO_PATHS, Access
 from cluster_cli.services.load_balancer.backend_variables import backends_vars
 from cluster_cli.services.load_balancer.frontend_variables import frontend_vars
-from cluster_cli.services.load_balancer.listeners import AGREE_PORT, agreeing_nodes
+from cluster_cli.services.load_balancer.listeners import SHARED_TABLES_PORT, peer_nodes
 from cluster_cli.topology.addresses import address_texts, frontend_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.caches import CHECK_ACCOUNT, cache_account
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import BALANCER_PORT
-from cluster_cli.topology.sources import collapsed, statistics_readers
+from cluster_cli.topology.sources import collapse_sources, statistics_readers
 
 
 def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> dict[str, dict[str, Any]]:
     """Return the variables of a node's load balancer by role; empty if it has none."""
-    found = balancer_of(topology, name)
-    if found is None:
+    entry = balancer_of(topology, name)
+    if entry is None:
         return {}
-    owner, balancer = found
-    known, managed = address_texts(topology, "cluster"), address_texts(topology, "management")[name]
-    prefix, anywhere = balancer.engine, everywhere(topology)
+    owner, balancer = entry
+    address_of, management_address = (
+        address_texts(topology, "cluster"),
+        address_texts(topology, "management")[name],
+    )
+    prefix, wildcards = balancer.engine, wildcard_addresses(topology)
     return {
         prefix: {
             f"{prefix}_frontends": [
@@ -32,14 +35,14 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
                     owner,
                     balancer,
                     key,
-                    frontend_addresses(topology, balancer, name, front) or anywhere,
+                    frontend_addresses(topology, balancer, name, frontend) or wildcards,
                 )
-                for key, front in balancer.frontends.items()
+                for key, frontend in balancer.frontends.items()
             ],
             f"{prefix}_backends": backends_vars(topology, owner, access),
-            **(peers_vars(topology, name, owner, known) if prefix == "haproxy" else {}),
+            **(peers_vars(topology, name, owner, address_of) if prefix == "haproxy" else {}),
             **passwords_vars(topology, owner),
-            f"{prefix}_stats": stats_vars(topology, balancer, managed),
+            f"{prefix}_stats": stats_vars(topology, balancer, management_address),
             f"{prefix}_maxconn": balancer.max_connections,
             f"{prefix}_client_timeout_ms": balancer.client_timeout,
             **({f"{prefix}_extra_config": balancer.config} if balancer.config else {}),
@@ -47,39 +50,41 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
     }
 
 
-def peers_vars(topology: Topology, name: str, balancer: str, known: Mapping[str, str]) -> dict[str, Any]:
-    """Return the haproxy nodes that must agree on the server of a backend; empty if no backend needs it."""
+def peers_vars(topology: Topology, name: str, balancer: str, address_of: Mapping[str, str]) -> dict[str, Any]:
+    """Return the haproxy peers that must all use the same server; empty if no backend has `one_at_a_time`."""
     if not any(backend.one_at_a_time for backend in topology.load_balancers[balancer].backends.values()):
         return {}
-    peers = agreeing_nodes(topology, balancer)
+    peers = peer_nodes(topology, balancer)
     return {
         "haproxy_node": name,
-        "haproxy_peers": [{"name": node, "address": known[node], "port": AGREE_PORT} for node in peers],
+        "haproxy_peers": [
+            {"name": node, "address": address_of[node], "port": SHARED_TABLES_PORT} for node in peers
+        ],
     }
 
 
 def passwords_vars(topology: Topology, balancer: str) -> dict[str, Any]:
     """Return the passwords for the health checks of caches; empty if no cache uses the load balancer."""
-    behind = [name for name, cache in topology.caches.items() if balancer in cache.balancers]
-    rows = [{"name": name, "secret": cache_account(name, CHECK_ACCOUNT)} for name in behind]
+    cache_names = [name for name, cache in topology.caches.items() if balancer in cache.balancers]
+    rows = [{"name": name, "secret": cache_account(name, CHECK_ACCOUNT)} for name in cache_names]
     return {"haproxy_passwords": rows} if rows else {}
 
 
-def everywhere(topology: Topology) -> tuple[str, ...]:
+def wildcard_addresses(topology: Topology) -> tuple[str, ...]:
     """Return the addresses that mean "all addresses of the node" to both haproxy and nginx."""
     return ("*", "::") if topology.network.ipv6_subnet else ("*",)
 
 
 def stats_vars(topology: Topology, balancer: LoadBalancer, address: str) -> dict[str, Any]:
     """Return the address of the statistics page, and the networks that can read it."""
-    allow = collapsed(topology, statistics_readers(topology, balancer))
+    allow = collapse_sources(topology, statistics_readers(topology, balancer))
     return {"address": address, "port": balancer.stats.port, "allow": allow}
 
 
 def haproxy_metrics_vars(topology: Topology, node: str) -> dict[str, Any]:
     """Return the address of haproxy's metrics; empty without haproxy or monitoring."""
-    found = balancer_of(topology, node)
-    if found is None or found[1].engine != "haproxy" or topology.monitoring is None:
+    entry = balancer_of(topology, node)
+    if entry is None or entry[1].engine != "haproxy" or topology.monitoring is None:
         return {}
-    where = {"address": str(traffic_addresses(topology, "management")[node]), "port": BALANCER_PORT}
-    return {"haproxy_metrics": {**where, "certificate": folder(MONITORING), "authority": AUTHORITY}}
+    endpoint = {"address": str(traffic_addresses(topology, "management")[node]), "port": BALANCER_PORT}
+    return {"haproxy_metrics": {**endpoint, "certificate": folder(MONITORING), "authority": CA_FILE}}

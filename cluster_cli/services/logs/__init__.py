@@ -1,1 +1,1 @@
-"""The logs of all nodes."""
+"""The service that collects the logs of all nodes and can forward them to external endpoints."""

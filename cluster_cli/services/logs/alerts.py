@@ -1,8 +1,8 @@
-"""Alerts about logs."""
+"""Define the Prometheus alerts about collecting and forwarding logs."""
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.alerts import NOT_URGENT, Alert, urgent_seconds
+from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, urgent_seconds
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
@@ -11,8 +11,8 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     """Yield the alerts about logs that are not received or not forwarded."""
     if not topology.logs:
         return
-    urgent, span = urgent_seconds(monitoring), "1h"
-    behind = "(time() - cluster_logs_shipped_until_timestamp_seconds)"
+    urgent, window = urgent_seconds(monitoring), "1h"
+    lag = "(time() - cluster_logs_shipped_until_timestamp_seconds)"
     yield Alert(
         "LogsNotTaken",
         "cluster_logs_taken == 0",
@@ -25,21 +25,21 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         return
     yield Alert(
         "LogsNotShipped",
-        f"{behind} > {NOT_URGENT * urgent}",
+        f"{lag} > {NON_URGENT_FACTOR * urgent}",
         "warning",
         "<instance> has not forwarded the logs of the last <duration> to <endpoint>",
         urgent,
     )
     yield Alert(
         "LogsLost",
-        f"increase(cluster_logs_lost_bytes_total[{span}]) > 0",
+        f"increase(cluster_logs_lost_bytes_total[{window}]) > 0",
         "warning",
         "<instance> deleted logs before it could forward them to <endpoint>",
         0,
     )
     yield Alert(
         "LogsRefused",
-        f"increase(cluster_logs_refused_records_total[{span}]) > 0",
+        f"increase(cluster_logs_refused_records_total[{window}]) > 0",
         "warning",
         "<endpoint> permanently rejected log records that <instance> forwarded",
         0,

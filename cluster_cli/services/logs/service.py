@@ -1,4 +1,4 @@
-"""Central storage of the logs of all nodes, on one or two receivers."""
+"""Declare the logs service, which stores the logs of all nodes centrally on one or two receivers."""
 
 from collections.abc import Iterator
 
@@ -14,46 +14,52 @@ from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.logs import LOGS_PORT
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import every_node
+from cluster_cli.topology.sources import all_node_sources
 
 SENDER, RECEIVER, SHIPPER = "cluster-log-sender", "cluster-log-receiver", "cluster-log-shipper"
-STORE, CONFIGURATION = "/var/log/cluster", "/etc/cluster/logs/receiver.conf"
-QUEUES = f"/var/lib/{SENDER}"
-SHIPPING = "/etc/cluster/logs/shipping"  # the directory with the shipper's settings and secrets
+LOG_DIRECTORY, RECEIVER_CONFIG = "/var/log/cluster", "/etc/cluster/logs/receiver.conf"
+QUEUE_DIRECTORY = f"/var/lib/{SENDER}"
+SHIPPER_DIRECTORY = "/etc/cluster/logs/shipping"  # the directory with the shipper's settings and secrets
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role for every node. Receivers keep the logs, and forward them if `logs.ship` is set."""
+    """Yield the role `logs`, which every node gets. Receivers also forward the logs if `logs.ship` is set."""
     if variables := logs_vars(cluster, node):
-        wanted = {SENDER: True, RECEIVER: variables["logs_receives"], SHIPPER: variables["logs_ship"]}
-        units = tuple(unit for unit, runs in wanted.items() if runs)
+        enabled_by_unit = {SENDER: True, RECEIVER: variables["logs_receives"], SHIPPER: variables["logs_ship"]}
+        units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)
         files = tuple(metrics_files(cluster.topology, node))
         yield Role("logs", variables, ("logrotate", "rsyslog", "rsyslog-relp"), units, files)
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports of receivers, for the cluster's nodes."""
+    """Yield the port of each receiver. All nodes of the cluster may connect to it."""
     address_of = cluster_addresses(topology)
     for i, name in enumerate(topology.logs.nodes if topology.logs else ()):
         path: FieldPath = ("logs", "nodes", i)
-        yield Listener(path, name, LOGS_PORT, "logs", "rsyslogd", every_node(topology), address_of.get(name))
+        yield Listener(path, name, LOGS_PORT, "logs", "rsyslogd", all_node_sources(topology), address_of.get(name))
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the receivers as a group. Each has all logs, and senders queue their logs while a receiver is down."""
+    """Yield the receivers as a group.
+
+    No receiver has to stay up: each one has all logs, and senders queue their logs while a receiver is down.
+    """
     if topology.logs:
         nodes = topology.logs.nodes
         lost = {nodes[0]: "the collected logs of all nodes"} if len(nodes) == 1 else {}
-        yield Members("logs", "receivers", nodes, needed=0, lost=lost)
+        yield Members("logs", "receivers", nodes, needed=0, local_data=lost)
 
 
 def first_sender(topology: Topology) -> str:
-    """Return the first node that sends logs and receives none; empty if there is no such node."""
+    """Return the first node that sends logs but is not a receiver, or "" if there is no such node."""
     return next((name for name in topology.nodes if topology.logs and name not in topology.logs.nodes), "")
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the receivers, their shipper, and one sender. The test client writes on this sender's node."""
+    """Yield the drill targets: the receivers, their shipper, and one sender.
+
+    The drill's test client writes its log messages on that sender's node.
+    """
     for receivers in members(topology):
         yield DrillTarget(
             "logs/receivers",
@@ -61,12 +67,12 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             RECEIVER,
             LOGS_PORT,
             clients_wait=True,
-            data=STORE,
-            configuration=CONFIGURATION,
+            data=LOG_DIRECTORY,
+            configuration=RECEIVER_CONFIG,
             certificate=CERTIFICATE,
         )
         if topology.logs and topology.logs.ship:
-            logs_in = any(endpoint.secret for endpoint in topology.logs.ship.values())
+            has_secret = any(endpoint.secret for endpoint in topology.logs.ship.values())
             yield DrillTarget(
                 "logs/shipper",
                 (receivers,),
@@ -74,7 +80,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
                 port=0,
                 only_process=True,
                 clients_wait=True,
-                key=f"{SHIPPING}/secrets.json" if logs_in else "",
+                key=f"{SHIPPER_DIRECTORY}/secrets.json" if has_secret else "",
             )
     if node := first_sender(topology):
         senders = Members("logs", "sender", (node,), needed=0)
@@ -85,7 +91,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             port=0,
             only_process=True,
             clients_wait=True,
-            data=QUEUES,
+            data=QUEUE_DIRECTORY,
             certificate=CERTIFICATE,
         )
 

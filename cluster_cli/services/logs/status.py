@@ -1,4 +1,4 @@
-"""The state of log forwarding, as each receiver reports it."""
+"""Show the state of log forwarding in `cluster status`, as each receiver reports it."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
@@ -7,17 +7,17 @@ from typing import Any
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.limits import LOGS_BEHIND_SECONDS
+from cluster_cli.contract.limits import MAX_LOG_LAG_SECONDS
 from cluster_cli.contract.status import Status, StatusProblem
 from cluster_cli.topology.model import Topology
 
-QUESTION = "cat /run/cluster-log-shipper/status.json"
+STATE_COMMAND = "cat /run/cluster-log-shipper/status.json"
 
 
-def described(hosts: Iterable[Host], outcomes: Mapping[str, Outcome], now: float) -> dict[str, Any]:
-    """Return each endpoint by name, with its state on each receiver; None for a receiver that does not answer.
+def describe_endpoints(hosts: Iterable[Host], outcomes: Mapping[str, Outcome], now: float) -> dict[str, Any]:
+    """Return each endpoint by name, with its state on each receiver.
 
-    `now` is the current time in seconds since 1970.
+    The state is None for a receiver that does not answer. `now` is the current time as a Unix timestamp.
     """
     rows: dict[str, Any] = {}
     for host in hosts:
@@ -40,40 +40,43 @@ def receiver_state(report: Mapping[str, Any], now: float) -> dict[str, Any]:
 
 
 def problems(rows: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield each endpoint that lacks recent logs."""
+    """Yield a problem for each receiver that is too far behind in forwarding logs to an endpoint."""
     for name, row in rows.items():
         for node, report in row["receivers"].items():
-            if report and report["behind_seconds"] > LOGS_BEHIND_SECONDS:
-                why = report["error"] or "logs arrive faster than they are sent"
+            if report and report["behind_seconds"] > MAX_LOG_LAG_SECONDS:
+                reason = report["error"] or "logs arrive faster than they are sent"
                 text = (
-                    f"{node}: {name} lacks the logs of the last {short_duration(report['behind_seconds'])}: {why}"
+                    f"{node}: forwarding logs to `{name}` is"
+                    f" {short_duration(report['behind_seconds'])} behind: {reason}"
                 )
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-log-shipper")
 
 
-def lines(rows: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a line for each endpoint."""
+def summary_lines(rows: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a line for each endpoint that says which logs each receiver has forwarded."""
     for name, row in rows.items():
-        words = ", ".join(f"{progress_text(report)} by {node}" for node, report in row["receivers"].items())
-        yield f"logs sent to {name} ({row['url']}): {words}"
+        progress = ", ".join(f"{progress_text(report)} by {node}" for node, report in row["receivers"].items())
+        yield f"logs sent to {name} ({row['url']}): {progress}"
 
 
 def progress_text(report: Mapping[str, Any] | None) -> str:
-    """Return which logs were forwarded, as text."""
+    """Return a phrase that says which logs a receiver has forwarded, such as "all but the last 5 min"."""
     if report is None:
         return "an unknown number"
     seconds = report["behind_seconds"]
-    return "all" if seconds <= LOGS_BEHIND_SECONDS else f"all but the last {short_duration(seconds)}"
+    return "all" if seconds <= MAX_LOG_LAG_SECONDS else f"all but the last {short_duration(seconds)}"
 
 
-def questions(_: Topology, host: Host) -> dict[str, str]:
-    """Return the command for receivers that forward logs."""
-    return {"shipping": QUESTION} if host.vars.get("logs_ship") else {}
+def queries(_: Topology, host: Host) -> dict[str, str]:
+    """Return the status query for a receiver that forwards logs. Other nodes get no query."""
+    return {"shipping": STATE_COMMAND} if host.vars.get("logs_ship") else {}
 
 
 STATUS = Status(
     "logs",
-    questions,
-    lambda answers: described(answers.group("logs"), answers.to("shipping"), answers.at.timestamp()),
+    queries,
+    lambda answers: describe_endpoints(
+        answers.hosts_with_role("logs"), answers.for_query("shipping"), answers.queried_at.timestamp()
+    ),
     lambda _, document: problems(document["logs"]),
 )

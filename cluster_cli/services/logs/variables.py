@@ -1,9 +1,9 @@
-"""Variables of role logs: senders, receivers and endpoints."""
+"""Build the variables of the role `logs`, which describe the senders, receivers and endpoints."""
 
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.connection import Access
 from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.addresses import address_texts
@@ -13,56 +13,60 @@ from cluster_cli.topology.logs import LOGS_PORT, Endpoint
 from cluster_cli.topology.model import Topology
 
 CERTIFICATE = "logs"
-INDEX = "cluster-%Y.%m.%d"
-SHIPPED = "/run/cluster-log-shipper/logs.prom"
-RECEIVED = "/run/cluster-log-receiver/logs.prom"
+DEFAULT_INDEX = "cluster-%Y.%m.%d"
+SHIPPER_METRICS = "/run/cluster-log-shipper/logs.prom"
+RECEIVER_METRICS = "/run/cluster-log-receiver/logs.prom"
 
 
 def logs_vars(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return the variables of a node; empty if logs are not collected."""
+    """Return the role variables for a node. The result is empty if logs are not collected."""
     topology = cluster.topology
     if topology.logs is None:
         return {}
     address_of = address_texts(topology, "cluster")
-    receives = name in topology.logs.nodes
+    is_receiver = name in topology.logs.nodes
     return {
         "logs_receivers": [{"name": node, "address": address_of[node]} for node in topology.logs.nodes],
         "logs_files": [
             {"service": service, "path": path} for service, path in sorted(set(cluster.log_files(name)))
         ],
         "logs_queue_size": topology.logs.queue,
-        "logs_receives": receives,
+        "logs_receives": is_receiver,
         "logs_address": address_of[name],
-        "logs_senders": [{"name": node, "address": address_of[node]} for node in (address_of if receives else ())],
+        "logs_senders": [
+            {"name": node, "address": address_of[node]} for node in (address_of if is_receiver else ())
+        ],
         "logs_port": LOGS_PORT,
         "logs_certificate": folder(CERTIFICATE),
-        "logs_authority": AUTHORITY,
+        "logs_authority": CA_FILE,
         "logs_keep_days": -(-topology.logs.keep // DAY),
         "logs_keep_security_days": -(-topology.logs.keep_security // DAY),
         "logs_keep_megabytes": mebibytes(topology.logs.keep_size) if topology.logs.keep_size else 0,
-        "logs_ship": [endpoint_for_role(cluster.access, *each) for each in topology.logs.ship.items() if receives],
+        "logs_ship": [
+            endpoint_for_role(cluster.access, *entry) for entry in topology.logs.ship.items() if is_receiver
+        ],
         "logs_cluster": topology.name,
     }
 
 
 def endpoint_for_role(access: Access, name: str, endpoint: Endpoint) -> dict[str, Any]:
-    """Return an endpoint, as the role expects it. Secrets are given by name."""
-    logins = {"basic": endpoint.password, "ApiKey": endpoint.api_key, "Bearer": endpoint.token}
+    """Return an endpoint in the form that the role expects. It has the name of the secret, not the value."""
+    secret_by_scheme = {"basic": endpoint.password, "ApiKey": endpoint.api_key, "Bearer": endpoint.token}
     return {
         "name": name,
         "kind": endpoint.kind,
         "url": endpoint.url,
-        "index": (endpoint.index or INDEX) if endpoint.elasticsearch else "",
+        "index": (endpoint.index or DEFAULT_INDEX) if endpoint.elasticsearch else "",
         "tenant": endpoint.tenant or "",
         "ca": str(resolve_path(Path(access.topology), endpoint.ca)) if endpoint.ca else "",
-        "authorization": next((scheme for scheme, secret in logins.items() if secret), ""),
+        "authorization": next((scheme for scheme, secret in secret_by_scheme.items() if secret), ""),
         "user": endpoint.user or "",
         "secret": endpoint.secret or "",
     }
 
 
 def metrics_files(topology: Topology, node: str) -> list[str]:
-    """Return the files with a receiver's metrics."""
+    """Return the paths of a receiver's metrics files. Other nodes have no such files."""
     if topology.logs is None or node not in topology.logs.nodes:
         return []
-    return [RECEIVED, *([SHIPPED] if topology.logs.ship else [])]
+    return [RECEIVER_METRICS, *([SHIPPER_METRICS] if topology.logs.ship else [])]

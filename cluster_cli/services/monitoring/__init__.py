@@ -1,1 +1,1 @@
-"""Metrics, alerts, the status page and Grafana."""
+"""The monitoring services, which provide metrics, alerts, the status page and Grafana."""

@@ -1,4 +1,4 @@
-"""The certificate for mutual TLS between monitoring nodes and exporters."""
+"""Declare the certificate for mutual TLS between monitoring nodes and exporters."""
 
 from collections.abc import Iterator
 

@@ -1,11 +1,11 @@
-"""PromQL for the usage of file systems."""
+"""Build the PromQL expression for file system usage."""
 
 
-def used_share(labels: str = "") -> str:
-    """Return PromQL for the used share of file systems, from 0 to 1.
+def used_fraction(selector: str = "") -> str:
+    """Return PromQL for the fraction of each file system that is in use, between 0 and 1.
 
-    As in df(1), blocks that are reserved for root do not count as available. `labels` is a selector, for example
+    As in df(1), blocks that are reserved for root do not count as available. An example of a `selector` is
     `{mountpoint="/"}`.
     """
-    size, free, avail = (f"node_filesystem_{what}_bytes{labels}" for what in ("size", "free", "avail"))
+    size, free, avail = (f"node_filesystem_{metric}_bytes{selector}" for metric in ("size", "free", "avail"))
     return f"({size} - {free}) / ({size} - {free} + {avail})"

@@ -1,166 +1,182 @@
-"""Alerts about trends: resources that will run out, and traffic that differs from previous days.
+"""Define the alerts about trends: resources that will run out, and traffic that differs from previous days.
 
-A falling trend alone does not fire an alert. Less than half of the resource must be left, and what is left must be
-at least a tenth below the minimum of the day before. These conditions ignore regular changes, such as log
-rotation, and resources without a history.
+A falling trend alone does not fire an alert. Two more conditions must hold. First, less than half of the resource
+must be free. Second, the free amount must be at least a tenth below its minimum of the day before. As a result,
+regular changes such as log rotation cause no alerts, and neither do resources that have no history yet.
 """
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.alerts import NOT_URGENT, Alert, Record, rate_window, urgent_seconds
-from cluster_cli.contract.probes import own_requests
-from cluster_cli.contract.same_backends import backend_words, of_balancer, share_names
+from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, RecordingRule, rate_window, urgent_seconds
+from cluster_cli.contract.probes import max_probe_rate
+from cluster_cli.contract.same_backends import add_balancer_label, backend_phrase, has_ambiguous_names
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
 DAY, HOUR, HALF_HOUR, MINUTE = 86400, 3600, 1800, 60
-PAST = 4  # the trend is measured over the forecast time divided by this
-QUICK = 6  # divides the forecast time for connections and sessions, which change faster than disk usage
-# The two conditions in the module's docstring: percent of the resource that is left, and share of the earlier
-# minimum.
-HALF, NEW_LOW = 50, 0.9
-WEEK, ENOUGH = 7, 6  # previous days to compare, and how many of them must have data
-UNUSUAL = 4  # a value is unusual if it is more than this many standard deviations from the mean
-LEAST_SPREAD = 0.1  # minimum deviation relative to the mean, for days that are nearly equal
-TWICE = 2
-LEAST_REQUESTS = 1  # requests per second; lower rates vary too much to be compared
-BY = "by (balancer, proxy)"
-TENTH = 10  # values below a tenth of the limit are ignored
+# Divide the forecast time by this to get the period in which the trend is measured.
+TREND_DIVISOR = 4
+# Connections and sessions change faster than disk usage, so their forecast time is divided by this.
+FAST_DIVISOR = 6
+# These are the limits for the two conditions in the module's docstring: the free amount as a percentage of the
+# resource, and as a fraction of its earlier minimum.
+MAX_FREE_PERCENT, NEW_LOW_FRACTION = 50, 0.9
+COMPARED_DAYS, MIN_DAYS = 7, 6  # how many previous days are compared, and how many of them must have data
+MAX_ZSCORE = 4  # a value is unusual if it is more than this many standard deviations from the mean
+# If the previous days are nearly equal, this fraction of their mean is used as the standard deviation.
+MIN_STDDEV_FRACTION = 0.1
+MIN_FACTOR = 2  # an unusual value must also differ from the mean by more than this factor
+MIN_REQUEST_RATE = 1  # requests per second; lower rates vary too much to be compared
+BY_BACKEND = "by (balancer, proxy)"
+NOISE_DIVISOR = 10  # lag and latency are ignored while they are below a tenth of their limits
 
 
-def runs_out(left: str, total: str, seconds: int, *, step: int = 0) -> str:
-    """Return PromQL for resources that will run out within `seconds`, judged by the last `seconds` / PAST."""
-    past, before = seconds // PAST, max(seconds, DAY)
-    span = f"[{past}s:{step}s]" if step else f"[{past}s]"
-    lowest = f"min_over_time({left}[{before}s:{10 * MINUTE}s] offset {past}s)"
+def exhaustion_expr(free: str, total: str, seconds: int, *, step: int = 0) -> str:
+    """Return PromQL for resources that will run out within `seconds` if the recent trend continues.
+
+    `free` and `total` are PromQL expressions. The trend is measured during the last `seconds / TREND_DIVISOR`
+    seconds.
+    """
+    trend_seconds, history_seconds = seconds // TREND_DIVISOR, max(seconds, DAY)
+    window = f"[{trend_seconds}s:{step}s]" if step else f"[{trend_seconds}s]"
+    lowest = f"min_over_time({free}[{history_seconds}s:{10 * MINUTE}s] offset {trend_seconds}s)"
     return (
-        f"predict_linear({left}{span}, {seconds}) < 0"
-        f" and min_over_time({left}{span}) < {NEW_LOW} * {lowest}"
-        f" and 100 * {left} / {total} < {HALF}"
+        f"predict_linear({free}{window}, {seconds}) < 0"
+        f" and min_over_time({free}{window}) < {NEW_LOW_FRACTION} * {lowest}"
+        f" and 100 * {free} / {total} < {MAX_FREE_PERCENT}"
     )
 
 
-def running_out(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
+def exhaustion_alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     """Yield the alerts about resources that will run out soon."""
-    not_urgent, ahead = NOT_URGENT * urgent_seconds(monitoring), monitoring.thresholds.ahead // SECOND
-    slow, quick = ahead, ahead // QUICK
-    slow_words, quick_words = (f"{seconds / HOUR:g} h" for seconds in (slow, quick))
+    not_urgent, forecast = NON_URGENT_FACTOR * urgent_seconds(monitoring), monitoring.thresholds.ahead // SECOND
+    slow_seconds, fast_seconds = forecast, forecast // FAST_DIVISOR
+    slow_text, fast_text = (f"{seconds / HOUR:g} h" for seconds in (slow_seconds, fast_seconds))
     yield Alert(
         "DiskFillsSoon",
-        runs_out("node_filesystem_avail_bytes", "node_filesystem_size_bytes", slow),
+        exhaustion_expr("node_filesystem_avail_bytes", "node_filesystem_size_bytes", slow_seconds),
         "warning",
-        f"<mountpoint> on <instance> will be full in {slow_words} at the current rate",
+        f"<mountpoint> on <instance> will be full in {slow_text} at the current rate",
         not_urgent,
     )
     yield Alert(
         "InodesFillSoon",
-        runs_out("node_filesystem_files_free", "node_filesystem_files", slow),
+        exhaustion_expr("node_filesystem_files_free", "node_filesystem_files", slow_seconds),
         "warning",
-        f"<mountpoint> on <instance> will have no inodes left in {slow_words} at the current rate",
+        f"<mountpoint> on <instance> will have no inodes left in {slow_text} at the current rate",
         not_urgent,
     )
     if topology.databases:
-        most = "mysql_global_variables_max_connections"
+        limit = "mysql_global_variables_max_connections"
         yield Alert(
             "DatabaseConnectionsEndSoon",
-            runs_out(f"({most} - mysql_global_status_threads_connected)", most, quick, step=MINUTE),
+            exhaustion_expr(
+                f"({limit} - mysql_global_status_threads_connected)", limit, fast_seconds, step=MINUTE
+            ),
             "warning",
-            f"the database server on <instance> will run out of connections in {quick_words} at the current rate",
+            f"the database server on <instance> will run out of connections in {fast_text} at the current rate",
             not_urgent,
         )
     if any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
-        most = "haproxy_frontend_limit_sessions"
+        limit = "haproxy_frontend_limit_sessions"
         yield Alert(
             "FrontendSessionsEndSoon",
-            runs_out(f"({most} - haproxy_frontend_current_sessions)", most, quick, step=MINUTE),
+            exhaustion_expr(f"({limit} - haproxy_frontend_current_sessions)", limit, fast_seconds, step=MINUTE),
             "warning",
-            f"frontend <proxy> on <instance> will reach its session limit in {quick_words} at the current rate",
+            f"frontend <proxy> on <instance> will reach its session limit in {fast_text} at the current rate",
             not_urgent,
         )
-    drifts = [
-        drifting(name, database, slow)
+    lag_exprs = [
+        growing_lag_expr(name, database, slow_seconds)
         for name, database in topology.databases.items()
         if database.mode == "replication"
     ]
-    if drifts:
+    if lag_exprs:
         yield Alert(
             "ReplicationDrifting",
-            " or ".join(drifts),
+            " or ".join(lag_exprs),
             "warning",
-            "<instance> is <duration> behind the primary of database <database>, and will exceed max_lag "
-            f"in {slow_words} at the current rate",
+            "<instance> is <duration> behind the primary of database <database>, and will exceed `max_lag` "
+            f"in {slow_text} at the current rate",
             not_urgent,
         )
 
 
-def drifting(name: str, database: Database, seconds: int) -> str:
+def growing_lag_expr(name: str, database: Database, seconds: int) -> str:
     """Return PromQL for replicas whose lag is within the limit, but grows steadily and will exceed it."""
     # Delayed nodes are left out, because their lag goes up and down.
-    others = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""
-    lag, past = f'cluster_database_lag_seconds{{database="{name}"{others}}}', seconds // PAST
-    most = max(1, database.max_lag // SECOND)
+    not_delayed = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""
+    lag, trend_seconds = (
+        f'cluster_database_lag_seconds{{database="{name}"{not_delayed}}}',
+        seconds // TREND_DIVISOR,
+    )
+    max_lag = max(1, database.max_lag // SECOND)
     return (
-        f"{lag} <= {most} and predict_linear({lag}[{past}s], {seconds}) > {most}"
-        f" and min_over_time({lag}[{past // QUICK}s]) > {max(1, most / TENTH):g} and {lag} offset {past}s >= 0"
+        f"{lag} <= {max_lag} and predict_linear({lag}[{trend_seconds}s], {seconds}) > {max_lag}"
+        f" and min_over_time({lag}[{trend_seconds // FAST_DIVISOR}s]) > {max(1, max_lag / NOISE_DIVISOR):g}"
+        f" and {lag} offset {trend_seconds}s >= 0"
     )
 
 
-def unusual_traffic(topology: Topology, monitoring: Monitoring) -> Iterator[Alert | Record]:
-    """Yield the alerts about traffic and response times that differ from the same hour of the last seven days."""
-    if not any(each.engine == "haproxy" for each in topology.load_balancers.values()):
+def unusual_traffic_rules(topology: Topology, monitoring: Monitoring) -> Iterator[Alert | RecordingRule]:
+    """Yield the alerts about traffic and response times that differ from the same hour on the last seven days."""
+    if not any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
         return
-    rate, not_urgent, limit = (
+    window, not_urgent, limit = (
         rate_window(monitoring),
-        NOT_URGENT * urgent_seconds(monitoring),
+        NON_URGENT_FACTOR * urgent_seconds(monitoring),
         monitoring.thresholds.latency / SECOND,
     )
-    requests = f"rate(haproxy_backend_http_requests_total[{rate}])"
-    latency = f"avg_over_time(haproxy_backend_response_time_average_seconds[{rate}])"
+    requests = f"rate(haproxy_backend_http_requests_total[{window}])"
+    latency = f"avg_over_time(haproxy_backend_response_time_average_seconds[{window}])"
     # The label `balancer` is added only if backends of different load balancers have the same name. Otherwise the
     # series stay as they are, so that they can be compared with their stored history.
-    if share_names(topology):
-        requests, latency = of_balancer(topology, requests), of_balancer(topology, latency)
-    backend = backend_words(topology)
-    yield Record("proxy:requests:rate", f"sum {BY} ({requests})")
-    yield from comparison("proxy:requests")
-    yield Record(
-        "proxy:latency:rate", f"max {BY} ({latency}) and proxy:requests:rate > {own_requests(topology):g}"
+    if has_ambiguous_names(topology):
+        requests, latency = add_balancer_label(topology, requests), add_balancer_label(topology, latency)
+    backend = backend_phrase(topology)
+    yield RecordingRule("proxy:requests:rate", f"sum {BY_BACKEND} ({requests})")
+    yield from comparison_rules("proxy:requests")
+    yield RecordingRule(
+        "proxy:latency:rate",
+        f"max {BY_BACKEND} ({latency}) and proxy:requests:rate > {max_probe_rate(topology):g}",
     )
-    yield from comparison("proxy:latency")
-    times = "proxy:requests:rate / proxy:requests:usual"
+    yield from comparison_rules("proxy:latency")
+    ratio = "proxy:requests:rate / proxy:requests:usual"
     yield Alert(
         "TrafficUnusual",
-        f"({times} > {TWICE} or {times} < {1 / TWICE}) and abs(proxy:requests:zscore) > {UNUSUAL}"
-        f" and proxy:requests:usual > {LEAST_REQUESTS}",
+        f"({ratio} > {MIN_FACTOR} or {ratio} < {1 / MIN_FACTOR}) and abs(proxy:requests:zscore) > {MAX_ZSCORE}"
+        f" and proxy:requests:usual > {MIN_REQUEST_RATE}",
         "warning",
         f"{backend} gets <value> times as many requests as at this hour on previous days",
         not_urgent,
     )
     yield Alert(
         "AnswersSlower",
-        f"proxy:latency:rate > {limit / TENTH:g} <= {limit:g} and proxy:latency:zscore > {UNUSUAL}"
-        f" and proxy:latency:rate > {TWICE} * proxy:latency:usual",
+        f"proxy:latency:rate > {limit / NOISE_DIVISOR:g} <= {limit:g} and proxy:latency:zscore > {MAX_ZSCORE}"
+        f" and proxy:latency:rate > {MIN_FACTOR} * proxy:latency:usual",
         "warning",
-        f"servers of {backend} take <duration> to answer, far longer than at this hour on previous days",
+        f"the servers of {backend} take <duration> to answer, far longer than at this hour on previous days",
         not_urgent,
     )
 
 
-def comparison(figure: str) -> Iterator[Record]:
-    """Yield the recording rules that compare a value with the same hour of previous days.
+def comparison_rules(metric: str) -> Iterator[RecordingRule]:
+    """Yield the recording rules that compare a value with its values at the same hour on previous days.
 
     The z-score is the distance of the value from the mean of those days, in population standard deviations.
     """
-    hour, earlier, usual, spread = (f"{figure}:{what}" for what in ("hour", "earlier", "usual", "spread"))
+    hour, earlier, usual, spread = (f"{metric}:{suffix}" for suffix in ("hour", "earlier", "usual", "spread"))
     days = (
         f'label_replace({hour} offset {day * DAY - HALF_HOUR}s, "day", "{day}", "", "")'
-        for day in range(1, WEEK + 1)
+        for day in range(1, COMPARED_DAYS + 1)
     )
-    least = f"{LEAST_SPREAD} * {usual}"
-    yield Record(hour, f"avg_over_time({figure}:rate[1h])")
-    yield Record(earlier, " or ".join(days))
-    yield Record(usual, f"avg {BY} ({earlier}) and count {BY} ({earlier}) >= {ENOUGH}")
-    yield Record(spread, f"stddev {BY} ({earlier})")
-    yield Record(f"{figure}:zscore", f"({figure}:rate - {usual}) / ({spread} > {least} or {least})")
+    min_stddev = f"{MIN_STDDEV_FRACTION} * {usual}"
+    yield RecordingRule(hour, f"avg_over_time({metric}:rate[1h])")
+    yield RecordingRule(earlier, " or ".join(days))
+    yield RecordingRule(usual, f"avg {BY_BACKEND} ({earlier}) and count {BY_BACKEND} ({earlier}) >= {MIN_DAYS}")
+    yield RecordingRule(spread, f"stddev {BY_BACKEND} ({earlier})")
+    yield RecordingRule(
+        f"{metric}:zscore", f"({metric}:rate - {usual}) / ({spread} > {min_stddev} or {min_stddev})"
+    )

@@ -1,4 +1,4 @@
-"""Active alerts, from the answers of the Alertmanagers."""
+"""Read the active alerts from the Alertmanagers, and merge their responses."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -6,10 +6,10 @@ from typing import Any
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import StatusProblem
-from cluster_cli.services.monitoring.questions import program_question
+from cluster_cli.services.monitoring.questions import api_command
 from cluster_cli.topology.monitoring import CRITICAL
 
-PROGRAM, PATH = "alertmanager", "/api/v2/alerts"  # its API, version 2
+PROGRAM, API_PATH = "alertmanager", "/api/v2/alerts"  # version 2 of Alertmanager's API
 
 
 STATES = {"active": "firing", "unprocessed": "firing", "suppressed": "silenced"}
@@ -18,16 +18,19 @@ STATES = {"active": "firing", "unprocessed": "firing", "suppressed": "silenced"}
 Row = dict[str, Any]
 
 
-def question(host: Host) -> str:
+def alerts_command(host: Host) -> str:
     """Return the command that reads the active alerts on a monitoring node."""
-    return program_question(host, PROGRAM, [PATH])
+    return api_command(host, PROGRAM, [API_PATH])
 
 
-def firing_alerts(answers: Mapping[str, Outcome]) -> list[Row]:
-    """Return each active alert once, with the nodes that report it: critical ones first, then by age."""
+def firing_alerts(outcomes: Mapping[str, Outcome]) -> list[Row]:
+    """Return each active alert once, with the nodes that report it.
+
+    Critical alerts come before all others. Both groups are sorted by age, oldest first.
+    """
     rows: dict[str, Row] = {}
-    for node, answer in answers.items():
-        alerts: list[Row] = answer.json([])
+    for node, outcome in outcomes.items():
+        alerts: list[Row] = outcome.json([])
         for alert in alerts:
             row = rows.setdefault(alert["fingerprint"], alert_row(alert))
             row["told_by"].append(node)
@@ -35,12 +38,12 @@ def firing_alerts(answers: Mapping[str, Outcome]) -> list[Row]:
 
 
 def alert_row(alert: Mapping[str, Any]) -> Row:
-    """Return an alert from Alertmanager in the form that the status document has."""
+    """Convert an alert from Alertmanager's format to a row of the status document."""
     labels, annotations = dict(alert["labels"]), alert.get("annotations", {})
     return {
         "name": labels.pop("alertname", ""),
         "severity": labels.pop("severity", ""),
-        "state": state(alert["status"]),
+        "state": alert_state(alert["status"]),
         "since": alert["startsAt"].split(".")[0].removesuffix("Z") + "+00:00",
         "summary": annotations.get("summary", ""),
         "runbook": annotations.get("runbook", ""),
@@ -49,7 +52,7 @@ def alert_row(alert: Mapping[str, Any]) -> Row:
     }
 
 
-def state(status: Mapping[str, Any]) -> str:
+def alert_state(status: Mapping[str, Any]) -> str:
     """Return the state of an alert: "firing", "silenced" (by a person), or "inhibited" (by another alert)."""
     if status.get("inhibitedBy"):
         return "inhibited"
@@ -57,7 +60,7 @@ def state(status: Mapping[str, Any]) -> str:
 
 
 def problems(rows: list[Row]) -> Iterator[StatusProblem]:
-    """Yield each critical alert that is not silenced."""
+    """Yield a problem for each critical alert that is neither silenced nor inhibited."""
     for row in rows:
         if row["severity"] == CRITICAL and row["state"] == "firing":
             yield StatusProblem(f"alert {row['name']}: {row['summary']}", "cluster alerts")

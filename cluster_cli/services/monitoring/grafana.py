@@ -1,4 +1,4 @@
-"""Grafana, with the dashboards that a cluster needs."""
+"""Declare the Grafana service, which serves the dashboards that a cluster needs."""
 
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -9,44 +9,51 @@ from cluster_cli.contract.declarations import Listener, SecretDeclaration
 from cluster_cli.contract.repositories import grafana_repository, repository_vars
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.monitoring.certificates import certificates
-from cluster_cli.services.monitoring.variables import address_vars, tls
+from cluster_cli.services.monitoring.variables import address_vars, tls_vars
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import GRAFANA_PORT, MONITORING_ACCOUNT, PROMETHEUS_PORT
-from cluster_cli.topology.sources import operators
+from cluster_cli.topology.sources import operator_sources
 
 Vars = dict[str, Any]
 PACKAGE = "grafana"
 
 
-def serves(topology: Topology, node: str) -> bool:
+def serves_grafana(topology: Topology, node: str) -> bool:
     """Return whether a node serves Grafana."""
     return topology.monitoring is not None and node in topology.monitoring.grafana_nodes
 
 
 def grafana_vars(topology: Topology, access: Access, node: str) -> Vars:
-    """Return the variables of role grafana; empty if the node does not serve Grafana."""
+    """Return the variables of the role `grafana`. The result is empty if the node does not serve Grafana."""
     monitoring = topology.monitoring
-    if monitoring is None or not serves(topology, node):
+    if monitoring is None or not serves_grafana(topology, node):
         return {}
     from cluster_cli.services.monitoring.dashboards import (
-        dashboards,  # imported late: it is slow, and most clusters have no Grafana
+        dashboards,  # imported here because the import is slow, and most clusters have no Grafana
     )
 
     return {
         **address_vars(topology, "grafana", node, GRAFANA_PORT),
-        **tls("grafana"),
+        **tls_vars("grafana"),
         "grafana_certificate_group": MONITORING_ACCOUNT,
         "grafana_cluster": topology.name,
         "grafana_interval_seconds": monitoring.interval_seconds,
-        "grafana_sources": sources(topology, node),
-        "grafana_dashboards": [each.name for each in dashboards(topology)],
-        **({"grafana_repository": own} if (own := repository(topology, access, node)) else {}),
+        "grafana_sources": data_sources(topology, node),
+        "grafana_dashboards": [dashboard.name for dashboard in dashboards(topology)],
+        **(
+            {"grafana_repository": package_repository}
+            if (package_repository := package_repository_vars(topology, access, node))
+            else {}
+        ),
     }
 
 
-def sources(topology: Topology, node: str) -> list[Vars]:
-    """Return the Prometheus servers. The first is the default: the node's own server, if it runs one."""
+def data_sources(topology: Topology, node: str) -> list[Vars]:
+    """Return the Prometheus servers that are Grafana's data sources.
+
+    The first server is the default. If the node runs Prometheus itself, its own server comes first.
+    """
     address_of = traffic_addresses(topology, "management")
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     return [
@@ -55,8 +62,8 @@ def sources(topology: Topology, node: str) -> list[Vars]:
     ]
 
 
-def repository(topology: Topology, access: Access, node: str) -> Vars:
-    """Return the Grafana package repository; empty if there is none.
+def package_repository_vars(topology: Topology, access: Access, node: str) -> Vars:
+    """Return the variables for the repository of the Grafana package. They are empty if there is no repository.
 
     Unless the repository has a `pin`, it is used only for the Grafana package.
     """
@@ -70,22 +77,23 @@ def repository(topology: Topology, access: Access, node: str) -> Vars:
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes with Grafana.
 
-    The role installs the package itself, so that a failed installation does not stop role base.
+    The role installs the Grafana package itself. If the role `base` did so, a failed installation would stop that
+    role too.
     """
     if variables := grafana_vars(cluster.topology, cluster.access, node):
         yield Role("grafana", variables, units=("grafana-server",))
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the port of Grafana, for operators."""
+    """Yield Grafana's port on each node that serves Grafana. Operators may connect to it."""
     address_of = traffic_addresses(topology, "management")
     for node in topology.monitoring.grafana_nodes if topology.monitoring else ():
-        sources = operators(topology)
+        sources = operator_sources(topology)
         yield Listener(("monitoring",), node, GRAFANA_PORT, "Grafana", "grafana", sources, address_of.get(node))
 
 
 def needed_with_grafana(name: str) -> Callable[[Topology], list[str]]:
-    """Return a function for `SecretDeclaration.needed`: topologies with Grafana need the secret with this name."""
+    """Return a function for `SecretDeclaration.needed_names` that requires the secret if Grafana is configured."""
     return lambda topology: [name] if topology.monitoring and topology.monitoring.grafana else []
 
 
@@ -95,7 +103,7 @@ GRAFANA = Service(
     roles=("grafana",),
     on_node=on_node,
     listeners=listeners,
-    certificates=lambda topology, node: certificates(topology, node) if serves(topology, node) else (),
+    certificates=lambda topology, node: certificates(topology, node) if serves_grafana(topology, node) else (),
     secrets=(
         SecretDeclaration(
             "grafana_password",
@@ -110,7 +118,7 @@ GRAFANA = Service(
             password,
             needed_with_grafana("grafana_secret_key"),
             stages=("grafana",),
-            fixed="Grafana's stored passwords are encrypted with it",
+            why_not_rotatable="the passwords that Grafana stores are encrypted with this key",
         ),
     ),
     may_fail=True,

@@ -1,7 +1,7 @@
-"""The problems of `cluster status` as recording rules, for the status page.
+"""Express the problems that `cluster status` reports as Prometheus recording rules, for the status page.
 
-Each rule adds a series to `cluster:problem` for each current problem. `cluster:node:state` and `cluster:state` are
-summaries: 0 healthy, 1 warning, 2 bad.
+Each rule adds a series to `cluster:problem` for each current problem. `cluster:node:state` summarises the state of
+each node, and `cluster:state` that of the whole cluster. Their values are 0 (healthy), 1 (warning) and 2 (bad).
 """
 
 from collections.abc import Iterator, Sequence
@@ -10,20 +10,20 @@ from typing import Any
 
 from cluster_cli.contract.limits import (
     DISK_FULL_PERCENT,
-    LOGS_BEHIND_SECONDS,
+    MAX_LOG_LAG_SECONDS,
     MAX_OFFSET_SECONDS,
     WARN_DAYS,
-    WARN_SHARE,
+    WARN_LIFETIME_DIVISOR,
 )
 from cluster_cli.contract.service import Cluster
 from cluster_cli.services.monitoring import alerts
-from cluster_cli.services.monitoring.disk import used_share
+from cluster_cli.services.monitoring.disk import used_fraction
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-PROBLEM, NODE, ALL = "cluster:problem", "cluster:node:state", "cluster:state"
+PROBLEM_METRIC, NODE_STATE_METRIC, CLUSTER_STATE_METRIC = "cluster:problem", "cluster:node:state", "cluster:state"
 DAY = 86400
 BACKUP_ALERTS = ("BackupOld", "BackupFailed", "FilesOld", "FilesFailed")
 SHARED_ALERTS = (
@@ -34,13 +34,14 @@ SHARED_ALERTS = (
     "LogsNotTaken",
     *BACKUP_ALERTS,
 )
-MAX_AGE_INTERVALS = 3  # maximum age of metrics, in intervals
+# A metric can be this many scrape intervals old. That time is added to the limit for delays in log forwarding.
+MAX_AGE_INTERVALS = 3
 DATABASE_ALERTS = ("DatabaseNoWriter", "DatabaseTwoWriters", "SiteNotFollowing", "SitesBothWritable")
 
 
 @dataclass(frozen=True)
-class Problem:
-    """A kind of problem.
+class ProblemRule:
+    """The rule that detects one kind of problem.
 
     Attributes:
         name: The value of the label `problem`.
@@ -55,115 +56,123 @@ class Problem:
     labels: dict[str, str] = field(default_factory=dict)
 
 
-def rules(cluster: Cluster) -> list[dict[str, Any]]:
-    """Return the group of recording rules; none if monitoring is not configured."""
+def rule_groups(cluster: Cluster) -> list[dict[str, Any]]:
+    """Return a list with the one group of recording rules. The list is empty if monitoring is not configured."""
     if cluster.topology.monitoring is None:
         return []
     problem_rules = [
-        {"record": PROBLEM, "expr": each.expr, "labels": {"problem": each.name, **each.labels}}
-        for each in problems(cluster)
+        {"record": PROBLEM_METRIC, "expr": rule.expr, "labels": {"problem": rule.name, **rule.labels}}
+        for rule in all_problem_rules(cluster)
     ]
-    return [{"name": "health", "rules": [*problem_rules, *summaries(cluster.topology)]}]
+    return [{"name": "health", "rules": [*problem_rules, *state_rules(cluster.topology)]}]
 
 
-def summaries(topology: Topology) -> Iterator[dict[str, Any]]:
+def state_rules(topology: Topology) -> Iterator[dict[str, Any]]:
     """Yield the rules for the state of each node and of the whole cluster."""
     down = "2 * (max by (instance) (up) == bool 0)"
-    named = f'0 * count by (instance) ({PROBLEM}{{problem!="alert",instance!=""}}) + 1'
-    states = {"up": down, "problem": named}
-    if refused := " or ".join(refused_servers(topology)):
-        of_node = f'label_replace({refused}, "instance", "$1", "server", "(.*)")'
-        states["server"] = f"0 * count by (instance) ({of_node}) + 1"
-    every = " or ".join(f'label_replace({expr}, "of", "{name}", "", "")' for name, expr in states.items())
-    yield {"record": NODE, "expr": f"max by (instance) ({every})"}
-    fires = '0 * count(ALERTS{alertstate="firing"}) + 1'
-    yield {"record": ALL, "expr": f"0 * count({PROBLEM}) + 2 or {fires} or vector(0)"}
+    has_problem = f'0 * count by (instance) ({PROBLEM_METRIC}{{problem!="alert",instance!=""}}) + 1'
+    states = {"up": down, "problem": has_problem}
+    if down_servers := " or ".join(down_server_exprs(topology)):
+        by_instance = f'label_replace({down_servers}, "instance", "$1", "server", "(.*)")'
+        states["server"] = f"0 * count by (instance) ({by_instance}) + 1"
+    combined = " or ".join(f'label_replace({expr}, "of", "{name}", "", "")' for name, expr in states.items())
+    yield {"record": NODE_STATE_METRIC, "expr": f"max by (instance) ({combined})"}
+    alerts_firing = '0 * count(ALERTS{alertstate="firing"}) + 1'
+    yield {
+        "record": CLUSTER_STATE_METRIC,
+        "expr": f"0 * count({PROBLEM_METRIC}) + 2 or {alerts_firing} or vector(0)",
+    }
 
 
-def problems(cluster: Cluster) -> Iterator[Problem]:
-    """Yield all kinds of problems of this cluster."""
+def all_problem_rules(cluster: Cluster) -> Iterator[ProblemRule]:
+    """Yield a rule for each kind of problem that this cluster can have."""
     by_name = {rule["alert"]: rule for rule in alerts.alerting_rules(cluster)}
     topology = cluster.topology
-    yield from nodes()
+    yield from node_rules()
     for name in (*SHARED_ALERTS, *DATABASE_ALERTS):
         if name in by_name:
-            yield Problem(name, by_name[name]["expr"], by_name[name]["annotations"]["summary"])
+            yield ProblemRule(name, by_name[name]["expr"], by_name[name]["annotations"]["summary"])
     for name, balancer in topology.load_balancers.items():
-        yield from backends(name, balancer)
+        yield from backend_rules(name, balancer)
     for name, database in topology.databases.items():
-        yield from databases(name, database)
+        yield from database_rules(name, database)
     if topology.logs and topology.logs.ship and topology.monitoring:
-        late = LOGS_BEHIND_SECONDS + MAX_AGE_INTERVALS * topology.monitoring.interval // SECOND
-        behind = f"time() - cluster_logs_shipped_until_timestamp_seconds > {late}"
-        yield Problem("LogsBehind", behind, "<instance> is <duration> late in forwarding logs to <endpoint>")
-    yield Problem("alert", 'ALERTS{alertstate="firing",severity="critical"}', "alert <alertname>")
+        max_lag = MAX_LOG_LAG_SECONDS + MAX_AGE_INTERVALS * topology.monitoring.interval // SECOND
+        expr = f"time() - cluster_logs_shipped_until_timestamp_seconds > {max_lag}"
+        yield ProblemRule("LogsBehind", expr, "<instance> is <duration> behind in forwarding logs to <endpoint>")
+    yield ProblemRule("alert", 'ALERTS{alertstate="firing",severity="critical"}', "alert <alertname>")
 
 
-def nodes() -> Iterator[Problem]:
-    """Yield the problems of all nodes."""
-    full = f"""ceil(100 * {used_share('{mountpoint="/"}')})"""
-    left = "cluster_certificate_not_after_seconds - time()"
-    life = "cluster_certificate_not_after_seconds - cluster_certificate_not_before_seconds"
-    yield Problem("NodeDown", "max by (instance) (up) == 0", "<instance> does not answer")
-    yield Problem("UnitInactive", "cluster_unit_active == 0", "<instance>: <unit> does not run")
-    yield Problem(
+def node_rules() -> Iterator[ProblemRule]:
+    """Yield the rules for problems that any node can have."""
+    used_percent = f"""ceil(100 * {used_fraction('{mountpoint="/"}')})"""
+    remaining = "cluster_certificate_not_after_seconds - time()"
+    lifetime = "cluster_certificate_not_after_seconds - cluster_certificate_not_before_seconds"
+    yield ProblemRule("NodeDown", "max by (instance) (up) == 0", "<instance> does not answer")
+    yield ProblemRule("UnitInactive", "cluster_unit_active == 0", "<instance>: <unit> is not running")
+    yield ProblemRule(
         "UnitFailed",
         "cluster_unit_failed unless on (instance, unit) cluster_unit_active",
         "<instance>: unit <unit> failed",
     )
-    yield Problem("DiskFull", f"{full} >= {DISK_FULL_PERCENT}", "<instance>: the disk is <value> % full")
-    yield Problem(
+    yield ProblemRule(
+        "DiskFull", f"{used_percent} >= {DISK_FULL_PERCENT}", "<instance>: the disk is <value> % full"
+    )
+    yield ProblemRule(
         "ClockOff",
         f"cluster_clock_synchronised == 0 or abs(cluster_clock_offset_seconds) > {MAX_OFFSET_SECONDS:g}",
         "<instance>: the clock is not synchronised, or its offset is too large",
     )
-    yield Problem(
+    yield ProblemRule(
         "CertificateEnds",
-        f"{left} < {WARN_DAYS * DAY} and {left} < ({life}) / {WARN_SHARE}",
+        f"{remaining} < {WARN_DAYS * DAY} and {remaining} < ({lifetime}) / {WARN_LIFETIME_DIVISOR}",
         "<instance>: certificate <certificate> expires in <duration>",
     )
 
 
-def backends(name: str, balancer: LoadBalancer) -> Iterator[Problem]:
-    """Yield the problems of a load balancer's servers. A backend with `one_at_a_time` needs only one to be up."""
-    shared = [key for key, each in balancer.backends.items() if not each.one_at_a_time]
-    alone = [key for key, each in balancer.backends.items() if each.one_at_a_time]
-    if shared:
-        expr = f"{up(balancer, shared)} == 0"
+def backend_rules(name: str, balancer: LoadBalancer) -> Iterator[ProblemRule]:
+    """Yield the rules for problems with a load balancer's servers.
+
+    A backend with `one_at_a_time` needs only one of its servers to be up.
+    """
+    balanced = [key for key, backend in balancer.backends.items() if not backend.one_at_a_time]
+    one_at_a_time = [key for key, backend in balancer.backends.items() if backend.one_at_a_time]
+    if balanced:
+        expr = f"{server_up_expr(balancer, balanced)} == 0"
         summary = "<balancer>: server <server> of backend <proxy> is down"
-        yield Problem(f"ServerDown:{name}", expr, summary, {"balancer": name})
-    if alone:
-        expr = f"max by (proxy) ({up(balancer, alone)}) == 0"
+        yield ProblemRule(f"ServerDown:{name}", expr, summary, {"balancer": name})
+    if one_at_a_time:
+        expr = f"max by (proxy) ({server_up_expr(balancer, one_at_a_time)}) == 0"
         summary = "<balancer>: no server of backend <proxy> is up"
-        yield Problem(f"BackendEmpty:{name}", expr, summary, {"balancer": name})
+        yield ProblemRule(f"BackendEmpty:{name}", expr, summary, {"balancer": name})
 
 
-def refused_servers(topology: Topology) -> Iterator[str]:
-    """Yield PromQL for servers that get no connections because they are down. Servers in reserve are left out."""
+def down_server_exprs(topology: Topology) -> Iterator[str]:
+    """Yield PromQL for servers that get no connections because they are down. Standby servers are left out."""
     for balancer in topology.load_balancers.values():
-        if shared := [key for key, each in balancer.backends.items() if not each.one_at_a_time]:
-            yield f"({up(balancer, shared)} == 0)"
-        if alone := [key for key, each in balancer.backends.items() if each.one_at_a_time]:
-            state = up(balancer, alone)
+        if balanced := [key for key, backend in balancer.backends.items() if not backend.one_at_a_time]:
+            yield f"({server_up_expr(balancer, balanced)} == 0)"
+        if one_at_a_time := [key for key, backend in balancer.backends.items() if backend.one_at_a_time]:
+            state = server_up_expr(balancer, one_at_a_time)
             yield f"({state} == 0 unless on (proxy) {state} == 1)"
 
 
-def servers(balancer: LoadBalancer, backend: str) -> str:
-    """Return PromQL for the servers of a backend: 1 for up, 0.5 for in reserve, 0 for down.
+def server_state_expr(balancer: LoadBalancer, backend: str) -> str:
+    """Return PromQL for the state of each server of a backend: 1 (up), 0.5 (standby) or 0 (down).
 
-    In a backend with `one_at_a_time`, the unused servers are in reserve, unless they or their nodes are stopped.
+    In a backend with `one_at_a_time`, an unused server is on standby, unless the server or its node is stopped.
     """
-    state = up(balancer, [backend])
+    state = server_up_expr(balancer, [backend])
     if not balancer.backends[backend].one_at_a_time:
         return state
     stopped = 'cluster_unit_active{unit=~"mariadb|mysql"} == 0'
-    runs = f"(max by (instance) (up) == 1 unless on (instance) {stopped})"
-    able_to_run = f'label_replace({runs}, "server", "$1", "instance", "(.*)")'
-    reserve = f"({state} == 0 and on (server) {able_to_run} and on (proxy) {state} == 1)"
-    return f"{state} == 1 or 0 * {reserve} + 0.5 or {state}"
+    running = f"(max by (instance) (up) == 1 unless on (instance) {stopped})"
+    running_servers = f'label_replace({running}, "server", "$1", "instance", "(.*)")'
+    standby = f"({state} == 0 and on (server) {running_servers} and on (proxy) {state} == 1)"
+    return f"{state} == 1 or 0 * {standby} + 0.5 or {state}"
 
 
-def up(balancer: LoadBalancer, backends: Sequence[str]) -> str:
+def server_up_expr(balancer: LoadBalancer, backends: Sequence[str]) -> str:
     """Return PromQL that is 1 if all load balancer nodes consider a server up, and otherwise 0.
 
     base/haproxy.py describes the states of haproxy's servers.
@@ -175,20 +184,22 @@ def up(balancer: LoadBalancer, backends: Sequence[str]) -> str:
     return f"min by (proxy, server) ({state})"
 
 
-def databases(name: str, database: Database) -> Iterator[Problem]:
-    """Yield the problems of a database: inactive nodes, and too few replicas or voters.
+def database_rules(name: str, database: Database) -> Iterator[ProblemRule]:
+    """Yield the rules for a database's problems: inactive nodes, and too few replicas or voters.
 
-    A node that only lags behind is not a problem here.
+    A node that merely lags behind does not count as inactive.
     """
-    of = f'{{database="{name}"}}'
-    part = {"replication": "replication_running", "group_replication": "quorum"}.get(database.mode)
-    takes = f" unless on (instance) cluster_database_{part}{of} == 1" if part else ""
-    unfit = f"cluster_database_readable{of} == 0{takes}"
-    yield Problem(f"NodeUnfit:{name}", unfit, "<instance>: is not an active node of database <database>")
+    selector = f'{{database="{name}"}}'
+    active_metric = {"replication": "replication_running", "group_replication": "quorum"}.get(database.mode)
+    unless_active = (
+        f" unless on (instance) cluster_database_{active_metric}{selector} == 1" if active_metric else ""
+    )
+    inactive = f"cluster_database_readable{selector} == 0{unless_active}"
+    yield ProblemRule(f"NodeUnfit:{name}", inactive, "<instance> is not an active node of database <database>")
     if database.mode == "replication":
-        expr = f"max by (database) (cluster_database_acknowledging_replicas{of}) == 0"
-        summary = "database <database>: no replica acknowledges, so writes wait until one does"
+        expr = f"max by (database) (cluster_database_acknowledging_replicas{selector}) == 0"
+        summary = "database <database>: writes are waiting, because no replica acknowledges them"
     else:
-        expr = f"min by (database) (cluster_database_members{of}) < {len(database.voters)}"
-        summary = f"database <database>: only <value> of {len(database.voters)} nodes vote"
-    yield Problem(f"Alone:{name}", expr, summary)
+        expr = f"min by (database) (cluster_database_members{selector}) < {len(database.voters)}"
+        summary = f"database <database>: only <value> of {len(database.voters)} nodes are voting"
+    yield ProblemRule(f"Alone:{name}", expr, summary)

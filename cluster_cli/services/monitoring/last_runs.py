@@ -1,4 +1,4 @@
-"""The last runs of `cluster`, which monitoring nodes store."""
+"""Read the list of recent `cluster` runs that the monitoring nodes store."""
 
 from collections.abc import Mapping
 
@@ -6,12 +6,12 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.base.run_results import RECENT_RUNS
 from cluster_cli.services.monitoring.firing_alerts import Row
 
-RUNS = "/var/lib/cluster/runs.json"  # written by control machines
-QUESTION = f"cat {RUNS}"
+RUNS_FILE = "/var/lib/cluster/runs.json"  # written by control machines
+READ_COMMAND = f"cat {RUNS_FILE}"
 
 
-def recent_runs(answers: Mapping[str, Outcome]) -> list[Row]:
-    """Return the last runs that monitoring nodes report, newest first. `answers` has each node's answer."""
-    none: list[Row] = []  # the answer of a node that has stored no run yet
-    by_name = {row["run"]: row for answer in answers.values() for row in answer.json(none)}
+def recent_runs(outcomes: Mapping[str, Outcome]) -> list[Row]:
+    """Return the most recent runs, newest first. `outcomes` has the outcome of `READ_COMMAND` on each node."""
+    no_runs: list[Row] = []  # the default for a node that has not stored any run yet
+    by_name = {row["run"]: row for outcome in outcomes.values() for row in outcome.json(no_runs)}
     return [by_name[name] for name in sorted(by_name, reverse=True)[:RECENT_RUNS]]

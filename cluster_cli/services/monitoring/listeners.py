@@ -1,4 +1,4 @@
-"""Ports of the programs on monitoring nodes."""
+"""Declare the ports on which the programs of monitoring nodes listen."""
 
 from collections.abc import Iterator
 
@@ -6,21 +6,24 @@ from cluster_cli.contract.declarations import Listener
 from cluster_cli.topology.addresses import LOOPBACK, traffic_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import ALERTMANAGER_PORT, GOSSIP_PORT, PROBER_PORT, PROMETHEUS_PORT
-from cluster_cli.topology.sources import nodes, operators
+from cluster_cli.topology.sources import node_sources, operator_sources
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports of monitoring nodes, for the other monitoring nodes and for operators.
+    """Yield the ports of the monitoring nodes. Their clients are monitoring nodes, Grafana nodes and operators.
 
     Some process names look cut off, because the kernel keeps only their first fifteen characters.
     """
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     grafana_nodes = topology.monitoring.grafana_nodes if topology.monitoring else ()
     address_of, path = traffic_addresses(topology, "management"), ("monitoring",)
-    peers = nodes(topology, monitoring_nodes, "management")
+    peers = node_sources(topology, monitoring_nodes, "management")
     for node in monitoring_nodes:
-        clients = (*peers, *operators(topology))
-        readers = (*nodes(topology, (*monitoring_nodes, *grafana_nodes), "management"), *operators(topology))
+        clients = (*peers, *operator_sources(topology))
+        readers = (
+            *node_sources(topology, (*monitoring_nodes, *grafana_nodes), "management"),
+            *operator_sources(topology),
+        )
         yield Listener(path, node, PROMETHEUS_PORT, "Prometheus", "prometheus", readers, address_of.get(node))
         yield Listener(
             path, node, ALERTMANAGER_PORT, "Alertmanager", "prometheus-aler", clients, address_of.get(node)

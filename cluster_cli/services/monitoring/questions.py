@@ -1,4 +1,4 @@
-"""Commands that run on a monitoring node and query its programs, such as Alertmanager."""
+"""Build the commands that run on a monitoring node and query the HTTP API of Prometheus or Alertmanager."""
 
 import shlex
 from collections.abc import Sequence
@@ -20,11 +20,11 @@ except OSError as error:
 """
 
 
-def program_question(host: Host, program: str, paths: Sequence[str], seconds: int = 5) -> str:
-    """Return the command that prints the answers of a program on a monitoring node, one line for each path.
+def api_command(host: Host, program: str, paths: Sequence[str], seconds: int = 5) -> str:
+    """Return the command that requests each path from a program on a monitoring node.
 
-    `seconds` is the timeout of each request.
+    The command prints one line for each response. `seconds` is the timeout of each request.
     """
     names = ("address", "port", "certificate", "authority")
-    words = [program.capitalize(), str(seconds), *(str(host.vars[f"{program}_{name}"]) for name in names), *paths]
-    return f"python3 -I -c {shlex.quote(PROGRAM)} {' '.join(map(shlex.quote, words))}"
+    args = [program.capitalize(), str(seconds), *(str(host.vars[f"{program}_{name}"]) for name in names), *paths]
+    return f"python3 -I -c {shlex.quote(PROGRAM)} {' '.join(map(shlex.quote, args))}"

@@ -1,14 +1,17 @@
-"""Monitoring: exporters on all nodes, and Prometheus and Alertmanager on monitoring nodes."""
+"""Declare the monitoring service.
+
+All nodes run exporters. The monitoring nodes also run Prometheus and Alertmanager.
+"""
 
 from collections.abc import Iterator, Sequence
 
 from cluster_cli.contract.declarations import Target
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.status import Answers, Status
+from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.services.monitoring import last_runs
 from cluster_cli.services.monitoring.certificates import certificates
-from cluster_cli.services.monitoring.firing_alerts import Row, firing_alerts, problems, question
+from cluster_cli.services.monitoring.firing_alerts import Row, alerts_command, firing_alerts, problems
 from cluster_cli.services.monitoring.listeners import listeners
 from cluster_cli.services.monitoring.rules import RULES
 from cluster_cli.services.monitoring.variables import (
@@ -26,7 +29,7 @@ EXPORTER = "prometheus-node-exporter"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the exporters of databases, and the roles of monitoring nodes."""
+    """Yield the exporter role for a database node, and the monitoring roles for a monitoring node."""
     topology = cluster.topology
     for role, variables in {
         "mysqld_exporter": mysqld_exporter_vars(topology, node),
@@ -40,42 +43,42 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
-    """Yield the role that reports the state of the other roles of a node."""
+    """Yield the role `node_exporter`. It comes last, because it reports the state of the node's other roles."""
     if variables := node_exporter_vars(cluster.topology, node, roles):
         yield Role("node_exporter", variables, (EXPORTER,), (EXPORTER, "cluster-metrics"))
 
 
 def metrics(topology: Topology) -> Iterator[Target]:
-    """Yield the metrics of database servers."""
+    """Yield a scrape target for the exporter of each database server."""
     for node in topology.nodes:
         if database_of(topology, node):
-            what = f"metrics of the database of {node}"
-            yield Target("mysqld", node, DATABASE_SERVER_PORT, "prometheus-mysq", what)
+            description = f"metrics of the database of {node}"
+            yield Target("mysqld", node, DATABASE_SERVER_PORT, "prometheus-mysq", description)
 
 
 def members(topology: Topology) -> Iterator[Members]:
     """Yield the monitoring node if there is only one, because losing that node would lose all metrics."""
     if topology.monitoring and len(topology.monitoring.nodes) == 1:
         (node,) = topology.monitoring.nodes
-        yield Members("monitoring", "node", (node,), needed=0, lost={node: "the metrics of all nodes"})
+        yield Members("monitoring", "node", (node,), needed=0, local_data={node: "the metrics of all nodes"})
 
 
-def describe_alerts(answers: Answers) -> list[Row]:
+def describe_alerts(answers: QueryResults) -> list[Row]:
     """Return the active alerts."""
-    outcomes = answers.to("alerts")
-    return firing_alerts({host.name: outcomes[host.name] for host in answers.group("alertmanager")})
+    outcomes = answers.for_query("alerts")
+    return firing_alerts({host.name: outcomes[host.name] for host in answers.hosts_with_role("alertmanager")})
 
 
 ALERTS = Status(
     "alerts",
-    lambda _, host: {"alerts": question(host)} if "alertmanager" in host.groups else {},
+    lambda _, host: {"alerts": alerts_command(host)} if "alertmanager" in host.groups else {},
     describe_alerts,
     lambda _, document: problems(document["alerts"]),
 )
 LAST_RUNS = Status(
     "runs",
-    lambda _, host: {"runs": last_runs.QUESTION} if host.vars.get("node_exporter_runs") else {},
-    lambda answers: last_runs.recent_runs(answers.to("runs")),
+    lambda _, host: {"runs": last_runs.READ_COMMAND} if host.vars.get("node_exporter_runs") else {},
+    lambda answers: last_runs.recent_runs(answers.for_query("runs")),
 )
 MONITORING = Service(
     name="monitoring",

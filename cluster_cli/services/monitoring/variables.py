@@ -1,17 +1,17 @@
-"""Variables of the roles for monitoring: exporters, Prometheus and Alertmanager."""
+"""Build the role variables for the exporters, Prometheus and Alertmanager."""
 
 from collections.abc import Sequence
 from typing import Any
 
 from cluster_cli.contract import probes
-from cluster_cli.contract.certificate_files import AUTHORITY, FOLDER, MONITORING, folder
+from cluster_cli.contract.certificate_files import CA_FILE, FOLDER, MONITORING, folder
 from cluster_cli.contract.service import Cluster, Role
 from cluster_cli.contract.units import units
 from cluster_cli.services.monitoring import alerts, health
-from cluster_cli.services.monitoring.last_runs import RUNS
+from cluster_cli.services.monitoring.last_runs import RUNS_FILE
 from cluster_cli.topology.addresses import cluster_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of, database_of
-from cluster_cli.topology.databases import DOORBELL
+from cluster_cli.topology.databases import DOORBELL_PORT
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import (
@@ -38,18 +38,18 @@ def is_monitoring_node(topology: Topology, node: str) -> bool:
     return topology.monitoring is not None and node in topology.monitoring.nodes
 
 
-def tls(prefix: str) -> Vars:
-    """Return a program's certificate, and the CA against which it verifies its clients."""
-    return {f"{prefix}_certificate": folder(MONITORING), f"{prefix}_authority": AUTHORITY}
+def tls_vars(prefix: str) -> Vars:
+    """Return the variables for a program's certificate, and for the CA against which it verifies its clients."""
+    return {f"{prefix}_certificate": folder(MONITORING), f"{prefix}_authority": CA_FILE}
 
 
 def address_vars(topology: Topology, prefix: str, node: str, port: int) -> Vars:
-    """Return the address and port of a program on a node."""
+    """Return the variables for the address and port on which a program listens on a node."""
     return {f"{prefix}_address": str(traffic_addresses(topology, "management")[node]), f"{prefix}_port": port}
 
 
-def servers(backends: list[Vars]) -> list[Vars]:
-    """Return the servers of backends with their health checks."""
+def server_checks(backends: list[Vars]) -> list[Vars]:
+    """Return a row for each server of these backends, with the settings of its health check."""
     return [
         {
             **{name: server[name] for name in ("name", "port")},
@@ -64,58 +64,62 @@ def servers(backends: list[Vars]) -> list[Vars]:
 
 
 def mysqld_exporter_vars(topology: Topology, node: str) -> Vars:
-    """Return the variables of a database server's exporter; empty without a database or monitoring."""
+    """Return the variables of the role `mysqld_exporter`, or {} if the node has no monitored database."""
     database = database_of(topology, node)
     if database is None or not is_monitored(topology):
         return {}
     return {
         **address_vars(topology, "mysqld_exporter", node, DATABASE_SERVER_PORT),
-        **tls("mysqld_exporter"),
+        **tls_vars("mysqld_exporter"),
         "mysqld_exporter_account": MONITORING_ACCOUNT,
         "mysqld_exporter_replicates": database[1].mode == "replication" and database[1].engine == "mariadb",
     }
 
 
 def blackbox_exporter_vars(topology: Topology, node: str) -> Vars:
-    """Return the probes of a monitoring node; empty for other nodes, and if there are no probes."""
-    node_probes = probes.probes_of(topology, node) if is_monitoring_node(topology, node) else ()
+    """Return the variables of the role `blackbox_exporter`, or {} if the node runs no probes."""
+    node_probes = probes.node_probes(topology, node) if is_monitoring_node(topology, node) else ()
     if not node_probes:
         return {}
     return {
         "blackbox_exporter_port": PROBER_PORT,
-        "blackbox_exporter_modules": {each.name: each.module for each in node_probes},
+        "blackbox_exporter_modules": {probe.name: probe.module for probe in node_probes},
     }
 
 
 def prometheus_vars(cluster: Cluster, node: str) -> Vars:
-    """Return the targets and rules of a monitoring node; empty for other nodes."""
+    """Return the variables of the role `prometheus`, or {} if the node is not a monitoring node."""
     topology, monitoring = cluster.topology, cluster.topology.monitoring
     if monitoring is None or not is_monitoring_node(topology, node):
         return {}
     return {
         **address_vars(topology, "prometheus", node, PROMETHEUS_PORT),
-        **tls("prometheus"),
+        **tls_vars("prometheus"),
         "prometheus_cluster": topology.name,
         "prometheus_interval_seconds": monitoring.interval_seconds,
         "prometheus_retention_seconds": monitoring.retention // SECOND,
         "prometheus_retention_gigabytes": monitoring.retention_gigabytes or 0,
-        "prometheus_jobs": [*jobs(cluster), *probe_jobs(topology, node)],
+        "prometheus_jobs": [*scrape_jobs(cluster), *probe_jobs(topology, node)],
         "prometheus_alertmanagers": [
-            each["address"] for each in targets(topology, monitoring.nodes, ALERTMANAGER_PORT)
+            target["address"] for target in scrape_targets(topology, monitoring.nodes, ALERTMANAGER_PORT)
         ],
-        "prometheus_groups": [*alerts.groups(cluster, node), *health.rules(cluster)],
+        "prometheus_groups": [*alerts.rule_groups(cluster, node), *health.rule_groups(cluster)],
     }
 
 
 def probe_jobs(topology: Topology, node: str) -> list[Vars]:
-    """Return the Prometheus jobs for a node's blackbox exporter and for its probes; none without probes."""
-    node_probes = probes.probes_of(topology, node)
-    exporter, labels = f"127.0.0.1:{PROBER_PORT}", {"instance": node, **site(topology, node)}
+    """Return the scrape jobs for a node's blackbox exporter and its probes, or [] if the node runs no probes."""
+    node_probes = probes.node_probes(topology, node)
+    exporter, labels = f"127.0.0.1:{PROBER_PORT}", {"instance": node, **site_label(topology, node)}
     if not node_probes:
         return []
     probe_targets = [
-        {"address": exporter, "labels": labels | each.labels, "params": {"module": each.name, "target": each.url}}
-        for each in node_probes
+        {
+            "address": exporter,
+            "labels": labels | probe.labels,
+            "params": {"module": probe.name, "target": probe.url},
+        }
+        for probe in node_probes
     ]
     return [
         {"name": "blackbox", "scheme": "http", "targets": [{"address": exporter, "labels": labels}]},
@@ -123,42 +127,44 @@ def probe_jobs(topology: Topology, node: str) -> list[Vars]:
     ]
 
 
-def targets(topology: Topology, nodes: list[str] | tuple[str, ...], port: int) -> list[Vars]:
-    """Return the address of each node with this port, and its labels."""
+def scrape_targets(topology: Topology, nodes: list[str] | tuple[str, ...], port: int) -> list[Vars]:
+    """Return a scrape target for each node. A target consists of "address:port" and the node's labels."""
     address_of = traffic_addresses(topology, "management")
     return [
-        {"address": f"{address_of[node]}:{port}", "labels": {"instance": node, **site(topology, node)}}
+        {"address": f"{address_of[node]}:{port}", "labels": {"instance": node, **site_label(topology, node)}}
         for node in nodes
     ]
 
 
-def site(topology: Topology, node: str) -> dict[str, str]:
-    """Return the label with the location of a node, if it has one."""
+def site_label(topology: Topology, node: str) -> dict[str, str]:
+    """Return the label `site` for a node, or {} if the node has no site."""
     name = topology.nodes[node].site
     return {"site": name} if name else {}
 
 
 def alertmanager_vars(topology: Topology, node: str) -> Vars:
-    """Return the receivers and peers of a monitoring node; empty for other nodes."""
+    """Return the variables of the role `alertmanager`, or {} if the node is not a monitoring node."""
     monitoring = topology.monitoring
     if monitoring is None or not is_monitoring_node(topology, node):
         return {}
     address_of = traffic_addresses(topology, "management")
-    others = [name for name in monitoring.nodes if name != node]
-    patience = -(-monitoring.patience // SECOND)
+    peers = [name for name in monitoring.nodes if name != node]
+    patience_seconds = -(-monitoring.patience // SECOND)
     return {
         **address_vars(topology, "alertmanager", node, ALERTMANAGER_PORT),
-        **tls("alertmanager"),
+        **tls_vars("alertmanager"),
         "alertmanager_gossip_port": GOSSIP_PORT,
-        "alertmanager_peers": [f"{address_of[name]}:{GOSSIP_PORT}" for name in others],
-        "alertmanager_group_wait_seconds": max(1, patience // 4),
-        "alertmanager_group_interval_seconds": patience * 2,
-        "alertmanager_receivers": [receiver_for_role(name, each) for name, each in monitoring.receivers.items()],
+        "alertmanager_peers": [f"{address_of[name]}:{GOSSIP_PORT}" for name in peers],
+        "alertmanager_group_wait_seconds": max(1, patience_seconds // 4),
+        "alertmanager_group_interval_seconds": patience_seconds * 2,
+        "alertmanager_receivers": [
+            receiver_for_role(name, receiver) for name, receiver in monitoring.receivers.items()
+        ],
     }
 
 
 def receiver_for_role(name: str, receiver: Receiver) -> Vars:
-    """Return a receiver, as the role expects it. Secrets are given by name."""
+    """Return a receiver in the form that the role expects. It has the names of secrets, not their values."""
     row: Vars = {
         "name": name,
         "severities": list(receiver.severities),
@@ -183,7 +189,10 @@ def receiver_for_role(name: str, receiver: Receiver) -> Vars:
 
 
 def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> Vars:
-    """Return the variables of role node_exporter; empty without monitoring. `roles` are the node's other roles."""
+    """Return the variables of the role `node_exporter`, or {} if monitoring is not configured.
+
+    `roles` are the node's other roles.
+    """
     if topology.monitoring is None:
         return {}
     variables = {name: value for role in roles for name, value in role.variables.items()}
@@ -191,31 +200,31 @@ def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> 
     address = cluster_addresses(topology)[node]
     return {
         **address_vars(topology, "node_exporter", node, NODE_PORT),
-        **tls("node_exporter"),
+        **tls_vars("node_exporter"),
         "node_exporter_interval_seconds": topology.monitoring.interval_seconds,
         "node_exporter_units": [
             {"name": unit, "balances": bool(balancer and unit == balancer[1].engine)} for unit in units(roles)
         ],
         "node_exporter_clock": any(role.name == "ntp" for role in roles),
         "node_exporter_certificates": FOLDER,
-        "node_exporter_certificate_names": [each["name"] for each in variables.get("certificates_wanted", [])],
+        "node_exporter_certificate_names": [entry["name"] for entry in variables.get("certificates_wanted", [])],
         "node_exporter_virtual_ips": [str(vip.address) for vip in balancer[1].virtual_ips] if balancer else [],
-        "node_exporter_backends": servers(variables.get("nginx_backends", [])),
+        "node_exporter_backends": server_checks(variables.get("nginx_backends", [])),
         "node_exporter_one_at_a_time": [
-            {"name": each["name"], "servers": [server["name"] for server in each["servers"]]}
-            for each in variables.get("haproxy_backends", [])
-            if each.get("one_at_a_time")
+            {"name": entry["name"], "servers": [server["name"] for server in entry["servers"]]}
+            for entry in variables.get("haproxy_backends", [])
+            if entry.get("one_at_a_time")
         ],
-        "node_exporter_databases": [{"name": database[0], "address": str(address), "port": DOORBELL}]
+        "node_exporter_databases": [{"name": database[0], "address": str(address), "port": DOORBELL_PORT}]
         if database
         else [],
-        "node_exporter_runs": RUNS if is_monitoring_node(topology, node) else "",
+        "node_exporter_runs": RUNS_FILE if is_monitoring_node(topology, node) else "",
         "node_exporter_textfiles": [file for role in roles for file in role.metrics],
     }
 
 
-def jobs(cluster: Cluster) -> list[Vars]:
-    """Return the Prometheus scrape jobs: the metrics that services declare, and those of the monitoring nodes."""
+def scrape_jobs(cluster: Cluster) -> list[Vars]:
+    """Return the scrape jobs for the targets that services declare, and for Prometheus and Alertmanager."""
     topology = cluster.topology
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     nodes_by_job: dict[tuple[str, int], list[str]] = {}
@@ -227,5 +236,6 @@ def jobs(cluster: Cluster) -> list[Vars]:
         ("alertmanager", ALERTMANAGER_PORT): [*monitoring_nodes],
     }
     return [
-        {"name": job, "targets": targets(topology, nodes, port)} for (job, port), nodes in nodes_by_job.items()
+        {"name": job, "targets": scrape_targets(topology, nodes, port)}
+        for (job, port), nodes in nodes_by_job.items()
     ]

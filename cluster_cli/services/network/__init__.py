@@ -1,1 +1,1 @@
-"""Network interfaces, and the rules on addresses and networks."""
+"""The service that configures network interfaces, and validates addresses and networks."""

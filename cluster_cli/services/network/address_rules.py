@@ -1,4 +1,4 @@
-"""Rules on addresses: inside their network, unique, and with unique VRRP IDs."""
+"""Validate that addresses are unique and inside their networks, and that virtual router IDs are unique."""
 
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network, IPv6Address
@@ -7,8 +7,8 @@ from cluster_cli.topology.addresses import (
     cluster_addresses,
     cluster_subnet,
     ipv6_addresses,
+    is_usable,
     traffic_subnet,
-    usable,
 )
 from cluster_cli.topology.fields import IPAddress, IPNetwork
 from cluster_cli.topology.model import Topology
@@ -19,8 +19,8 @@ from cluster_cli.topology.walks import networks, virtual_ips
 SUBNET_PATH: FieldPath = ("network", "subnet")
 
 
-def subnet_fits(topology: Topology) -> Iterator[Problem]:
-    """Report a subnet that is not valid for hosts, or too small for a lab."""
+def subnet_is_valid(topology: Topology) -> Iterator[Problem]:
+    """Report a cluster subnet that cannot be used for hosts or has the wrong size."""
     if subnet := cluster_subnet(topology):
         yield from subnet_problems(
             topology, SUBNET_PATH, subnet, len(topology.nodes), len(cluster_addresses(topology))
@@ -28,70 +28,75 @@ def subnet_fits(topology: Topology) -> Iterator[Problem]:
 
 
 def subnet_problems(
-    topology: Topology, at: FieldPath, subnet: IPv4Network, wanted: int, placed: int
+    topology: Topology, path: FieldPath, subnet: IPv4Network, node_count: int, assigned_count: int
 ) -> Iterator[Problem]:
-    """Report a subnet that is not valid for hosts, or too small.
+    """Report a subnet that cannot be used for hosts, has the wrong size, or has no room for all nodes of a lab.
 
     Args:
         topology: The topology to check.
-        at: The path of the subnet in the topology.
+        path: The path of the subnet in the topology.
         subnet: The subnet.
-        wanted: The number of nodes that need an address in it.
-        placed: The number of nodes that got an address in it.
+        node_count: The number of nodes that need an address in the subnet.
+        assigned_count: The number of nodes that were assigned an address in the subnet.
     """
-    widest, narrowest = (16, 27) if topology.is_lab else (8, 30)
-    if not widest <= subnet.prefixlen <= narrowest:
-        what = f"{subnet} has the wrong size for a {'lab' if topology.is_lab else 'cluster'}"
-        yield Problem(at, what, f"use a prefix from /{widest} to /{narrowest}, such as /24")
+    min_prefix, max_prefix = (16, 27) if topology.is_lab else (8, 30)
+    if not min_prefix <= subnet.prefixlen <= max_prefix:
+        message = f"{subnet} has the wrong size for a {'lab' if topology.is_lab else 'cluster'}"
+        yield Problem(path, message, f"use a prefix from /{min_prefix} to /{max_prefix}, such as /24")
     elif is_unusable(subnet.network_address):
-        yield Problem(at, f"{subnet} is not a network for hosts", "use a network such as 10.0.0.0/24")
-    elif topology.is_lab and placed < wanted:
-        yield Problem(at, f"{subnet} has no room for {wanted} nodes", "use a wider prefix")
+        yield Problem(path, f"{subnet} cannot be used for hosts", "use a network such as 10.0.0.0/24")
+    elif topology.is_lab and assigned_count < node_count:
+        yield Problem(path, f"{subnet} has no room for {node_count} nodes", "use a larger subnet")
 
 
 def is_unusable(address: IPv4Address) -> bool:
-    """Return whether a host cannot have this address."""
+    """Return whether this address is invalid for a host, such as a multicast or loopback address."""
     return (
         address.is_multicast or address.is_loopback or address.is_reserved or address in IPv4Network("0.0.0.0/8")
     )
 
 
-def free_range(topology: Topology, subnet: IPNetwork) -> str:
+def address_range_hint(topology: Topology, subnet: IPNetwork) -> str:
     """Return a hint with the valid addresses of a subnet."""
     if subnet.prefixlen > 29:
         return f"choose another address in {subnet}"
-    return f"choose one from {subnet[2 if topology.is_lab else 1]} to {subnet[-2]}"
+    return f"choose an address between {subnet[2 if topology.is_lab else 1]} and {subnet[-2]}"
 
 
-def addresses_are_inside(topology: Topology) -> Iterator[Problem]:
+def addresses_are_in_subnet(topology: Topology) -> Iterator[Problem]:
     """Report lab node addresses that are outside the subnet, and invalid addresses of real machines."""
     subnet = cluster_subnet(topology)
     for name, node in topology.nodes.items():
         path = ("nodes", name, "address")
         if node.address is None or subnet is None:
             continue
-        if topology.is_lab and not usable(node.address, subnet):
-            what = f"{node.address} is not a usable address of {subnet}"
-            yield Problem(path, what, free_range(topology, subnet))
+        if topology.is_lab and not is_usable(node.address, subnet):
+            message = f"{node.address} is not a usable address of {subnet}"
+            yield Problem(path, message, address_range_hint(topology, subnet))
         elif topology.is_lab and node.address == subnet[1]:
-            yield Problem(path, f"{node.address} is the lab's gateway", free_range(topology, subnet))
-        elif is_unusable(node.address) or (node.address in subnet and not usable(node.address, subnet)):
+            yield Problem(path, f"{node.address} is the lab's gateway", address_range_hint(topology, subnet))
+        elif is_unusable(node.address) or (node.address in subnet and not is_usable(node.address, subnet)):
             yield Problem(path, f"{node.address} is not a valid host address", "use the address of the machine")
 
 
-def virtual_ips_are_inside(topology: Topology) -> Iterator[Problem]:
-    """Report virtual IPs outside all networks, unless their interface is given."""
+def virtual_ips_are_in_subnet(topology: Topology) -> Iterator[Problem]:
+    """Report virtual IPs that are a lab's gateway, or that are outside all networks.
+
+    A virtual IP may be outside all networks if it sets `interface`, except for an IPv4 address in a lab.
+    """
     subnet = traffic_subnet(topology, "service")
     for path, _, vip in virtual_ips(topology):
-        at, network = (*path, "address"), network_containing(topology, vip.address)
+        field_path, network = (*path, "address"), network_containing(topology, vip.address)
         if network is None and isinstance(vip.address, IPv6Address) and not vip.interface:
-            what = f"{vip.address} is in no IPv6 subnet of the cluster"
-            yield Problem(at, what, "set `network.ipv6_subnet`, or the `interface` of the address")
+            message = f"{vip.address} is not in an IPv6 subnet of the cluster"
+            yield Problem(field_path, message, "set `network.ipv6_subnet`, or set `interface` for this virtual IP")
         elif network is None and subnet and (topology.is_lab or not vip.interface):
-            what = f"the virtual IP {vip.address} is not a usable address of {subnet}"
-            yield Problem(at, what, free_range(topology, subnet))
+            message = f"the virtual IP {vip.address} is not a usable address of {subnet}"
+            yield Problem(field_path, message, address_range_hint(topology, subnet))
         elif network and topology.is_lab and vip.address == network.subnet[1]:
-            yield Problem(at, f"{vip.address} is the lab's gateway", free_range(topology, network.subnet))
+            yield Problem(
+                field_path, f"{vip.address} is the lab's gateway", address_range_hint(topology, network.subnet)
+            )
 
 
 def virtual_ips_have_a_network(topology: Topology) -> Iterator[Problem]:
@@ -101,28 +106,28 @@ def virtual_ips_have_a_network(topology: Topology) -> Iterator[Problem]:
         for name in topology.load_balancers[lb_name].nodes if network else ():
             if network and name in topology.nodes and name not in network.addresses and network.name != "service":
                 kind = "IPv6" if network.name == "ipv6" else network.name
-                what = f"{name} has no {kind} address, which it needs to hold {vip.address}"
+                message = f"{name} has no {kind} address, which it needs to hold {vip.address}"
                 field = "ipv6_address: ..." if network.name == "ipv6" else f"addresses: {{{network.name}: ...}}"
-                yield Problem((*path, "address"), what, f"add `{field}` to {name}")
+                yield Problem((*path, "address"), message, f"add `{field}` to {name}")
 
 
 def ipv6_addresses_are_valid(topology: Topology) -> Iterator[Problem]:
     """Report IPv6 in labs, addresses outside the IPv6 subnet, and interfaces that would lose an IPv6 address."""
     subnet = topology.network.ipv6_subnet
     if topology.is_lab and subnet:
-        yield Problem(("network", "ipv6_subnet"), "a lab has IPv4 only", "remove it, or use your own machines")
+        yield Problem(("network", "ipv6_subnet"), "labs support only IPv4", "remove it, or use your own machines")
     for name, address in ipv6_addresses(topology).items():
         path = ("nodes", name, "ipv6_address")
         if subnet is None:
             yield Problem(path, "the cluster has no IPv6 subnet", "add `network: {ipv6_subnet: 2001:db8::/64}`")
-        elif not usable(address, subnet):
+        elif not is_usable(address, subnet):
             yield Problem(path, f"{address} is not a usable address of {subnet}", "use the address of the machine")
-        clients = "service" if topology.networks.service else "cluster"
+        client_network = "service" if topology.networks.service else "cluster"
         for key, interface in topology.nodes[name].interfaces.items():
-            if interface.network == clients:
-                what = "the cluster configures only IPv4 on interfaces, so this one would lose its IPv6 address"
+            if interface.network == client_network:
+                message = "this interface would lose its IPv6 address, because `cluster` configures only IPv4"
                 hint = "configure the interface yourself, and remove it from `interfaces`"
-                yield Problem(("nodes", name, "interfaces", key), what, hint)
+                yield Problem(("nodes", name, "interfaces", key), message, hint)
 
 
 def addresses_are_unique(topology: Topology) -> Iterator[Problem]:
@@ -156,23 +161,25 @@ def router_ids_are_unique(topology: Topology) -> Iterator[Problem]:
     """Report virtual router IDs (VRIDs) that are used twice in a network."""
     owner: dict[tuple[str, int], str] = {}
     for path, lb_name, vip in virtual_ips(topology):
-        number = virtual_router_id(vip)
-        at = (*path, "router_id") if vip.router_id else path
+        router_id = virtual_router_id(vip)
+        field_path = (*path, "router_id") if vip.router_id else path
         network = vrrp_network(topology, vip)
-        key = network.name if network else "", number
-        if number and key in owner:
-            what = f"virtual router ID {number} is already used by {owner[key]}"
-            yield Problem(at, what, "set another `router_id` (1 to 255), unique in the network")
-        elif number == 0:
-            what = "no virtual router ID can be derived from an address ending in .0"
-            yield Problem(at, what, "set `router_id` (1 to 255)")
+        key = network.name if network else "", router_id
+        if router_id and key in owner:
+            message = f"virtual router ID {router_id} is already used by {owner[key]}"
+            yield Problem(
+                field_path, message, "set `router_id` to a number (1 to 255) that is unique in the network"
+            )
+        elif router_id == 0:
+            message = "a virtual router ID cannot be derived from an address that ends in .0"
+            yield Problem(field_path, message, "set `router_id` (1 to 255)")
         owner.setdefault(key, f"{vip.address} ({lb_name})")
 
 
 RULES = (
-    subnet_fits,
-    addresses_are_inside,
-    virtual_ips_are_inside,
+    subnet_is_valid,
+    addresses_are_in_subnet,
+    virtual_ips_are_in_subnet,
     virtual_ips_have_a_network,
     ipv6_addresses_are_valid,
     addresses_are_unique,

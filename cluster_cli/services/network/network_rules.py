@@ -1,11 +1,11 @@
-"""Rules on separate networks: no overlaps, enough addresses, and the nodes that need them."""
+"""Validate the separate networks under `networks`: their subnets, and which nodes have addresses in them."""
 
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 from typing import get_args
 
-from cluster_cli.services.network.address_rules import free_range, subnet_problems
-from cluster_cli.topology.addresses import cluster_subnet, separate_addresses, separate_network, usable
+from cluster_cli.services.network.address_rules import address_range_hint, subnet_problems
+from cluster_cli.topology.addresses import cluster_subnet, is_usable, separate_addresses, separate_network
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.networks import SeparateNetworkName
 from cluster_cli.topology.problems import Problem
@@ -19,25 +19,27 @@ def networks_do_not_overlap(topology: Topology) -> Iterator[Problem]:
     for name, network in networks(topology):
         for other, subnet in seen:
             if network.subnet.overlaps(subnet):
-                what = f"{network.subnet} overlaps with {subnet}, the {other} network"
-                yield Problem(("networks", name, "subnet"), what, "use a separate range for each network")
+                message = f"{network.subnet} overlaps with {subnet}, the {other} network"
+                yield Problem(("networks", name, "subnet"), message, "use a separate range for each network")
         seen.append((name, network.subnet))
 
 
-def networks_fit(topology: Topology) -> Iterator[Problem]:
-    """Report subnets that are not valid for hosts, or too small for a lab."""
+def subnets_are_valid(topology: Topology) -> Iterator[Problem]:
+    """Report subnets that cannot be used for hosts or have the wrong size."""
     for name, network in networks(topology):
-        wanted = len(set(network.nodes or topology.nodes) & set(topology.nodes))
-        placed = len(separate_addresses(topology, name))
-        yield from subnet_problems(topology, ("networks", name, "subnet"), network.subnet, wanted, placed)
+        node_count = len(set(network.nodes or topology.nodes) & set(topology.nodes))
+        assigned_count = len(separate_addresses(topology, name))
+        yield from subnet_problems(
+            topology, ("networks", name, "subnet"), network.subnet, node_count, assigned_count
+        )
 
 
 def networks_have_nodes(topology: Topology) -> Iterator[Problem]:
     """Report networks without nodes."""
     for name, _ in networks(topology):
         if not topology.is_lab and not separate_addresses(topology, name):
-            hint = f"give nodes an address there: `addresses: {{{name}: ...}}`"
-            yield Problem(("networks", name), "no node is on it", hint)
+            hint = f"add `addresses: {{{name}: ...}}` to the nodes that use it"
+            yield Problem(("networks", name), "no node has an address in this network", hint)
 
 
 def addresses_have_a_network(topology: Topology) -> Iterator[Problem]:
@@ -45,9 +47,9 @@ def addresses_have_a_network(topology: Topology) -> Iterator[Problem]:
     for name, node in topology.nodes.items():
         for network in get_args(SeparateNetworkName):
             if getattr(node.addresses, network) and separate_network(topology, network) is None:
-                what = f"there is no {network} network"
+                message = f"there is no {network} network"
                 hint = f"add `networks: {{{network}: {{subnet: ...}}}}`"
-                yield Problem(("nodes", name, "addresses", network), what, hint)
+                yield Problem(("nodes", name, "addresses", network), message, hint)
 
 
 def addresses_are_inside_their_network(topology: Topology) -> Iterator[Problem]:
@@ -58,15 +60,17 @@ def addresses_are_inside_their_network(topology: Topology) -> Iterator[Problem]:
             if address is None:
                 continue
             path = ("nodes", name, "addresses", network)
-            if not usable(address, section.subnet):
-                what = f"{address} is not a usable address of {section.subnet}, the {network} network"
-                yield Problem(path, what, free_range(topology, section.subnet))
+            if not is_usable(address, section.subnet):
+                message = f"{address} is not a usable address of {section.subnet}, the {network} network"
+                yield Problem(path, message, address_range_hint(topology, section.subnet))
             elif topology.is_lab and address == section.subnet[1]:
-                yield Problem(path, f"{address} is the lab's gateway", free_range(topology, section.subnet))
+                yield Problem(
+                    path, f"{address} is the lab's gateway", address_range_hint(topology, section.subnet)
+                )
 
 
 def listed_nodes_are_on_the_network(topology: Topology) -> Iterator[Problem]:
-    """Report differences between the nodes of a network and the nodes with an address on it."""
+    """Report nodes that a network lists but that have no address in it, and unlisted nodes that have one."""
     for network, section in networks(topology):
         for i, name in enumerate(section.nodes):
             if (
@@ -75,13 +79,15 @@ def listed_nodes_are_on_the_network(topology: Topology) -> Iterator[Problem]:
                 and not topology.is_lab
             ):
                 hint = f"add `addresses: {{{network}: ...}}` to {name}"
-                yield Problem(("networks", network, "nodes", i), f"{name} has no address there", hint)
+                yield Problem(
+                    ("networks", network, "nodes", i), f"node {name} has no address in this network", hint
+                )
         listed = set(section.nodes or topology.nodes)
         for name, node in topology.nodes.items():
             if name not in listed and getattr(node.addresses, network):
-                what = f"{name} is not one of the nodes of the {network} network"
-                hint = f"add it to `nodes` of networks.{network}, or remove the address"
-                yield Problem(("nodes", name, "addresses", network), what, hint)
+                message = f"node {name} is not listed in the {network} network"
+                hint = f"add the node to `networks.{network}.nodes`, or remove the address"
+                yield Problem(("nodes", name, "addresses", network), message, hint)
 
 
 def balancers_are_on_the_service_network(topology: Topology) -> Iterator[Problem]:
@@ -92,16 +98,16 @@ def balancers_are_on_the_service_network(topology: Topology) -> Iterator[Problem
     for lb_name, balancer in topology.load_balancers.items():
         for i, name in enumerate(balancer.nodes):
             if name in topology.nodes and name not in on_network:
-                what = f"{name} is not on the service network, so no client would reach {lb_name} there"
+                message = f"{name} is not on the service network, so it cannot serve clients of `{lb_name}`"
                 hint = f"add `addresses: {{service: ...}}` to {name}"
                 if topology.is_lab:
-                    hint = f"add {name} to `nodes` of networks.service"
-                yield Problem(("load_balancers", lb_name, "nodes", i), what, hint)
+                    hint = f"add {name} to `networks.service.nodes`"
+                yield Problem(("load_balancers", lb_name, "nodes", i), message, hint)
 
 
 RULES = (
     networks_do_not_overlap,
-    networks_fit,
+    subnets_are_valid,
     networks_have_nodes,
     addresses_have_a_network,
     addresses_are_inside_their_network,

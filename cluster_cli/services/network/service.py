@@ -1,4 +1,4 @@
-"""The network interfaces of existing machines, and the rules on addresses and networks."""
+"""Declare the network service, which configures the interfaces of existing machines and validates addresses."""
 
 from collections.abc import Iterator
 

@@ -1,4 +1,4 @@
-"""Variables of role network: the interfaces of a node, in the order of their creation."""
+"""Build the variables of the role `network`, which list a node's interfaces in the order of their creation."""
 
 from ipaddress import IPv4Network
 from typing import Any
@@ -8,29 +8,30 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Node, Topology
 from cluster_cli.topology.networks import NodeInterface, Route
 
-ROLLBACKS = 2  # multiplies the firewall's rollback time, because bonds and DHCP take longer to come up
-ORDER = ("physical", "bond", "vlan")
+# The network's rollback time is this multiple of the firewall's, because bonds and DHCP take longer to come up.
+ROLLBACK_FACTOR = 2
+CREATION_ORDER = ("physical", "bond", "vlan")
 
 
 def network_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the interfaces of a node; empty if the topology has none."""
+    """Return the role variables for a node, or {} if the topology lists no interfaces for the node."""
     node = topology.nodes[name]
     if not node.interfaces:
         return {}
-    members = {member: bond for bond, interface in node.interfaces.items() for member in interface.bond}
-    wanted = {member: NodeInterface() for member in members if member not in node.interfaces} | node.interfaces
-    rows = [interface_vars(topology, name, key, interface, members) for key, interface in wanted.items()]
+    bond_of = {member: bond for bond, interface in node.interfaces.items() for member in interface.bond}
+    interfaces = {member: NodeInterface() for member in bond_of if member not in node.interfaces} | node.interfaces
+    rows = [interface_vars(topology, name, key, interface, bond_of) for key, interface in interfaces.items()]
     return {
-        "network_interfaces": sorted(rows, key=lambda row: (ORDER.index(row["kind"]), row["name"])),
+        "network_interfaces": sorted(rows, key=lambda row: (CREATION_ORDER.index(row["kind"]), row["name"])),
         "network_take_over": node.take_over,
-        "network_rollback": ROLLBACKS * -(-topology.firewall.rollback // SECOND),
+        "network_rollback": ROLLBACK_FACTOR * -(-topology.firewall.rollback // SECOND),
     }
 
 
 def interface_vars(
-    topology: Topology, node_name: str, name: str, interface: NodeInterface, members: dict[str, str]
+    topology: Topology, node_name: str, name: str, interface: NodeInterface, bond_of: dict[str, str]
 ) -> dict[str, Any]:
-    """Return an interface for the role. `members` maps each physical interface to its bond."""
+    """Return an interface in the form that the role expects. `bond_of` maps each bond member to its bond."""
     node = topology.nodes[node_name]
     return {
         "name": name,
@@ -39,7 +40,7 @@ def interface_vars(
         "mode": (interface.mode or "active-backup") if interface.bond else "",
         "id": interface.vlan or 0,
         "link": interface.link or "",
-        "bond": members.get(name, ""),
+        "bond": bond_of.get(name, ""),
         "vlans": [other for other, other_interface in node.interfaces.items() if other_interface.link == name],
         "addresses": [str(address) for address in interface_addresses(topology, node_name, interface)],
         "dhcp": interface.dhcp,
@@ -53,12 +54,15 @@ def interface_vars(
 
 
 def route_interface(topology: Topology, node_name: str, node: Node, route: Route) -> str:
-    """Return the interface of a route: the one in the router's network, or else the first one with DHCP."""
+    """Return the name of the interface that a route uses.
+
+    This is the interface in the router's network. If there is none, it is the first interface with DHCP.
+    """
     networks: list[tuple[str, IPv4Network]] = [
         (name, address.network)
         for name, interface in node.interfaces.items()
         for address in interface_addresses(topology, node_name, interface)
     ]
     matching = (name for name, network in networks if route.via in network)
-    leased = (name for name, interface in node.interfaces.items() if interface.dhcp)
-    return next(matching, next(leased, ""))
+    with_dhcp = (name for name, interface in node.interfaces.items() if interface.dhcp)
+    return next(matching, next(with_dhcp, ""))

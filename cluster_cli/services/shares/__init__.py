@@ -1,1 +1,1 @@
-"""Shared files."""
+"""Shares: directories that GlusterFS replicates, and that several machines read and write."""

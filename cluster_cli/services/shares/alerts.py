@@ -2,34 +2,34 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.alerts import NOT_URGENT, Alert, urgent_seconds
+from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, urgent_seconds
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
-    """Yield the alerts about lost copies, files that are not healed, and missing mounts."""
+    """Yield the alerts about bricks that are down, files that are not healed, and missing mounts."""
     if not topology.shares:
         return
-    now = urgent_seconds(monitoring)
+    urgent = urgent_seconds(monitoring)
     yield Alert(
         "ShareCopyDown",
         "cluster_share_copy_up == 0",
         "critical",
-        "the copy of share <share> on <instance> is down",
-        now,
+        "the brick of share <share> on <instance> is down",
+        urgent,
     )
     yield Alert(
         "ShareNotMounted",
         "cluster_share_mounted == 0",
         "critical",
         "share <share> is not mounted on <instance>",
-        now,
+        urgent,
     )
     yield Alert(
         "ShareNotHealed",
         "cluster_share_unhealed_files > 0",
         "warning",
-        "<value> files of share <share> have changes on <instance> that another copy lacks",
-        NOT_URGENT * now,
+        "<value> files of share <share> have changes on <instance> that another brick lacks",
+        NON_URGENT_FACTOR * urgent,
     )

@@ -1,4 +1,4 @@
-"""Frontends and backends that load balancers get automatically for NFS."""
+"""The NFS frontends and backends, which are added to load balancers automatically."""
 
 from collections.abc import Iterator
 
@@ -9,23 +9,24 @@ from cluster_cli.topology.shares import NFS_PORT, Share
 
 NAME = "nfs"  # name of the frontend and of the backend
 ZERO = "00000000"
-# A call of the NULL procedure of NFS version 4, and its answer (RFC 5531 section 9), as hexadecimal numbers.
-CALL = "80000028" + "00000001" + ZERO + "00000002" + "000186a3" + "00000004" + 5 * ZERO
-ANSWER = "80000018" + "00000001" + "00000001" + 4 * ZERO
+# The health check calls the NULL procedure of NFS version 4. These are the call and the expected reply, in
+# hexadecimal (RFC 5531 section 9).
+NULL_CALL = "80000028" + "00000001" + ZERO + "00000002" + "000186a3" + "00000004" + 5 * ZERO
+NULL_REPLY = "80000018" + "00000001" + "00000001" + 4 * ZERO
 CHECK_DIRECTIVES = f"""\
 option tcp-check
 tcp-check connect default
-tcp-check send-binary {CALL}
-tcp-check expect binary {ANSWER}
+tcp-check send-binary {NULL_CALL}
+tcp-check expect binary {NULL_REPLY}
 """
 CHECK_SETTINGS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
-IDLE = "8h"
+IDLE_TIMEOUT = "8h"
 
 
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield one NFS frontend for each load balancer that serves shares.
 
-    All shares of one load balancer have the same nodes and client networks, so the first share stands for all.
+    All shares of one load balancer have the same nodes and client networks, so only the first share is used.
     """
     first_shares = {share.nfs.through: name for name, share in reversed(topology.shares.items()) if share.nfs}
     for balancer, name in first_shares.items():
@@ -38,12 +39,12 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
             bind=NFS_PORT,
             backend=NAME,
             config=f"tcp-request connection reject unless {{ src {networks} }}",
-            servers=backend(share),
+            servers=nfs_backend(share),
         )
 
 
-def backend(share: Share) -> Backend:
-    """Return the backend of a share. All connections go to one server, so that locks are in one place."""
+def nfs_backend(share: Share) -> Backend:
+    """Return the backend of a share. One NFS server gets all connections, so that it holds all file locks."""
     return Backend.model_validate(
         {
             "nodes": share.nodes,
@@ -51,7 +52,7 @@ def backend(share: Share) -> Backend:
             "mode": "tcp",
             "one_at_a_time": True,
             "check": CHECK_SETTINGS,
-            "stream_timeout": IDLE,
+            "stream_timeout": IDLE_TIMEOUT,
             "config": CHECK_DIRECTIVES,
         }
     )

@@ -1,34 +1,34 @@
-"""The nodes of shares: those with copies of the files, and those that vote."""
+"""The redundant nodes of each share: the nodes that store the files, and the nodes that vote."""
 
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, fixed_number, majority
+from cluster_cli.contract.members import Document, Members, fixed_size_hint, majority
 from cluster_cli.topology.model import Topology
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes with the copies of each share, and its voters, which include the arbiter."""
+    """Yield two groups for each share: its data nodes, and its voters (the data nodes and the arbiter)."""
     for name, share in topology.shares.items():
-        works, field = partial(has_copy, name), f"shares.{name}"
+        is_healthy, field = partial(is_brick_up, name), f"shares.{name}"
         yield Members(
             "share",
             name,
             share.nodes,
-            works=works,
-            copies=True,
-            to_copy=partial(unhealed, name),
-            instead=fixed_number(f"{field}.nodes"),
+            is_healthy=is_healthy,
+            has_replicas=True,
+            backlog=partial(unhealed_count, name),
+            removal_hint=fixed_size_hint(f"{field}.nodes"),
         )
-        needed, instead = majority(share.members), fixed_number(f"{field}.arbiter")
-        yield Members("share", name, share.members, needed, works, instead=instead)
+        needed, removal_hint = majority(share.members), fixed_size_hint(f"{field}.arbiter")
+        yield Members("share", name, share.members, needed, is_healthy, removal_hint=removal_hint)
 
 
-def has_copy(name: str, document: Document, node: str) -> bool:
-    """Return whether the copy of a node is up."""
+def is_brick_up(name: str, document: Document, node: str) -> bool:
+    """Return whether a node's brick of the share `name` is up."""
     return bool(document["shares"][name]["copies"][node])
 
 
-def unhealed(name: str, document: Document) -> int:
-    """Return the number of files that are not yet the same in all copies."""
+def unhealed_count(name: str, document: Document) -> int:
+    """Return the number of files that are not yet the same on all bricks of the share `name`."""
     return document["shares"][name]["unhealed"] or 0

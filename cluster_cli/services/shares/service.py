@@ -1,4 +1,4 @@
-"""Shared files: GlusterFS on the nodes with copies, and mounts on the nodes that use them."""
+"""The service `shares`: GlusterFS on the nodes that store shares, and mounts on the nodes that use shares."""
 
 from collections.abc import Iterator
 
@@ -12,8 +12,8 @@ from cluster_cli.services.shares.precheck import PRECHECK
 from cluster_cli.services.shares.rules import RULES
 from cluster_cli.services.shares.status import STATUS
 from cluster_cli.services.shares.variables import (
+    BRICK_METRICS,
     CERTIFICATE,
-    COPY_METRICS,
     MOUNT_METRICS,
     connected_nodes,
     glusterfs_vars,
@@ -22,26 +22,29 @@ from cluster_cli.services.shares.variables import (
 )
 from cluster_cli.topology.model import Topology
 
-SERVER, COPIES = "glusterd", "cluster-share-copies"
-ALL_MOUNTS, KEEPER = "cluster-shares", "cluster-share-mounts"
-NFS = "cluster-nfs"
+SERVER_UNIT, BRICK_METRICS_UNIT = "glusterd", "cluster-share-copies"
+ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT = "cluster-shares", "cluster-share-mounts"
+NFS_UNIT = "cluster-nfs"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the roles of nodes with copies, of nodes that mount shares, and of NFS servers."""
-    if found := glusterfs_vars(cluster.topology, node):
-        monitored = bool(found["glusterfs_metrics_seconds"])
-        units, files = (SERVER, *([COPIES] if monitored else [])), (COPY_METRICS,) if monitored else ()
-        yield Role("glusterfs", found, ("glusterfs-server",), units, files)
-    if found := share_mounts_vars(cluster.topology, node):
+    """Yield the roles that a node needs to store shares, to mount them, and to serve them with NFS."""
+    if variables := glusterfs_vars(cluster.topology, node):
+        monitored = bool(variables["glusterfs_metrics_seconds"])
+        units, files = (
+            (SERVER_UNIT, *([BRICK_METRICS_UNIT] if monitored else [])),
+            (BRICK_METRICS,) if monitored else (),
+        )
+        yield Role("glusterfs", variables, ("glusterfs-server",), units, files)
+    if variables := share_mounts_vars(cluster.topology, node):
         files = (MOUNT_METRICS,) if cluster.topology.monitoring else ()
-        yield Role("share_mounts", found, ("glusterfs-client",), (ALL_MOUNTS, KEEPER), files)
-    if found := nfs_ganesha_vars(cluster.topology, node):
-        yield Role("nfs_ganesha", found, ("nfs-ganesha", "nfs-ganesha-gluster"), (NFS,))
+        yield Role("share_mounts", variables, ("glusterfs-client",), (ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT), files)
+    if variables := nfs_ganesha_vars(cluster.topology, node):
+        yield Role("nfs_ganesha", variables, ("nfs-ganesha", "nfs-ganesha-gluster"), (NFS_UNIT,))
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate of nodes that use shares. Both sides of a connection present one."""
+    """Yield a certificate if the node stores or mounts a share. Both ends of a connection present one."""
     if node in connected_nodes(topology):
         yield Certificate(CERTIFICATE, usage="both")
 
@@ -59,5 +62,5 @@ SHARES = Service(
     alerts=alerts,
     status=(STATUS,),
     precheck=PRECHECK,
-    stop_if_removed=(NFS, ALL_MOUNTS, KEEPER, SERVER, COPIES),
+    stop_if_removed=(NFS_UNIT, ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT, SERVER_UNIT, BRICK_METRICS_UNIT),
 )

@@ -1,9 +1,9 @@
-"""Variables of roles glusterfs, share_mounts and nfs_ganesha."""
+"""The Ansible variables of the roles `glusterfs`, `share_mounts` and `nfs_ganesha`."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
@@ -12,20 +12,20 @@ from cluster_cli.topology.shares import Share
 from cluster_cli.topology.site_pairs import share_pair_of
 
 CERTIFICATE = "glusterfs"
-COPY_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cluster-share-mounts/mounts.prom"
+BRICK_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cluster-share-mounts/mounts.prom"
 
 
 @cached_per_topology
-def servers(topology: Topology) -> tuple[str, ...]:
-    """Return all nodes with a copy of a share. They form one pool."""
+def pool_servers(topology: Topology) -> tuple[str, ...]:
+    """Return all nodes that have a brick of a share. They form one GlusterFS storage pool."""
     return tuple(dict.fromkeys(node for share in topology.shares.values() for node in share.members))
 
 
 @cached_per_topology
 def connected_nodes(topology: Topology) -> tuple[str, ...]:
-    """Return all nodes that connect to the pool: its own nodes, and those that mount a share."""
-    mounted = (node for share in topology.shares.values() for node in share.mounting_nodes)
-    return tuple(dict.fromkeys((*servers(topology), *mounted)))
+    """Return all nodes that connect to the storage pool: its servers, and the nodes that mount a share."""
+    clients = (node for share in topology.shares.values() for node in share.mounting_nodes)
+    return tuple(dict.fromkeys((*pool_servers(topology), *clients)))
 
 
 def mounts(topology: Topology, node: str) -> dict[str, tuple[str, Share]]:
@@ -37,40 +37,42 @@ def mounts(topology: Topology, node: str) -> dict[str, tuple[str, Share]]:
     }
 
 
-def addressed(address_of: Mapping[str, str], nodes: Iterable[str]) -> Iterator[str]:
+def node_addresses(address_of: Mapping[str, str], nodes: Iterable[str]) -> Iterator[str]:
     """Yield the addresses of these nodes."""
     return (address_of[node] for node in dict.fromkeys(nodes) if node in address_of)
 
 
-def seconds(topology: Topology) -> int:
-    """Return the interval between two measurements; 0 without monitoring."""
+def metrics_interval(topology: Topology) -> int:
+    """Return the interval in seconds at which metrics are collected; 0 without monitoring."""
     return topology.monitoring.interval_seconds if topology.monitoring else 0
 
 
 def glusterfs_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of role glusterfs; empty if the node keeps no copy of a share."""
-    if node not in servers(topology):
+    """Return the variables of role glusterfs; empty if the node has no brick."""
+    if node not in pool_servers(topology):
         return {}
     address_of = address_texts(topology, "cluster")
     return {
         "glusterfs_address": address_of[node],
-        "glusterfs_peers": list(addressed(address_of, servers(topology))),
-        "glusterfs_shares": [volume(topology, address_of, name, share) for name, share in topology.shares.items()],
+        "glusterfs_peers": list(node_addresses(address_of, pool_servers(topology))),
+        "glusterfs_shares": [
+            volume_entry(topology, address_of, name, share) for name, share in topology.shares.items()
+        ],
         "glusterfs_certificate": folder(CERTIFICATE),
-        "glusterfs_authority": AUTHORITY,
-        "glusterfs_metrics_seconds": seconds(topology),
+        "glusterfs_authority": CA_FILE,
+        "glusterfs_metrics_seconds": metrics_interval(topology),
     }
 
 
-def volume(topology: Topology, address_of: Mapping[str, str], name: str, share: Share) -> dict[str, Any]:
-    """Return a share for role glusterfs, with the addresses and certificate names of the nodes that can use it."""
+def volume_entry(topology: Topology, address_of: Mapping[str, str], name: str, share: Share) -> dict[str, Any]:
+    """Return a share's entry in `glusterfs_shares`, with the addresses and certificate names that may connect."""
     allowed = tuple(dict.fromkeys((*share.members, *share.mounting_nodes)))
     return {
         "name": name,
-        "nodes": list(addressed(address_of, share.members)),
+        "nodes": list(node_addresses(address_of, share.members)),
         "arbiter": share.arbiter is not None,
         "two_sites": share_pair_of(topology, name) is not None,
-        "allowed_addresses": list(addressed(address_of, allowed)),
+        "allowed_addresses": list(node_addresses(address_of, allowed)),
         "allowed_names": [common_name(topology, node) for node in allowed],
     }
 
@@ -82,13 +84,13 @@ def common_name(topology: Topology, node: str) -> str:
 
 def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
     """Return the variables of role share_mounts; empty if the node mounts no share."""
-    found, address_of = mounts(topology, node), address_texts(topology, "cluster")
-    if not found:
+    node_mounts, address_of = mounts(topology, node), address_texts(topology, "cluster")
+    if not node_mounts:
         return {}
     return {
         "share_mounts_list": [
-            {"name": name, "path": path, "servers": list(addressed(address_of, share.members))}
-            for name, (path, share) in found.items()
+            {"name": name, "path": path, "servers": list(node_addresses(address_of, share.members))}
+            for name, (path, share) in node_mounts.items()
         ],
     }
 
@@ -106,7 +108,7 @@ def nfs_ganesha_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def kerberos_vars(topology: Topology, served: Iterable[str]) -> dict[str, Any]:
-    """Return the Kerberos variables of a server with these shares. All of them have the same keytab."""
+    """Return the Kerberos variables of an NFS server. All its shares that use Kerberos have the same keytab."""
     protected = {name: kerberos for name in served if (kerberos := topology.shares[name].kerberos)}
     if not protected:
         return {}

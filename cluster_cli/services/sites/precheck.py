@@ -1,16 +1,19 @@
 """Refuse to use a database or a share as a second site if it already has data of its own."""
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.contract.precheck import Accepted, Answers, Precheck
+from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import Pair, all_pairs, site_nodes
 
 
-def refuse_own_data(topology: Topology, answers: Answers, _accepted: Accepted) -> None:
-    """Raise ClusterError if a new second site has data, because its clients would get that of the first site."""
+def refuse_existing_data(topology: Topology, answers: NodeOutputs, _accepted: ValidSecrets) -> None:
+    """Raise ClusterError if a new second site has data.
+
+    The clients of that site would get the first site's data instead of their own.
+    """
     for pair in all_pairs(topology):
         for node in site_nodes(topology, pair, pair.second):
-            if node in answers and (data := own_data(pair, answers, node)):
+            if node in answers and (data := describe_existing_data(pair, answers, node)):
                 raise ClusterError(
                     f"{pair.second} has data of its own, so it cannot become the second site of {pair.first}",
                     where=".".join(map(str, pair.path)),
@@ -19,12 +22,12 @@ def refuse_own_data(topology: Topology, answers: Answers, _accepted: Accepted) -
                 )
 
 
-def own_data(pair: Pair, answers: Answers, node: str) -> str:
-    """Return a description of a node's data if it has never belonged to two sites; otherwise an empty text."""
-    answer = answers[node]
+def describe_existing_data(pair: Pair, answers: NodeOutputs, node: str) -> str:
+    """Describe the data that a node had before its site was paired. Return "" if there is no such data."""
+    reply = answers[node]
     if pair.is_share:
-        return "files in it" if pair.second in answer["shares"] else ""
-    return f"tables in {', '.join(answer['schemas'])}" if answer["schemas"] and not answer["paired"] else ""
+        return "files in this share" if pair.second in reply["shares"] else ""
+    return f"tables in {', '.join(reply['schemas'])}" if reply["schemas"] and not reply["paired"] else ""
 
 
-PRECHECK = Precheck("sites.existing", lambda _topology, _node: (), refuse_own_data)
+PRECHECK = Precheck("sites.existing", lambda _topology, _node: (), refuse_existing_data)

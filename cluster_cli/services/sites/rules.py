@@ -1,4 +1,4 @@
-"""Rules on second sites."""
+"""Validation rules for second sites."""
 
 from collections.abc import Iterator, Mapping
 
@@ -17,16 +17,16 @@ from cluster_cli.topology.site_pairs import (
 )
 
 
-def first_sites_exist(topology: Topology) -> Iterator[Problem]:
+def check_first_sites(topology: Topology) -> Iterator[Problem]:
     """Report a `second_site.of` that is unknown, is a second site itself, or already has a second site."""
     yield from first_site_problems("database", topology.databases, pairs(topology))
     yield from first_site_problems("share", topology.shares, share_pairs(topology))
 
 
 def first_site_problems(
-    kind: str, entries: Mapping[str, Database | Share], known: Mapping[str, Pair]
+    kind: str, entries: Mapping[str, Database | Share], pairs_by_name: Mapping[str, Pair]
 ) -> Iterator[Problem]:
-    """Yield the problems of `first_sites_exist` for one section of the topology."""
+    """Yield the problems of `check_first_sites` for one section of the topology."""
     for name, entry in entries.items():
         if entry.second_site is None:
             continue
@@ -37,42 +37,44 @@ def first_site_problems(
             yield Problem(path, f'there is no {kind} "{first}"', hint)
         elif entries[first].second_site:
             yield Problem(path, f"{first} is a second site itself", f"name a {kind} without `second_site`")
-        elif (second := known[first].second) != name:
-            yield Problem(path, f"{first} already has the second site {second}", "remove one of them")
+        elif (second := pairs_by_name[first].second) != name:
+            yield Problem(path, f"{first} already has a second site, {second}", "remove one of the second sites")
 
 
-def the_sites_of_shares_are_distinct(topology: Topology) -> Iterator[Problem]:
+def check_share_sites(topology: Topology) -> Iterator[Problem]:
     """Report nodes that are at both sites of a share, and names that `cluster site` could not tell apart."""
     for pair in share_pairs(topology).values():
         first, second = (topology.shares[site] for site in pair.sites)
-        if node := next((each for each in second.members if each in first.members), None):
-            at: FieldPath = ("shares", pair.second, "arbiter" if node == second.arbiter else "nodes")
-            yield Problem(at, f"{node} already has a copy of {pair.first}", "use nodes at another site")
+        if node := next((member for member in second.members if member in first.members), None):
+            field_path: FieldPath = ("shares", pair.second, "arbiter" if node == second.arbiter else "nodes")
+            yield Problem(
+                field_path, f"{node} already has a brick of share {pair.first}", "use nodes at another site"
+            )
         for name in pair.sites:
             if name in topology.databases or name in topology.caches:
-                what = (
+                message = (
                     f"a database or cache is also named {name}, so `cluster site switch {name}` would be ambiguous"
                 )
-                yield Problem(("shares", name), what, "rename the one that is new")
+                yield Problem(("shares", name), message, "rename whichever is new")
 
 
-def both_sites_are_alike(topology: Topology) -> Iterator[Problem]:
+def check_shared_settings(topology: Topology) -> Iterator[Problem]:
     """Report pairs whose sites differ in one of SHARED_FIELDS, or in which only one site has a load balancer."""
     for pair in pairs(topology).values():
         first, second = (topology.databases[site] for site in pair.sites)
         for field in SHARED_FIELDS:
             if getattr(first, field) != getattr(second, field):
-                what = f"a second site has the same `{field}` as its first site"
+                message = f"a second site must have the same `{field}` as its first site"
                 yield Problem(
-                    ("databases", pair.second, field), what, f"remove it here, and set it in {pair.first}"
+                    ("databases", pair.second, field), message, f"remove it here, and set it in {pair.first}"
                 )
         if bool(first.through) != bool(second.through):
-            has, lacks = pair.sites if first.through else reversed(pair.sites)
-            what = f"{has} has a load balancer, but {lacks} has none"
-            yield Problem(("databases", lacks), what, "set `through` for both sites, or for neither")
+            with_balancer, without_balancer = pair.sites if first.through else reversed(pair.sites)
+            message = f"{with_balancer} has a load balancer, but {without_balancer} has none"
+            yield Problem(("databases", without_balancer), message, "set `through` for both sites, or for neither")
 
 
-def the_witness_is_elsewhere(topology: Topology) -> Iterator[Problem]:
+def check_witness(topology: Topology) -> Iterator[Problem]:
     """Report a witness that would fail together with a site, and a lease without a witness."""
     for pair in all_pairs(topology):
         witness, path = pair.settings.witness, pair.path
@@ -85,12 +87,12 @@ def the_witness_is_elsewhere(topology: Topology) -> Iterator[Problem]:
                 (*path, "witness"), f"{witness} holds data of {pair.first}", "use a node at a third site"
             )
         elif (site := sites.get(witness)) and site in {sites.get(node) for node in pair.data_nodes}:
-            what = f"{witness} is at site {site}, so it would fail together with nodes of the {pair.kind}"
-            yield Problem((*path, "witness"), what, "use a node at a third site")
+            message = f"{witness} is at site {site}, so it would fail together with nodes of the {pair.kind}"
+            yield Problem((*path, "witness"), message, "use a node at a third site")
 
 
-def linked_backends_are_equal(topology: Topology) -> Iterator[Problem]:
-    """Report backends that would share a stick table only because they have the same name."""
+def check_linked_backends(topology: Topology) -> Iterator[Problem]:
+    """Report backends that have different servers, but would share a stick table because of their common name."""
     linked = (
         linked_balancers(topology, name) for pair in pairs(topology) for name in balancers_of(topology, pair)
     )
@@ -101,16 +103,19 @@ def linked_backends_are_equal(topology: Topology) -> Iterator[Problem]:
                 if backend.one_at_a_time:
                     other, servers = seen.setdefault(name, (balancer, backend.server_names))
                     if servers != backend.server_names:
-                        what = (
-                            f"{other} has a backend of this name with other servers, and both would share a table"
+                        message = (
+                            f"it would share a stick table with {other}'s backend of the same name, "
+                            "which has different servers"
                         )
-                        yield Problem(("load_balancers", balancer, "backends", name), what, "rename one of them")
+                        yield Problem(
+                            ("load_balancers", balancer, "backends", name), message, "rename one of them"
+                        )
 
 
 RULES = (
-    first_sites_exist,
-    the_sites_of_shares_are_distinct,
-    both_sites_are_alike,
-    the_witness_is_elsewhere,
-    linked_backends_are_equal,
+    check_first_sites,
+    check_share_sites,
+    check_shared_settings,
+    check_witness,
+    check_linked_backends,
 )

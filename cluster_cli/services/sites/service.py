@@ -1,13 +1,16 @@
-"""Databases and shares with a second site: one site takes the writes, the other follows (docs/adr/0051)."""
+"""The service `sites`, for databases and shares that have a second site (docs/adr/0051).
+
+The active site accepts the writes, and the passive site replicates from it. The two sites are called a pair.
+"""
 
 from collections.abc import Iterator
 from typing import Any
 
-from cluster_cli.contract.certificate_files import AUTHORITY, folder
+from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.declarations import Certificate, Listener
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.site_reports import REPORTS
+from cluster_cli.contract.site_reports import REPORT_DIRECTORY
 from cluster_cli.services.sites.alerts import alerts
 from cluster_cli.services.sites.precheck import PRECHECK
 from cluster_cli.services.sites.rules import RULES
@@ -18,9 +21,9 @@ from cluster_cli.topology.databases import DATABASE_PORT, REPLICATION_ACCOUNT
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
-from cluster_cli.topology.shares import FOLDER
-from cluster_cli.topology.site_pairs import SITE_PORT, Pair, all_pairs, pairs_on, share_site, site_nodes
-from cluster_cli.topology.sources import nodes
+from cluster_cli.topology.shares import BRICKS_DIRECTORY
+from cluster_cli.topology.site_pairs import SITE_PORT, Pair, all_pairs, pairs_on, share_site_settings, site_nodes
+from cluster_cli.topology.sources import node_sources
 
 CERTIFICATE, UNIT, LEASE_GUARD = "sites", "cluster-sites", "cluster-share-lease"
 
@@ -28,24 +31,24 @@ CERTIFICATE, UNIT, LEASE_GUARD = "sites", "cluster-sites", "cluster-share-lease"
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for the nodes of both sites, and for witnesses."""
     topology = cluster.topology
-    if found := pairs_on(topology, node):
+    if node_pairs := pairs_on(topology, node):
         variables = {
             "sites_node": node,
             "sites_address": address_texts(topology, "cluster")[node],
             "sites_port": SITE_PORT,
             "sites_source_port": SOURCE_PORT,
             "sites_certificate": folder(CERTIFICATE),
-            "sites_authority": AUTHORITY,
-            "sites_pairs": [described_database(topology, pair, node) for pair in found if not pair.is_share],
-            "sites_shares": [described_share(topology, pair) for pair in found if pair.is_share],
+            "sites_authority": CA_FILE,
+            "sites_pairs": [database_entry(topology, pair, node) for pair in node_pairs if not pair.is_share],
+            "sites_shares": [share_entry(topology, pair) for pair in node_pairs if pair.is_share],
         }
-        metrics = tuple(f"{REPORTS}/{pair.first}.prom" for pair in found if node in pair.data_nodes)
-        copies_files = any(pair.is_share and node in pair.data_nodes for pair in found)
+        metrics = tuple(f"{REPORT_DIRECTORY}/{pair.first}.prom" for pair in node_pairs if node in pair.data_nodes)
+        copies_files = any(pair.is_share and node in pair.data_nodes for pair in node_pairs)
         packages = ("python3-pymysql", *(("rsync", "socat") if copies_files else ()))
         yield Role("sites", variables, packages, (UNIT, LEASE_GUARD) if copies_files else (UNIT,), metrics)
 
 
-def described(topology: Topology, pair: Pair) -> dict[str, Any]:
+def pair_entry(topology: Topology, pair: Pair) -> dict[str, Any]:
     """Return the fields that the role expects of every pair."""
     address_of = address_texts(topology, "cluster")
     site_of = {member: site for site in pair.sites for member in site_nodes(topology, pair, site)}
@@ -53,24 +56,24 @@ def described(topology: Topology, pair: Pair) -> dict[str, Any]:
         "name": pair.first,
         "second": pair.second,
         "nodes": [
-            {"name": each, "address": address_of[each], "site": site_of.get(each, "")} for each in pair.nodes
+            {"name": node, "address": address_of[node], "site": site_of.get(node, "")} for node in pair.nodes
         ],
         "lease": pair.settings.lease // SECOND if pair.settings.witness else 0,
     }
 
 
-def described_share(topology: Topology, pair: Pair) -> dict[str, Any]:
+def share_entry(topology: Topology, pair: Pair) -> dict[str, Any]:
     """Return a pair of shares as the role expects it."""
-    return described(topology, pair) | {
-        "interval": share_site(topology, pair).interval // SECOND,
-        "folder": FOLDER,
+    return pair_entry(topology, pair) | {
+        "interval": share_site_settings(topology, pair).interval // SECOND,
+        "folder": BRICKS_DIRECTORY,
     }
 
 
-def described_database(topology: Topology, pair: Pair, node: str) -> dict[str, Any]:
+def database_entry(topology: Topology, pair: Pair, node: str) -> dict[str, Any]:
     """Return a pair of databases as the role expects it. A witness gets no password."""
     first, second = (topology.databases[site] for site in pair.sites)
-    return described(topology, pair) | {
+    return pair_entry(topology, pair) | {
         "engine": first.engine,
         "mode": first.mode,
         "max_lag": max(1, (second if node in second.nodes else first).max_lag // SECOND),
@@ -81,12 +84,12 @@ def described_database(topology: Topology, pair: Pair, node: str) -> dict[str, A
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the port of each node, for the other nodes of its pairs."""
+    """Yield each node's port, which is open to the other nodes of its pairs."""
     for node in dict.fromkeys(node for pair in all_pairs(topology) for node in pair.nodes):
-        own = pairs_on(topology, node)
-        sources = nodes(topology, tuple(other for pair in own for other in pair.nodes))
+        node_pairs = pairs_on(topology, node)
+        sources = node_sources(topology, tuple(other for pair in node_pairs for other in pair.nodes))
         address = cluster_addresses(topology).get(node)
-        yield Listener(own[0].path, node, SITE_PORT, "the state of sites", "python3", sources, address)
+        yield Listener(node_pairs[0].path, node, SITE_PORT, "the state of sites", "python3", sources, address)
 
 
 SITES = Service(

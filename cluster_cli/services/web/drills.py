@@ -7,19 +7,20 @@ from cluster_cli.services.web.members import members
 from cluster_cli.topology.model import Topology
 
 UNITS = {"nginx": "nginx", "apache": "apache2"}
-FILES = {"nginx": "/etc/nginx/nginx.conf", "apache": "/etc/apache2/apache2.conf"}
+CONFIG_FILES = {"nginx": "/etc/nginx/nginx.conf", "apache": "/etc/apache2/apache2.conf"}
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield each group of web servers. A group survives a failure only if it is behind a load balancer."""
     for group in members(topology):
         web = topology.web[group.name]
-        alone = "it has only one node" if len(web.nodes) == 1 else ""
+        single_node_reason = "it has only one node" if len(web.nodes) == 1 else ""
         yield DrillTarget(
             f"web/{group.name}",
             (group,),
             UNITS[web.engine],
             web.port,
-            needs_force=alone or ("no load balancer is in front of all its nodes" if group.noticed else ""),
-            configuration=FILES[web.engine],
+            needs_force=single_node_reason
+            or ("not all of its nodes are behind a load balancer" if group.impact else ""),
+            configuration=CONFIG_FILES[web.engine],
         )

@@ -1,4 +1,4 @@
-"""The nodes of web servers."""
+"""The redundant nodes of each group of web servers."""
 
 from collections.abc import Iterator
 
@@ -9,13 +9,13 @@ from cluster_cli.topology.web import Web
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each group. The number of nodes that must work is declared by the backends."""
+    """Yield the nodes of each group. `needed` is 0, because the backends declare how many must be healthy."""
     for name, web in topology.web.items():
-        what = f"web server {name} on {{}} is interrupted: no load balancer is in front of it"
-        noticed = {node: what.format(node) for node in unbalanced(topology, web)}
-        yield Members("web server", name, web.nodes, needed=0, one_at_a_time=False, noticed=noticed)
+        message = f"web server {name} on {{}} is interrupted: no load balancer is in front of it"
+        client_impact = {node: message.format(node) for node in nodes_without_balancer(topology, web)}
+        yield Members("web server", name, web.nodes, needed=0, one_at_a_time=False, impact=client_impact)
 
 
-def unbalanced(topology: Topology, web: Web) -> list[str]:
+def nodes_without_balancer(topology: Topology, web: Web) -> list[str]:
     """Return the nodes that no load balancer uses."""
     return [node for node in web.nodes if not balancers_using(topology, node, web.port)]

@@ -1,4 +1,4 @@
-"""Web servers: nginx or Apache, with a site or as a proxy for an application."""
+"""The service `web`: nginx or Apache, which serves a site or acts as a proxy for an application."""
 
 from collections.abc import Iterator
 
@@ -15,17 +15,17 @@ from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import (
     Sources,
     balancers_using,
-    clients,
-    nodes,
-    operators,
-    sites_using,
+    client_sources,
+    node_sources,
+    operator_sources,
     sources_by_address,
+    web_nodes_using,
 )
 
 PACKAGES = {"nginx": ("nginx-light",), "apache": ("apache2",)}
 UNITS = {"nginx": "nginx", "apache": "apache2"}
-CHECKS = {"nginx": ("nginx", "-t", "-q"), "apache": ("apache2ctl", "-t")}
-LOGS = {"nginx": "/var/log/nginx/*.log", "apache": "/var/log/apache2/*.log"}
+CONFIG_CHECKS = {"nginx": ("nginx", "-t", "-q"), "apache": ("apache2ctl", "-t")}
+LOG_PATTERNS = {"nginx": "/var/log/nginx/*.log", "apache": "/var/log/apache2/*.log"}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -35,29 +35,34 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("web", variables, PACKAGES[engine], (UNITS[engine],))
 
 
-def operable(topology: Topology, node: str) -> Iterator[RestartableUnit]:
-    """Yield the web server of a node."""
+def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:
+    """Yield the unit of a node's web server, with the command that checks its configuration."""
     for web in by_node.webs(topology).get(node, {}).values():
-        yield RestartableUnit(UNITS[web.engine], CHECKS[web.engine])
+        yield RestartableUnit(UNITS[web.engine], CONFIG_CHECKS[web.engine])
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
-    """Yield the logs of the web server of a node."""
+    """Yield the unit and the log file pattern of a node's web server."""
     for web in by_node.webs(topology).get(node, {}).values():
-        yield UNITS[web.engine], LOGS[web.engine]
+        yield UNITS[web.engine], LOG_PATTERNS[web.engine]
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield each port and its allowed sources. Clients are only allowed if no load balancer uses the port."""
+    """Yield each port and its allowed sources. Clients are allowed only if no load balancer uses the port."""
     for name, web in topology.web.items():
         for node in web.nodes:
             balancers = balancers_using(topology, node, web.port)
-            proxies = nodes(topology, (*balancers, *sites_using(topology, node, web.port)))
-            wanted: dict[NetworkName, Sources] = {"cluster": proxies, "management": operators(topology)}
-            wanted |= {} if balancers else {"service": clients(topology)}
+            proxies = node_sources(topology, (*balancers, *web_nodes_using(topology, node, web.port)))
+            sources_by_network: dict[NetworkName, Sources] = {
+                "cluster": proxies,
+                "management": operator_sources(topology),
+            }
+            sources_by_network |= {} if balancers else {"service": client_sources(topology)}
             path: FieldPath = ("web", name, "port")
-            for _, sources, to in sources_by_address(topology, [node], wanted):
-                yield Listener(path, node, web.port, f"web {name}", UNITS[web.engine], sources, destination=to)
+            for _, sources, address in sources_by_address(topology, [node], sources_by_network):
+                yield Listener(
+                    path, node, web.port, f"web {name}", UNITS[web.engine], sources, destination=address
+                )
 
 
 WEB = Service(
@@ -68,7 +73,7 @@ WEB = Service(
     rules=RULES,
     listeners=listeners,
     members=members,
-    operable=operable,
+    restartable_units=restartable_units,
     log_files=log_files,
     drills=drills,
 )

@@ -1,4 +1,4 @@
-"""Variables of role web."""
+"""The Ansible variables of the role `web`."""
 
 from pathlib import Path
 from typing import Any
@@ -10,7 +10,7 @@ from cluster_cli.topology.model import Topology
 
 
 def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
-    """Return the web services of a node; empty when it has none."""
+    """Return the role's variables for the node `name`; empty if the node runs no web server."""
     services = by_node.webs(topology).get(name)
     if not services:
         return {}

@@ -1,5 +1,5 @@
-# Every section and field, in a lab of seven nodes on this machine. The file runs and passes verification unchanged.
-# Settings that need more than this file (machines, your software, external servers) are examples in comments.
+# This file shows every section and field. Unchanged, it creates a working lab of seven nodes on this machine.
+# Settings that need something else (real machines, your software, external servers) are commented out.
 # For existing machines, set `provider: existing`, your subnet, and an address for each node.
 name: {name} # lower-case letters, digits and "-"; also the domain of the nodes: {name}.internal
 provider: podman # or `docker`; use `existing` for machines that you already have
@@ -8,7 +8,7 @@ network:
   subnet: "{net}.0/24" # derived from the cluster's name; required for existing machines
   # ipv6_subnet: 2001:db8::/64 # the IPv6 subnet in which clients reach the load balancers; not for labs
 
-# Additional networks, each for one purpose. Without them, `network` serves all purposes.
+# Additional networks, each for one purpose. Without them, all traffic uses `network`.
 # networks:
 #   management: {subnet: 10.0.1.0/24} # for SSH, Ansible and the statistics pages
 #   service: {subnet: 10.0.2.0/24} # for clients: frontends and virtual IPs are only on this network
@@ -16,9 +16,9 @@ network:
 #     subnet: 10.0.3.0/24
 #     nodes: [db1, db2] # default: in a lab all nodes, otherwise the nodes with an address in this subnet
 
-# How existing machines are reached. A node may override each of these under its own `ssh`.
+# How existing machines are reached. A node can override each of these settings under its own `ssh`.
 # ssh:
-#   user: admin # the login; it must be able to become root with sudo
+#   user: admin # the login user, who must be able to become root with sudo
 #   port: 22
 #   key: ~/.ssh/id_ed25519 # private key file; default: your SSH agent and default keys
 #   jump: ops@bastion.example.com # SSH jump host, as host, user@host or user@host:port
@@ -26,19 +26,19 @@ network:
 
 lab: # only for podman and docker
   release: trixie # Debian 13; default: bookworm, which is Debian 12
-  # image: registry.example.com/debian:13 # a base image instead of a release; default: built from packages
-  # distance: {round_trip: 20ms, loss: 0.5} # between nodes at different sites; the loss is in percent
-# A node of a lab can have another release, for software that only that release has. For example:
+  # image: registry.example.com/debian:13 # a base image to use instead of `release`; default: built from packages
+  # distance: {round_trip: 20ms, loss: 0.5} # simulated delay and packet loss (in percent) between sites
+# A lab node can use a different Debian release, if it needs software from that release. For example:
 # nodes: {db1: {release: sid}}
 
 nodes:
   lb1:
     site: rack-a # the node's location, for example a rack, a room or a datacenter
-    # address: 10.0.0.11 # required for existing machines; assigned in a lab
+    # address: 10.0.0.11 # required for existing machines; assigned automatically in a lab
   lb2:
     site: rack-b
     # ssh:
-    #   port: 2222 # the SSH server of this node has another port
+    #   port: 2222 # if this node's SSH server listens on a different port
     #   host: 198.51.100.60:2201 # where SSH connects, if the node is behind NAT
     #   host_key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEexample # default: trust the key seen at first contact
   web1:
@@ -49,8 +49,8 @@ nodes:
     site: rack-a
     # release: sid # Debian release of a lab node; default: as in `lab`
     # ipv6_address: 2001:db8::41
-    # addresses: {management: 10.0.1.41, storage: 10.0.3.41} # in the other networks; assigned in a lab
-    # take_over: true # allow managing interfaces that ifupdown, NetworkManager or netplan configures now
+    # addresses: {management: 10.0.1.41, storage: 10.0.3.41} # in the additional networks; automatic in a lab
+    # take_over: true # lets `cluster` take over interfaces from ifupdown, NetworkManager or netplan
     # interfaces: # only for an existing machine; interfaces that are not listed stay as they are
     #   bond0: {bond: [eno1, eno2], mode: 802.3ad, network: cluster} # has the node's address in the cluster network
     #   bond0.20: {vlan: 20, link: bond0, network: storage, mtu: 9000}
@@ -60,7 +60,7 @@ nodes:
     #   - {to: 172.16.0.0/12, via: 10.0.0.1}
   db2: {}
   db3: {}
-  # web[3:40]: {address: 10.0.0.23} # a range of nodes, with consecutive addresses from this one on
+  # web[3:40]: {address: 10.0.0.23} # a range of nodes, with consecutive addresses that start at this address
 
 # node_defaults: # settings for every node that does not set them itself
 #   site: rack-a
@@ -68,7 +68,7 @@ nodes:
 system:
   timezone: Etc/UTC
   locale: C.UTF-8
-  packages: [tcpdump] # on every node, besides those that the roles need
+  packages: [tcpdump] # installed on every node, in addition to the packages that the roles need
   sysctl:
     net.core.somaxconn: 4096
   # admin_keys: # public keys that may log in as the admin user
@@ -84,7 +84,7 @@ system:
 
 time:
   servers: [lb1, lb2] # nodes that serve time to the others
-  # upstream: [ntp1.example.com, ntp2.example.com] # external time sources; without any, all clocks drift together
+  # upstream: [ntp1.example.com, ntp2.example.com] # external time servers; without any, the clocks agree but drift
 
 load_balancers:
   edge:
@@ -101,11 +101,11 @@ load_balancers:
       - {address: "{net}.101", prefer: lb2}
       # - {address: 198.51.100.7, prefix: 28, interface: eth1} # an address outside the networks above
     vrrp:
-      advert_interval: 100ms # a failed node is noticed after a little more than three of these intervals
+      advert_interval: 100ms # a node's failure is detected after a little more than three of these intervals
       mode: unicast # or `multicast`
       preempt: true # the preferred node takes its address back when it returns
       # interface: eth0 # default: the interface that has the node's address
-      # config: | # your own blocks for keepalived.conf
+      # config: | # your own additional blocks for keepalived.conf
       #   virtual_server 10.0.0.100 53 {
       #     ...
       #   }
@@ -133,7 +133,7 @@ load_balancers:
       #   bind: 5672
       #   address: 10.0.0.101 # on this virtual IP only
       #   mode: tcp # `tcp` forwards connections; `http` forwards requests
-      #   accept_proxy: true # other proxies in front send the PROXY protocol
+      #   accept_proxy: true # expect the PROXY protocol from other proxies in front of this one
       #   backend: queue
     backends:
       web:
@@ -146,14 +146,14 @@ load_balancers:
           port: 80 # default: the port of the backend
           path: /healthz
           host: "www.{name}.internal" # Host header
-          expect: 200 # status that means healthy
+          expect: 200 # the HTTP status that a healthy server returns
           interval: 1s
           timeout: 500ms
-          fall: 2 # failed checks until a server is down
-          rise: 2 # successful checks until it is up again
+          fall: 2 # number of failed checks after which a server counts as down
+          rise: 2 # number of successful checks after which it counts as up again
         sticky: cookie # a cookie keeps a client on its server; or `source` (by the client's address), or `none`
         retries: 3
-        retry_timeouts: false # whether a GET that takes too long is also sent to another server
+        retry_timeouts: false # whether a GET that exceeds `server_timeout` is retried on another server
         connect_timeout: 500ms
         server_timeout: 1m # how long to wait until a server's response begins
         stream_timeout: 1h # how long WebSockets, event streams and connections in mode tcp may be idle
@@ -165,7 +165,7 @@ load_balancers:
       #     blue: {node: web1, weight: 2}
       #     green: {node: web1, port: 3001, options: maxconn 100}
       #     old: {address: 192.0.2.10} # not in this topology
-      #   backup: [old] # servers that are only used while all other servers are down
+      #   backup: [old] # servers that are used only while all other servers are down
       #   tls: {name: app.example.com, verify: true, authority: ca.pem} # default: no TLS to the servers
       #   send_proxy: v2 # tell the servers the client's address, with the PROXY protocol
       # queue: # your own software
@@ -176,7 +176,7 @@ load_balancers:
       #   one_at_a_time: true # one server gets all connections while it is up; only for haproxy in mode tcp
     stats: # the load balancer's statistics page and metrics, on each node's own address
       port: 8404
-      # allow: [10.0.0.0/24, 10.8.0.0/16] # who besides operators can read the statistics; default: the nodes
+      # allow: [10.0.0.0/24, 10.8.0.0/16] # networks that may read them, besides the operators; default: the nodes
     max_connections: 4000 # per node
     client_timeout: 30s
     # config: | # your own sections of haproxy.cfg
@@ -198,22 +198,22 @@ databases:
     nodes: [db1, db2, db3]
     # arbiter: web1 # for galera on two nodes: a third node that votes and holds no data
     through: edge # the load balancer that clients use; default: clients connect directly to the nodes
-    ports: {write: 3306, read: 3307} # on the load balancer: to the writer node, and to any up-to-date node
+    ports: {write: 3306, read: 3307} # on the load balancer; reads go to any up-to-date node, writes to one node
     schemas: [shop] # created when missing, and never dropped
     accounts: # for applications; `cluster secrets show database_main.shop` shows the password
       shop:
         schemas: [shop]
         rights: write # or `read`; or `owner`, which also allows creating and altering tables
     settings: {innodb_buffer_pool_size: 128M, max_connections: 100} # server variables; unsafe ones are refused
-    # my_cnf: "plugin_load_add = server_audit" # other lines for the server's configuration
+    # my_cnf: "plugin_load_add = server_audit" # additional lines for the server's configuration
     # delayed: {db4: 1h} # only in mode replication: a replica that applies writes later, to recover from mistakes
-    # standby: {web2: 1h} # a delayed copy on a node that is not a member of the database
+    # standby: {web2: 1h} # a delayed replica on a node that is not listed in `nodes`
     # spares: [free1] # nodes that can replace a lost node, with `cluster db replace`
-    max_lag: 10s # how far a node may be behind and still get reads
+    max_lag: 10s # a node whose replication lag exceeds this gets no reads
     memory_percent: 40 # percentage of the node's memory for the InnoDB buffer pool
     backup: # overrides the section `backup` below for this database; `enabled: false` turns backups off
       incremental: "*-*-* 01,13:00"
-  # main-west: # a second site, which follows `main` and can take over
+  # main-west: # a second site, which replicates from `main` and can take over
   #   nodes: [db4, db5, db6]
   #   through: edge
   #   second_site: {of: main, witness: web1, lease: 10s, hook: announce.sh} # only `of` is required
@@ -224,24 +224,25 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     nodes: [db1, db2, db3]
     # sentinels: [db1, db2, web1] # for a cache on two nodes, add a third node that only votes
     # through: edge # the load balancer that finds the primary for clients; default: clients ask Sentinel
-    # second_site: {site: west, through: edge-west} # its nodes with `site: west` only follow, until `cluster site switch`
+    # second_site: {site: west, through: edge-west} # nodes with `site: west` stay replicas until `cluster site switch`
     port: 6379
     memory: 64m
     eviction: noeviction # refuse writes when memory is full; or `allkeys-lru`: delete the least recently used keys
     persistence: snapshots # or `log` (store every write), or `off` (all data is lost if all nodes fail)
     min_replicas_to_write: 1
-    backup: true # backup nodes keep snapshots, and test them
+    backup: true # the backup nodes store snapshots, and test that they can be restored
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
   # pages: {engine: memcached, nodes: [web1, web2], tls: true} # independent servers; with `accounts`, clients log in
 
 shares: # files that several nodes read and write
   uploads:
-    nodes: [db1, db2, db3] # each node keeps a copy; with only two nodes, also set `arbiter`
+    nodes: [db1, db2, db3] # each node stores all files; with only two nodes, also set `arbiter`
     # arbiter: web1 # a third node that stores only the names of the files
     mount: {path: /srv/uploads, nodes: [web1, web2]} # an empty or new directory
-    # nfs: {through: files, networks: [192.0.2.0/24]} # for outside clients; `through` needs exactly one virtual IP
-    # To require tickets, add to `nfs`: kerberos: {principal: nfs/files.example.org@EXAMPLE.ORG, keytab: nfs_keytab}
+    # nfs: {through: files, networks: [192.0.2.0/24]} # for clients outside the cluster
+    # The load balancer in `through` must have exactly one virtual IP.
+    # For Kerberos, add this to `nfs`: kerberos: {principal: nfs/files.example.org@EXAMPLE.ORG, keytab: nfs_keytab}
 
 coordination: # small stores for locks, leader elections and configuration
   locks:
@@ -251,30 +252,31 @@ coordination: # small stores for locks, leader elections and configuration
     accounts: # for applications; `cluster secrets show coordination_locks.shop` shows the password
       shop: {prefixes: [/shop/], rights: write} # access to the keys with these prefixes; `rights` is `write` or `read`
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
-    backup: true # backup nodes keep snapshots, and test them
+    backup: true # the backup nodes store snapshots, and test that they can be restored
 
 backup: # backups of files and of all databases; database backups are tested by restoring them
   nodes: [web2] # the nodes that pull and store the backups; each has its own complete repository
   store: {path: /srv/cluster-backup} # a directory or mount point on each backup node
-  # stores: # overrides `store` for single backup nodes, by name
+  # stores: # overrides `store` for individual backup nodes, by name
   #   web2:
-  #     s3: # instead of a directory, a bucket of an S3 store
+  #     s3: # a bucket in an S3 store, instead of a directory
   #       endpoint: https://s3.example.com
   #       bucket: shop-backups # must exist
   #       prefix: clusters/shop # default: the cluster's name; each node uses its own path below the prefix
   #       region: eu-central-1 # default: the region that the store reports
   #       bucket_lookup: dns # or `path`; default: chosen automatically
-  #       authority: store.pem # CA certificate of the store, if it is not a public one
-  #       access_key_id: s3_key_id # names of secrets that you add: ansible-vault edit secrets.yml
+  #       authority: store.pem # the store's CA certificate, if its CA is not a public one
+  #       access_key_id: s3_key_id # both keys are names of secrets; add them with `ansible-vault edit secrets.yml`
   #       secret_access_key: s3_key
   schedule: # systemd calendar events, in the nodes' time zone; missed backups are run later
     full: Sun 01:00
     incremental: Mon..Sat 01:00 # stores the changes since the previous backup
     binlogs: 1m # how often binary logs are backed up; newer writes are lost if all database nodes are lost
-    proof: "*-*-* 03:30" # the restore test: restores the newest backup to a temporary instance, compares every row
+    proof: "*-*-* 03:30" # the restore test, which restores the newest backup temporarily and compares every row
     files: "*-*-* 02:00"
     jitter: 10m # backups and restore tests start after a random delay of up to this time
-  keep: {daily: 7, weekly: 5, monthly: 6, binlogs: 14d} # full backups to keep; binlogs: the point-in-time window
+  # How many full backups are kept. `binlogs` is how far back a database can be restored to any point in time.
+  keep: {daily: 7, weekly: 5, monthly: 6, binlogs: 14d}
   overdue: {copies: 2d, binlogs: 15m, proof: 2d, files: 2d} # `cluster status` reports backups older than this
   files: # files to back up, on any nodes except the backup nodes
     site: {nodes: [web1], paths: [/srv/www], fetched: "*-*-* 00,12:00"} # `fetched` overrides `schedule.files`
@@ -282,17 +284,17 @@ backup: # backups of files and of all databases; database backups are tested by 
   # megabytes_per_second: 50 # the maximum rate at which a backup reads from a database node
 
 monitoring: # metrics of all nodes, and alerts
-  nodes: [lb1, lb2] # each has all metrics and evaluates all alerts; you are notified once
+  nodes: [lb1, lb2] # each node has all metrics and evaluates all alerts, but you are notified only once
   interval: 15s # how often metrics are read
-  patience: 1m # how long a condition must last until an urgent alert fires
+  patience: 1m # how long a condition must last before an urgent alert fires
   retention: 15d
-  # retention_gigabytes: 20 # the oldest metrics are deleted when they need more
+  # retention_gigabytes: 20 # when the metrics exceed this size, the oldest ones are deleted
   # grafana: {repository: grafana} # dashboards; Debian has no Grafana, so name a repository under `system`
-  # receivers: # who is notified; tokens and passwords are names of secrets (add them: ansible-vault edit secrets.yml)
+  # receivers: # who is notified; tokens and passwords are names of secrets (`ansible-vault edit secrets.yml`)
   #   pager:
   #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or `url_secret: NAME`
   #     severities: [critical]
-  #     repeat: 1h # how often alerts that still fire are repeated
+  #     repeat: 1h # how often a notification is repeated while its alert still fires
   #   people:
   #     email:
   #       to: ops@example.com
@@ -314,14 +316,15 @@ monitoring: # metrics of all nodes, and alerts
 own_files: {nodes: [web1]} # nodes that keep an encrypted copy of the topology and the secrets, as backup nodes do
 
 slo: # service level objectives during a failure; `cluster drill` injects failures and checks these limits
-  outage: 15s # longest time without an answer
+  outage: 15s # the longest time for which clients may get no answer
   failed_requests: 10 # percentage of the requests during a drill that may fail
   lost_writes: 0
   # drills: {days: [sat, sun], start: "03:00", span: 2h} # a window in which drills need no confirmation
 
 firewall: # every node drops all traffic that this file does not allow
   enabled: true
-  # operators: [10.0.0.0/24, 192.0.2.0/28] # where you connect from; default: this machine, or the cluster's network
+  # operators: [10.0.0.0/24, 192.0.2.0/28] # where you connect from
+  # By default, `operators` is this machine in a lab, and otherwise the management network or the cluster's network.
   clients: [0.0.0.0/0] # who may use the frontends; default: anyone
   # open: # ports of your own software
   #   - {port: 9000, protocol: tcp, sources: [10.0.0.0/24], nodes: [web1, web2]}
@@ -336,7 +339,7 @@ certificates:
 
 hardening:
   enabled: true
-  banner: Authorized use only. What is done here is logged and monitored. # shown before a login
+  banner: Authorized use only. What is done here is logged and monitored. # shown before login
   updates: # security updates; nodes of the same service install them at different times
     enabled: true
     start: "02:00"
@@ -348,8 +351,8 @@ access:
     # alice:
     #   role: admin # root through sudo; or `operator` (view, restart, reload, drain), or `read-only` (view)
     #   keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEexample alice@laptop]
-    bob: {role: read-only} # has no keys, so logs in only with a certificate from `cluster access grant bob`
-  # revoked: [bob-20260101T000000Z-abcdef] # ids of certificates that are no longer valid
+    bob: {role: read-only} # bob has no keys, so he logs in only with a certificate from `cluster access grant bob`
+  # revoked: [bob-20260101T000000Z-abcdef] # IDs of revoked SSH certificates
   life: 12h # the lifetime of an operator's certificate
 
 audit:
@@ -359,14 +362,14 @@ logs:
   nodes: [web1, web2] # the log receivers, one or two; each keeps the logs of all nodes
   keep: 30d
   keep_security: 180d # how long records of logins, sudo and configuration changes are kept
-  # keep_size: 20g # the limit on a receiver's disk; the oldest logs are deleted first, security logs last
+  # keep_size: 20g # the size limit on each receiver; the oldest logs are deleted first, and security logs last
   queue: 1g # the disk space in which a node queues its logs while a receiver is unreachable
   # ship: # where the receivers forward all logs; passwords, keys and tokens are names of secrets in secrets.yml
   #   search: {elasticsearch: "https://search.example.com:9200", user: cluster, password: search_password}
   #   cloud: {elasticsearch: "https://cloud.example.com", index: logs-%Y.%m, api_key: cloud_key} # the encoded API key
   #   loki: {loki: "https://loki.example.com:3100", tenant: ops, token: loki_token, ca: loki-ca.pem}
 
-# playbooks: # your own playbooks, which run between the stages of the cluster
+# playbooks: # your own playbooks, which run between the stages of `cluster up`
 #   app:
 #     file: ansible/app.yml # its roles and variables are found next to it, as usual in Ansible
 #     after: web # or `before: web`; default: after all stages

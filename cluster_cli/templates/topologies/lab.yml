@@ -19,7 +19,7 @@ nodes:
 
 time:
   servers: [ops1, ops2]
-  # upstream: [ntp.example.com] # without upstreams, one time server follows the other
+  # upstream: [ntp.example.com] # without this, one time server synchronises with the other
 
 load_balancers:
   edge:

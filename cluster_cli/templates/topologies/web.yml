@@ -1,5 +1,5 @@
 # Web servers on four existing machines: two load balancers with a virtual IP, and two web servers.
-# Replace the addresses with yours. Then run: cluster validate, cluster plan, cluster up.
+# Replace the addresses with yours. Then run `cluster validate`, `cluster plan` and `cluster up`.
 name: {name}
 provider: existing
 

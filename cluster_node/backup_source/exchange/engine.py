@@ -7,31 +7,31 @@ from typing import Any, ClassVar
 from cluster_node.backup_source.exchange import service
 from cluster_node.base.commands import run
 
-DATA = "/var/lib/mysql"
+DATA_DIR = "/var/lib/mysql"
 Result = dict[str, Any]
 
 
 class Engine(ABC):
-    """The server of one engine, and its data directory."""
+    """The engine-specific operations on a database server and its data directory."""
 
     unit: ClassVar[str]
     client: ClassVar[tuple[str, ...]]
     version_command: ClassVar[tuple[str, ...]]
     mode: ClassVar[int]  # permissions of the data directory
-    # A data directory that is a mount point cannot be renamed. Its files are moved to the subdirectory `aside`
-    # instead, which has the permissions `aside_mode`. The names in `fixed` are never moved.
+    # A data directory that is a mount point cannot be renamed. Instead, its files are moved to the subdirectory
+    # `aside`, which has the permissions `aside_mode`. The entries in `never_moved` stay where they are.
     aside: ClassVar[str]
     aside_mode: ClassVar[int]
-    fixed: ClassVar[frozenset[str]]
+    never_moved: ClassVar[frozenset[str]]
 
-    def __init__(self, data: str = DATA) -> None:
+    def __init__(self, data: str = DATA_DIR) -> None:
         self.data = data
 
-    def helpers(self) -> Sequence[str]:
+    def helper_units(self) -> Sequence[str]:
         """Return the units that start or stop with the server."""
         return ()
 
-    def start_barriers(self) -> Sequence[str]:
+    def replication_blockers(self) -> Sequence[str]:
         """Return the files that keep the server from replicating."""
         return ()
 
@@ -39,12 +39,12 @@ class Engine(ABC):
     def position_files(self, position: Mapping[str, Any]) -> dict[str, str]:
         """Return the names and contents of the files that tell the server the position of its data.
 
-        `position` has the keys `history` (the last GTIDs of the data) and, for Galera, `group` and `seqno`.
+        `position` has the keys `history` (the data's last GTIDs) and, for Galera, `group` and `seqno`.
         """
 
     @abstractmethod
     def start_as_first(self, *arguments: str) -> Result:
-        """Start the server on the restored data as the first node, with GTIDs that were never used."""
+        """Start the server on the restored data as the first node. It will assign only unused GTIDs."""
 
     @abstractmethod
     def reserve_gtids(self) -> Result:
@@ -52,7 +52,7 @@ class Engine(ABC):
 
     @abstractmethod
     def prepare_to_join(self) -> Result:
-        """Start the restored server without replication, check its position, and remove copied settings."""
+        """Start the restored server without replication, check its position, and remove copied source settings."""
 
     def has_restored_data(self) -> bool:
         """Return whether the server still has the restored data, and has not since cloned another node."""
@@ -63,5 +63,5 @@ class Engine(ABC):
         return run(*self.client, stdin=statements).strip()
 
     def is_running(self) -> bool:
-        """Return whether the server runs."""
-        return service.state(self.unit) == "active"
+        """Return whether the server is running."""
+        return service.unit_state(self.unit) == "active"

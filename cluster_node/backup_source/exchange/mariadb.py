@@ -13,7 +13,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb import gtid
 
 # The format in which Galera writes grastate.dat at shutdown (Galera's documentation, "Node Provisioning").
-GALERA_STATE = """# GALERA saved state
+GRASTATE_TEMPLATE = """# GALERA saved state
 version: 2.1
 uuid:    {}
 seqno:   {}
@@ -22,51 +22,55 @@ safe_to_bootstrap: 0
 
 
 class MariaDB(Engine):
-    """See the base class."""
+    """The restore steps that are specific to MariaDB."""
 
     unit = "mariadb"
     client = ("mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3", "-BN", "--raw")
     version_command = ("mariadbd", "--version")
     mode = 0o755
     aside, aside_mode = "cluster-aside", 0o755
-    fixed = frozenset({aside, "lost+found"})
+    never_moved = frozenset({aside, "lost+found"})
 
     def position_files(self, position: Mapping[str, Any]) -> dict[str, str]:
         """See the base class.
 
         If its binary logs are missing, the server reads its GTID history from binlog.state (do_binlog_recovery in
-        sql/log.cc). It takes the last GTID of each domain as its position. A Galera node reads its position in
+        sql/log.cc). It uses the last GTID of each domain as its position. A Galera node reads its position in
         the group from grastate.dat.
         """
         files = (
-            {"binlog.state": "".join(f"{each}\n" for each in position["history"])} if position["history"] else {}
+            {"binlog.state": "".join(f"{last_gtid}\n" for last_gtid in position["history"])}
+            if position["history"]
+            else {}
         )
         if position["group"]:
-            files["grastate.dat"] = GALERA_STATE.format(position["group"], position["seqno"])
+            files["grastate.dat"] = GRASTATE_TEMPLATE.format(position["group"], position["seqno"])
         return files
 
     def start_as_first(self, *arguments: str) -> Result:
-        """See the base class. The arguments are the sequence number after which GTIDs continue, and the domain.
+        """See the base class. The arguments are a sequence number and a domain. GTIDs continue after that number.
 
-        A Galera group gets a new id, so nodes with data of the previous group need a full copy to join.
+        A Galera group gets a new id, so nodes with data from the previous group need a full copy to join.
         """
         sequence, domain = map(int, arguments)
-        galera = bool(self.option("wsrep_on"))
+        is_galera = bool(self.read_option("wsrep_on"))
         if not self.is_running():
             service.allow_start(self.unit)
-            if galera:
+            if is_galera:
                 self.allow_bootstrap()
-            command = ["galera_new_cluster"] if galera else ["systemctl", "start", self.unit]
+            command = ["galera_new_cluster"] if is_galera else ["systemctl", "start", self.unit]
             service.start(self.unit, command)
         service.wait_until_ready(self.unit, self.sql)
         if self.last_sequence(domain) < sequence:
-            self.sql(next_group_transaction(sequence) if galera else self.next_transaction(sequence, domain))
+            self.sql(galera_sequence_sql(sequence) if is_galera else self.continue_sequence_sql(sequence, domain))
         if (last := self.last_sequence(domain)) < sequence:
-            raise RefusedError(f"the server's last GTID has the number {last}, but needs at least {sequence}")
+            raise RefusedError(
+                f"the server's last GTID sequence number is {last}, but must be at least {sequence}"
+            )
         return {"position": self.sql("SELECT @@gtid_binlog_pos")}
 
     def allow_bootstrap(self) -> None:
-        """Allow Galera to bootstrap here, even if an interrupted run left the state of a group on this node."""
+        """Allow Galera to bootstrap here, even if an interrupted run left Galera state files on this node."""
         with suppress(FileNotFoundError):
             os.unlink(os.path.join(self.data, "gvwstate.dat"))
         path = os.path.join(self.data, "grastate.dat")
@@ -76,7 +80,7 @@ class MariaDB(Engine):
                 file.seek(0)
                 file.write(re.sub(r"(safe_to_bootstrap: *)\d", r"\g<1>1", text))
 
-    def next_transaction(self, sequence: int, domain: int) -> str:
+    def continue_sequence_sql(self, sequence: int, domain: int) -> str:
         """Return statements that make the server continue its GTIDs after `sequence`."""
         position = f"{domain}-{self.sql('SELECT @@server_id')}-{sequence}"
         return (
@@ -96,15 +100,15 @@ class MariaDB(Engine):
         """Refuse this step. MariaDB reads its position from `position_files` instead."""
         raise RefusedError("this step is for MySQL only")
 
-    def option(self, name: str) -> str:
-        """Return a setting from the configuration of the server, or "" if it is not set."""
-        words = ["my_print_defaults", "mysqld", "mariadbd"]
-        lines = subprocess.run(words, capture_output=True, text=True, check=False).stdout.splitlines()
+    def read_option(self, name: str) -> str:
+        """Return a setting from the server's configuration, or "" if it is not set."""
+        args = ["my_print_defaults", "mysqld", "mariadbd"]
+        lines = subprocess.run(args, capture_output=True, text=True, check=False).stdout.splitlines()
         options = [line[2:].partition("=") for line in lines]
         return next((value for key, _, value in reversed(options) if key.replace("-", "_") == name), "")
 
 
-def next_group_transaction(sequence: int) -> str:
+def galera_sequence_sql(sequence: int) -> str:
     """Return statements that write a transaction with this GTID sequence number to a Galera group."""
     return (
         f"SET SESSION wsrep_gtid_seq_no = {sequence}; CREATE SCHEMA cluster_restored; DROP SCHEMA cluster_restored"

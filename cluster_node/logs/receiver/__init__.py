@@ -1,1 +1,1 @@
-"""The log receiver: runs rsyslog, and limits the disk space that its files use."""
+"""The log receiver runs rsyslog, and limits the disk space that the stored logs use."""

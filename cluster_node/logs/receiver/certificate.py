@@ -1,6 +1,7 @@
 """Check whether the receiver's certificate has expired.
 
-A sender discards its queue if it receives an expired certificate, but keeps it if the port is closed.
+A sender discards its queue if it receives an expired certificate, but keeps the queue if the port is closed. So
+the receiver must close its port before the certificate expires.
 """
 
 import math
@@ -9,25 +10,25 @@ import re
 import time
 from pathlib import Path
 
-from cluster_node.base.validity import validity
+from cluster_node.base.validity import validity_periods
 
-SETTING = re.compile(r'tls\.myCert="([^"]+)"')
+CERT_SETTING = re.compile(r'tls\.myCert="([^"]+)"')
 MARKER = "expired"  # this file tells `cluster status` why no logs are accepted
-MARGIN = 60  # seconds; the clock of a sender can be ahead
+MARGIN_SECONDS = 60  # the certificate counts as expired this much earlier, because a sender's clock can be ahead
 
 
-def expiry(config: str) -> float:
-    """Return the Unix time at which the certificate in a configuration file expires; infinity if it is unknown."""
+def expiry_time(config: str) -> float:
+    """Return the Unix time at which the certificate named in `config` expires, or infinity if that is unknown."""
     try:
-        paths = SETTING.findall(Path(config).read_text(encoding="utf-8"))
+        paths = CERT_SETTING.findall(Path(config).read_text(encoding="utf-8"))
     except FileNotFoundError:
         return math.inf
-    return min((ends for _, ends in validity(paths).values()), default=math.inf)
+    return min((expires_at for _, expires_at in validity_periods(paths).values()), default=math.inf)
 
 
-def expired(ends: float) -> str:
-    """Return a message if a certificate that expires at this time must not be used; otherwise an empty text."""
-    if time.time() + MARGIN <= ends:
+def check_expiry(expires_at: float) -> str:
+    """If the certificate has expired or is about to, create the marker file and return a message, otherwise ""."""
+    if time.time() + MARGIN_SECONDS <= expires_at:
         return ""
     if folder := os.environ.get("RUNTIME_DIRECTORY"):  # set by systemd
         Path(folder, MARKER).touch()

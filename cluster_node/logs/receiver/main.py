@@ -1,6 +1,6 @@
-"""Run rsyslog as a receiver of logs while there is enough free space, and remove old logs.
+"""Run rsyslog as a log receiver while there is enough free space, and remove old logs.
 
-rsyslog loses records that it cannot write: with a full disk it reports "message lost" for each of them. So this
+rsyslog loses records that it cannot write. On a full disk, it reports "message lost" for each record. So this
 program stops rsyslog before the disk is full. The nodes keep records that no receiver has acknowledged, and send
 them later. rsyslog is also stopped when the certificate expires.
 
@@ -9,8 +9,8 @@ Usage: log-receiver CONFIG RESERVED_MEGABYTES LIMIT_MEGABYTES METRICS FOLDER=DAY
 Arguments:
     CONFIG: The configuration file of rsyslog.
     RESERVED_MEGABYTES: The disk space that must stay free.
-    LIMIT_MEGABYTES: The size limit for all stored logs, or 0 for no limit. Above it, the oldest logs are removed.
-        Logs in the last FOLDER are removed only if the other folders have none left.
+    LIMIT_MEGABYTES: The size limit for all stored logs, or 0 for no limit. Above the limit, the oldest logs are
+        removed. Logs in the last FOLDER are removed only if the other folders have none left.
     METRICS: The file to which metrics for Prometheus are written.
     FOLDER=DAYS: A directory with logs, and for how many days they are kept.
 """
@@ -26,7 +26,7 @@ METRICS = (  # name, type, help
     (
         "taken",
         "gauge",
-        "Whether logs are accepted; they are not with a full disk, an expired certificate or a closed port.",
+        "Whether logs are accepted. The value is 0 with a full disk, an expired certificate or a closed port.",
     ),
     ("kept_bytes", "gauge", "Size of all stored logs."),
     ("removed_bytes_total", "counter", "Bytes removed to stay below the size limit, since the receiver started."),
@@ -34,15 +34,15 @@ METRICS = (  # name, type, help
 
 
 def main() -> int:
-    """Receive logs until SIGTERM. Return 1 if rsyslog ended by itself."""
-    config, reserved, limit, metrics, *folders = sys.argv[1:]
-    days = {folder: int(number) for folder, _, number in (each.rpartition("=") for each in folders)}
+    """Receive logs until SIGTERM. Return 1 if rsyslog exited by itself."""
+    config, reserved, limit, metrics_path, *folders = sys.argv[1:]
+    days = {folder: int(number) for folder, _, number in (arg.rpartition("=") for arg in folders)}
     rsyslog, stored = Rsyslog(config), StoredLogs(days, int(limit) << 20)
     signal.signal(signal.SIGHUP, lambda *_: rsyslog.reopen_files())
     signal.signal(signal.SIGTERM, lambda *_: rsyslog.stopping.set())
 
     def report(accepted: bool) -> None:
-        write_atomically(metrics, metrics_text(int(accepted), stored.size, stored.removed))
+        write_atomically(metrics_path, metrics_text(int(accepted), stored.size, stored.removed_bytes))
 
     try:
         return receive(rsyslog, stored, int(reserved) << 20, report)
@@ -53,7 +53,7 @@ def main() -> int:
 def metrics_text(*values: int) -> str:
     """Return the metrics in the Prometheus text format. The values are given in the order of METRICS."""
     lines = []
-    for (name, kind, what), value in zip(METRICS, values, strict=True):
-        full = f"cluster_logs_{name}"
-        lines += [f"# HELP {full} {what}", f"# TYPE {full} {kind}", f"{full} {value}"]
+    for (name, kind, help_text), value in zip(METRICS, values, strict=True):
+        full_name = f"cluster_logs_{name}"
+        lines += [f"# HELP {full_name} {help_text}", f"# TYPE {full_name} {kind}", f"{full_name} {value}"]
     return "".join(f"{line}\n" for line in lines)

@@ -1,4 +1,4 @@
-"""Removal of stored logs that are too old, or that need too much space."""
+"""Remove stored logs that are too old or use too much space."""
 
 import os
 import time
@@ -7,12 +7,12 @@ from contextlib import suppress
 from typing import NamedTuple
 
 DAY = 86400
-ROTATED = "%Y%m%d%H%M%S"  # `dateformat` of logrotate
-PARTS = 20  # a current file is rotated early when it exceeds the size limit divided by this number
+ROTATED_SUFFIX_FORMAT = "%Y%m%d%H%M%S"  # the same format as logrotate's `dateformat`
+ROTATION_DIVISOR = 20  # a current file is rotated early when it exceeds this fraction (1/N) of the size limit
 
 
 class StoredFile(NamedTuple):
-    """A file with logs.
+    """A log file.
 
     Attributes:
         folder: The index of its directory in StoredLogs.folders.
@@ -33,16 +33,16 @@ class StoredLogs:
         folders: For each directory, the number of days to keep its files.
         limit: The size limit for all files in bytes, or 0 for no limit.
         size: The total size in bytes at the last cleanup.
-        removed: The number of bytes that were removed because of the size limit.
+        removed_bytes: The number of bytes that were removed because of the size limit.
     """
 
     def __init__(self, folders: Mapping[str, int], limit: int) -> None:
-        self.folders, self.limit, self.size, self.removed = folders, limit, 0, 0
+        self.folders, self.limit, self.size, self.removed_bytes = folders, limit, 0, 0
 
     def files(self) -> Iterator[StoredFile]:
         """Yield all files."""
-        for index, top in enumerate(self.folders):
-            for folder, _, names in os.walk(top):
+        for index, root in enumerate(self.folders):
+            for folder, _, names in os.walk(root):
                 for name in names:
                     path = os.path.join(folder, name)
                     with suppress(FileNotFoundError):  # logrotate has just renamed or compressed it
@@ -50,10 +50,10 @@ class StoredLogs:
                         yield StoredFile(index, status.st_mtime, not name.endswith(".log"), status.st_size, path)
 
     def clean_up(self) -> bool:
-        """Remove rotated files that are too old, and then the oldest until all files are below the limit.
+        """Remove rotated files that are too old. Then remove the oldest ones until the total size fits the limit.
 
-        Return whether files were rotated early. If so, rsyslog must reopen its files, or it keeps writing to the
-        rotated ones.
+        Return whether files were rotated early. In that case, rsyslog must reopen its files. Otherwise it would
+        keep writing to the rotated files.
         """
         files = sorted(self.files())
         self.size = sum(file.size for file in files)
@@ -66,15 +66,15 @@ class StoredLogs:
         return self.rotate_large([file for file in files if not file.rotated])
 
     def remove_excess(self, files: Iterable[StoredFile]) -> None:
-        """Remove files in this order until the limit is met."""
-        before = self.size
+        """Remove files in the given order until the total size fits the limit."""
+        size_before = self.size
         self.remove(file for file in files if self.size > self.limit)
-        if excess := before - self.size:
-            self.removed += excess
+        if excess := size_before - self.size:
+            self.removed_bytes += excess
             print(f"logs exceeded {self.limit >> 20} MiB: removed the oldest {excess >> 10} KiB", flush=True)
 
     def remove(self, files: Iterable[StoredFile]) -> None:
-        """Remove files."""
+        """Remove files, and subtract their sizes from the total."""
         for file in files:
             with suppress(FileNotFoundError):
                 os.unlink(file.path)
@@ -85,9 +85,9 @@ class StoredLogs:
 
         Return whether any file was rotated.
         """
-        large = [file.path for file in files if file.size > self.limit / PARTS]
+        large = [file.path for file in files if file.size > self.limit / ROTATION_DIVISOR]
         if self.size > self.limit and not large:
             large = [max(files, key=lambda file: (file.size, file.path)).path]
         for path in large:
-            os.rename(path, f"{path}-{time.strftime(ROTATED)}")
+            os.rename(path, f"{path}-{time.strftime(ROTATED_SUFFIX_FORMAT)}")
         return bool(large)

@@ -1,1 +1,1 @@
-"""Sends stored logs to Elasticsearch and Loki."""
+"""Send stored logs to Elasticsearch and Loki."""

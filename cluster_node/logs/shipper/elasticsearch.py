@@ -1,7 +1,7 @@
-"""The bulk API of Elasticsearch and OpenSearch.
+"""Build requests for the bulk API of Elasticsearch and OpenSearch, and interpret the responses.
 
 A record's id is a digest of its content. If another receiver has sent the record, or if it is sent again, the
-endpoint answers that the record already exists (409).
+endpoint responds that the record already exists (409).
 """
 
 import json
@@ -13,27 +13,29 @@ from cluster_node.logs.shipper.endpoint import NotAcceptedError, error_text
 from cluster_node.logs.shipper.protocol import Settings
 from cluster_node.logs.shipper.record import FIELDS, Record
 
-PATH, KIND = "/_bulk", "application/x-ndjson"
+PATH, CONTENT_TYPE = "/_bulk", "application/x-ndjson"
 ACCEPTED, EXISTS, INVALID = (200, 201), 409, 400
 
 
 def headers(_: Settings) -> dict[str, str]:
-    """Return no headers."""
+    """Return an empty dictionary, because this API needs no additional headers."""
     return {}
 
 
 def body(settings: Settings, records: Sequence[Record]) -> bytes:
     """Return a bulk request. settings["index"] is a strftime(3) format, filled with the record's time in UTC."""
     rows: list[dict[str, Any]] = []
-    for each in records:
-        index = time.strftime(settings["index"], time.gmtime(each.seconds))
-        rows.append({"create": {"_index": index, "_id": each.digest(settings["cluster"])}})
-        fields = {name: getattr(each, name) for name in FIELDS}
-        rows.append({"@timestamp": f"{each.at}Z", "cluster": settings["cluster"], "stream": each.stream, **fields})
+    for record in records:
+        index = time.strftime(settings["index"], time.gmtime(record.seconds))
+        rows.append({"create": {"_index": index, "_id": record.digest(settings["cluster"])}})
+        fields = {name: getattr(record, name) for name in FIELDS}
+        rows.append(
+            {"@timestamp": f"{record.at}Z", "cluster": settings["cluster"], "stream": record.stream, **fields}
+        )
     return "".join(f"{json.dumps(row, separators=(',', ':'))}\n" for row in rows).encode()
 
 
-def refused(_: Settings, status: int, text: str) -> tuple[int, str]:
+def parse_refusals(_: Settings, status: int, text: str) -> tuple[int, str]:
     """Return how many records the endpoint will never accept, and why.
 
     Raises NotAcceptedError if the whole request must be sent again. A record with status 400 counts as invalid
@@ -43,23 +45,23 @@ def refused(_: Settings, status: int, text: str) -> tuple[int, str]:
     if status not in ACCEPTED:
         raise NotAcceptedError(error_text(status, text))
     items = record_results(text)
-    bad = [item for item in items if item["status"] not in (*ACCEPTED, EXISTS)]
-    later = [item for item in bad if item["status"] != INVALID or len(bad) == len(items)]
-    if later:
-        raise NotAcceptedError(error_text(later[0]["status"], reason(later[0])))
-    return len(bad), reason(bad[0]) if bad else ""
+    failed = [item for item in items if item["status"] not in (*ACCEPTED, EXISTS)]
+    retryable = [item for item in failed if item["status"] != INVALID or len(failed) == len(items)]
+    if retryable:
+        raise NotAcceptedError(error_text(retryable[0]["status"], refusal_reason(retryable[0])))
+    return len(failed), refusal_reason(failed[0]) if failed else ""
 
 
 def record_results(text: str) -> list[dict[str, Any]]:
-    """Return the answer for each record of a bulk request."""
+    """Return the status and the error of each record in a bulk response."""
     try:
         items = [next(iter(item.values())) for item in json.loads(text)["items"]]
         return [{"status": item["status"], "error": item.get("error")} for item in items]
     except (ValueError, KeyError, TypeError, AttributeError, StopIteration):
-        raise NotAcceptedError(f"its answer is not that of a bulk request: {text[:100]}") from None
+        raise NotAcceptedError(f"its answer is not a valid bulk response: {text[:100]}") from None
 
 
-def reason(item: dict[str, Any]) -> str:
+def refusal_reason(item: dict[str, Any]) -> str:
     """Return why a record was refused, as the endpoint reports it."""
     error = item["error"]
     return str(error.get("reason", "")) if isinstance(error, dict) else str(error or "")

@@ -1,4 +1,4 @@
-"""The HTTP connection to an endpoint, and readable messages for its errors."""
+"""Connect to an endpoint over HTTP, and turn its errors into readable messages."""
 
 import base64
 import http.client
@@ -9,11 +9,11 @@ from collections.abc import Mapping
 
 from cluster_node.logs.shipper.protocol import Settings
 
-TIMEOUT = 30  # seconds for an answer
-MAX_ANSWER_BYTES = 16 * 2**20  # the rest of an answer is not read
-MAX_SHOWN_CHARACTERS = 200  # an error message shows at most this much of an answer
+TIMEOUT = 30  # time limit for a response
+MAX_RESPONSE_BYTES = 16 * 2**20  # the rest of a response is not read
+MAX_SHOWN_CHARACTERS = 200  # an error message shows at most this much of a response
 PORTS = {"https": 443, "http": 80}
-MEANINGS = {
+STATUS_EXPLANATIONS = {
     401: "the password, key or token is wrong",
     403: "writing is not permitted",
     429: "it is overloaded",
@@ -21,17 +21,17 @@ MEANINGS = {
 
 
 class NotAcceptedError(Exception):
-    """An endpoint did not accept a request, which must be sent again. The message states the reason."""
+    """An endpoint did not accept a request, so the request must be sent again. The message states the reason."""
 
 
 def error_text(status: int, text: str) -> str:
-    """Return the meaning of an answer that is not a success."""
-    answer = " ".join(text.split())[:MAX_SHOWN_CHARACTERS]
-    return f"{MEANINGS.get(status, 'it answers')} ({status}{': ' + answer if answer else ''})"
+    """Return a message that explains an error response."""
+    excerpt = " ".join(text.split())[:MAX_SHOWN_CHARACTERS]
+    return f"{STATUS_EXPLANATIONS.get(status, 'it answers')} ({status}{': ' + excerpt if excerpt else ''})"
 
 
-def reason(error: Exception) -> str:
-    """Return the reason of a failed connection."""
+def explain_exception(error: Exception) -> str:
+    """Return why a connection failed."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"its certificate is not trusted: {error.verify_message}"
     if isinstance(error, ssl.SSLError):
@@ -45,21 +45,21 @@ def reason(error: Exception) -> str:
     return str(getattr(error, "strerror", None) or error) or type(error).__name__
 
 
-def authorization(kind: str, user: str, secret: str) -> dict[str, str]:
+def authorization(scheme: str, user: str, secret: str) -> dict[str, str]:
     """Return the header for authentication (RFC 7617, RFC 6750; Elasticsearch API keys)."""
-    if kind == "basic":
+    if scheme == "basic":
         return {"Authorization": "Basic " + base64.b64encode(f"{user}:{secret}".encode()).decode()}
-    return {"Authorization": f"{kind} {secret}"} if kind else {}
+    return {"Authorization": f"{scheme} {secret}"} if scheme else {}
 
 
-def tls_context(authority: str) -> ssl.SSLContext:
-    """Return a context that trusts only this private authority, or the public ones if `authority` is empty.
+def tls_context(ca_file: str) -> ssl.SSLContext:
+    """Return a context that trusts only the private CA in `ca_file`, or the public CAs if `ca_file` is empty.
 
-    Python 3.13 refuses authorities without a key usage extension (RFC 5280 section 4.2.1.3). Private authorities,
-    such as those that Elasticsearch creates, often lack it. So strict verification is turned off for them.
+    Python 3.13 rejects CAs without a key usage extension (RFC 5280 section 4.2.1.3). Private CAs, such as those
+    that Elasticsearch creates, often lack that extension. So strict verification is turned off for private CAs.
     """
-    context = ssl.create_default_context(cafile=authority or None)
-    if authority:
+    context = ssl.create_default_context(cafile=ca_file or None)
+    if ca_file:
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
 
@@ -68,7 +68,7 @@ class Endpoint:
     """An endpoint with its connection.
 
     Args:
-        settings: The endpoint's `url`, `ca` (file of its authority), `authorization` (the scheme) and `user`.
+        settings: The endpoint's `url`, `ca` (its CA certificate file), `authorization` (the scheme) and `user`.
         secret: The password, key or token.
         headers: The additional HTTP headers that the endpoint's protocol needs.
     """
@@ -81,27 +81,27 @@ class Endpoint:
         self.context = tls_context(settings["ca"]) if url.scheme == "https" else None
         self.connection: http.client.HTTPConnection | None = None
 
-    def post(self, path: str, body: bytes, kind: str) -> tuple[int, str]:
-        """Return the status and the text of the answer. Raise NotAcceptedError if there is none."""
+    def post(self, path: str, body: bytes, content_type: str) -> tuple[int, str]:
+        """Send a request, and return the response's status and text. Raise NotAcceptedError if sending fails."""
         reused = self.connection is not None
         try:
-            return self.request(path, body, kind)
+            return self.request(path, body, content_type)
         except (OSError, http.client.HTTPException) as error:
             self.close()
             if not reused or not isinstance(error, ConnectionError | http.client.BadStatusLine):
-                raise NotAcceptedError(reason(error)) from error
-        return self.post(path, body, kind)  # the endpoint had closed the idle connection
+                raise NotAcceptedError(explain_exception(error)) from error
+        return self.post(path, body, content_type)  # retry: the endpoint had closed the idle connection
 
-    def request(self, path: str, body: bytes, kind: str) -> tuple[int, str]:
-        """Send a request and return the answer."""
+    def request(self, path: str, body: bytes, content_type: str) -> tuple[int, str]:
+        """Send a request once, and return the response's status and text."""
         if self.connection is None:
             self.connection = self.new_connection()
-        self.connection.request("POST", self.path + path, body, {**self.headers, "Content-Type": kind})
-        answer = self.connection.getresponse()
-        text = answer.read(MAX_ANSWER_BYTES)
-        if not answer.isclosed():
-            self.close()  # the rest of the answer is not needed
-        return answer.status, text.decode("utf-8", "replace")
+        self.connection.request("POST", self.path + path, body, {**self.headers, "Content-Type": content_type})
+        response = self.connection.getresponse()
+        text = response.read(MAX_RESPONSE_BYTES)
+        if not response.isclosed():
+            self.close()  # discard the rest of the response
+        return response.status, text.decode("utf-8", "replace")
 
     def new_connection(self) -> http.client.HTTPConnection:
         """Return a connection that is not open yet."""

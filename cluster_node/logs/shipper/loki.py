@@ -1,7 +1,7 @@
-"""The push API of Loki.
+"""Build requests for Loki's push API, and interpret the responses.
 
-Loki removes duplicates: of several records with the same labels, time and text, it shows only one. If it
-permanently refuses some records of a request, it still accepts the others, and answers with status 400.
+Loki removes duplicates: if several records have the same labels, time and text, it shows only one. If Loki
+permanently refuses some records of a request, it still accepts the others, and responds with status 400.
 """
 
 import json
@@ -13,7 +13,7 @@ from cluster_node.logs.shipper.endpoint import NotAcceptedError, error_text
 from cluster_node.logs.shipper.protocol import Settings
 from cluster_node.logs.shipper.record import Record
 
-PATH, KIND = "/loki/api/v1/push", "application/json"
+PATH, CONTENT_TYPE = "/loki/api/v1/push", "application/json"
 ACCEPTED, INVALID = (200, 204), 400
 LABELS = ("node", "service", "severity", "stream")
 IGNORED = re.compile(r"total ignored: (\d+) out of")
@@ -22,29 +22,29 @@ INVALID_RECORDS = re.compile(r"too far behind|out of order|too old|too new|excee
 
 
 def headers(settings: Settings) -> dict[str, str]:
-    """Return the header with the tenant, if there is one."""
+    """Return the tenant header if a tenant is configured."""
     return {"X-Scope-OrgID": settings["tenant"]} if settings["tenant"] else {}
 
 
 def body(settings: Settings, records: Sequence[Record]) -> bytes:
     """Return a push request."""
     streams: dict[tuple[str, ...], dict[str, Any]] = {}
-    for each in records:
-        labels = {"cluster": settings["cluster"]} | {name: getattr(each, name) for name in LABELS}
+    for record in records:
+        labels = {"cluster": settings["cluster"]} | {name: getattr(record, name) for name in LABELS}
         row = streams.setdefault(tuple(labels.values()), {"stream": labels, "values": []})
-        text = f"{each.uid} {each.speaker}[{each.pid}]: {each.message}"
-        row["values"].append([str(each.nanoseconds), text])
+        text = f"{record.uid} {record.speaker}[{record.pid}]: {record.message}"
+        row["values"].append([str(record.nanoseconds), text])
     return json.dumps({"streams": list(streams.values())}, separators=(",", ":")).encode()
 
 
-def refused(settings: Settings, status: int, text: str) -> tuple[int, str]:
+def parse_refusals(settings: Settings, status: int, text: str) -> tuple[int, str]:
     """Return how many records Loki will never accept, and why.
 
     Raises NotAcceptedError if the whole request must be sent again.
 
-    settings["alone"] is true if no other receiver sends the same logs. If another one does, records that Loki
-    rejects as "too far behind" do not count as refused: each receiver sends in time order, so the other receiver
-    has already sent them.
+    settings["alone"] is true if no other receiver sends the same logs. If it is false, records that Loki
+    rejects as "too far behind" do not count as refused. Each receiver sends its records in time order, so another
+    receiver has already sent those records.
     """
     if status in ACCEPTED:
         return 0, ""

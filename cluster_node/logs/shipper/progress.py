@@ -1,4 +1,4 @@
-"""The progress of sending logs to an endpoint. This progress is stored in a file, so it survives restarts."""
+"""Track which logs were sent to an endpoint. The progress is stored in a file, so it survives restarts."""
 
 import json
 import os
@@ -8,12 +8,13 @@ from contextlib import suppress
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.logs.shipper.streams import Position
 
-SAVE_INTERVAL = 5  # seconds; a crash resends the records since the last save, and the endpoint drops duplicates
-COUNTS = ("sent", "refused", "lost_bytes")
+# After a crash, the records since the last save are sent again. The endpoint drops the duplicates.
+SAVE_INTERVAL_SECONDS = 5
+COUNTERS = ("sent", "refused", "lost_bytes")
 
 
 class Progress:
-    """The position in each stream, and counters.
+    """The position in each stream, and the counters of one endpoint.
 
     Attributes:
         path: The file in which the progress is stored.
@@ -21,9 +22,9 @@ class Progress:
         sent: The number of records that were sent.
         refused: The number of records that the endpoint will never accept.
         lost_bytes: The size of the lines that were removed before they were sent.
-        error: Why the endpoint currently accepts nothing, or "" if it works.
+        error: Why the endpoint currently accepts nothing, or "" if it is healthy.
         since: When that error began.
-        stored: Whether the file already existed at the start.
+        stored: Whether the file already existed when this program started.
     """
 
     def __init__(self, path: str) -> None:
@@ -33,7 +34,7 @@ class Progress:
         self.error, self.since = "", 0.0
         self.sent = self.refused = self.lost_bytes = 0
         self.stored = os.path.exists(path)
-        # Without a readable state, all logs are sent again.
+        # If the stored state is unreadable, all logs are sent again.
         with suppress(FileNotFoundError, ValueError, TypeError, KeyError):
             self.load()
 
@@ -42,20 +43,22 @@ class Progress:
         state = read_json(self.path)
         self.positions = {name: Position(*position) for name, position in state["places"].items()}
         self.until = float(state["until"])
-        for name in COUNTS:
+        for name in COUNTERS:
             setattr(self, name, int(state[name]))
 
-    def save(self, *, now: bool = False) -> None:
-        """Store the state, at most once per SAVE_INTERVAL. With `now`, store it in any case."""
-        if not now and time.monotonic() - self.saved < SAVE_INTERVAL:
+    def save(self, *, force: bool = False) -> None:
+        """Store the state, at most once per SAVE_INTERVAL_SECONDS. With `force`, always store it."""
+        if not force and time.monotonic() - self.saved < SAVE_INTERVAL_SECONDS:
             return
         self.saved = time.monotonic()
-        positions = {name: [each.first, each.offset, each.size] for name, each in self.positions.items()}
+        positions = {
+            name: [position.first, position.offset, position.size] for name, position in self.positions.items()
+        }
         write_atomically(self.path, json.dumps({"places": positions, "until": self.until, **self.counts()}), 0o600)
 
     def counts(self) -> dict[str, int]:
-        """Return the counts by name."""
-        return {name: getattr(self, name) for name in COUNTS}
+        """Return the counters by name."""
+        return {name: getattr(self, name) for name in COUNTERS}
 
     def status(self) -> dict[str, float | str]:
         """Return what `cluster status` and the metrics show."""

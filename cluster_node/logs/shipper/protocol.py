@@ -10,16 +10,16 @@ Settings = Mapping[str, Any]  # the settings of one endpoint, plus the name of t
 
 
 class Protocol(Interface):
-    """A module that knows how an endpoint receives records."""
+    """A module that implements the API of one kind of endpoint."""
 
     PATH: str
-    KIND: str  # content type of a request
+    CONTENT_TYPE: str
 
     def headers(self, settings: Settings, /) -> dict[str, str]:
-        """Return the headers of the protocol."""
+        """Return the additional HTTP headers that the API needs."""
 
     def body(self, settings: Settings, records: Sequence[Record], /) -> bytes:
         """Return the body of a request with these records."""
 
-    def refused(self, settings: Settings, status: int, text: str, /) -> tuple[int, str]:
+    def parse_refusals(self, settings: Settings, status: int, text: str, /) -> tuple[int, str]:
         """Return how many records will never be accepted, and why. Raise NotAcceptedError to retry them all."""

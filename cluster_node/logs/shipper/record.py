@@ -47,15 +47,15 @@ class Record:
         return self.seconds * 10**9 + int(self.at[20:29].ljust(9, "0"))
 
     def digest(self, cluster: str) -> str:
-        """Return an id of 160 bits, which is the same on all receivers."""
+        """Return a 160-bit id that is the same on all receivers."""
         return hashlib.sha256(f"{cluster}\n{self.stream}\n{self.text}".encode()).hexdigest()[:40]
 
 
 def parse(stream: str, text: str) -> Record | None:
-    """Return the record in a line; None if it is incomplete, for example because rsyslog was killed."""
+    """Parse a line into a record. Return None if the line is incomplete, for example after rsyslog was killed."""
     match = LINE.fullmatch(text)
     try:
         record = Record(stream=stream, text=text, **match.groupdict()) if match else None
         return record if record and record.seconds else None
-    except ValueError:  # there is no such date
+    except ValueError:  # the date is invalid
         return None

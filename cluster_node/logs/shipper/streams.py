@@ -19,7 +19,7 @@ class Position:
     """A position in a stream.
 
     Attributes:
-        first: The digest of the file's first line, which identifies the file. Empty if there is no file yet.
+        first: The digest of the file's first line. Empty if there is no file yet.
         offset: How many bytes of the (uncompressed) text have been read.
         size: The size of the file when it was read.
     """
@@ -39,24 +39,24 @@ class Part:
     """Lines of a stream, with the positions before and after them.
 
     Attributes:
-        all: Whether the lines reach the end of the stream.
+        at_end: Whether the lines reach the end of the stream.
         lost: The number of bytes that are known to have been removed before they were read.
     """
 
     before: Position
     after: Position
     lines: tuple[str, ...] = ()
-    all: bool = True
+    at_end: bool = True
     lost: int = 0
 
 
 def open_log(path: str) -> BufferedIOBase:
-    """Open a log, which may be compressed, and return a file with its text."""
+    """Open a log, which may be compressed, and return a file object that reads the uncompressed text."""
     return gzip.open(path, "rb") if path.endswith(".gz") else open(path, "rb")
 
 
-def first_line(path: str) -> str:
-    """Return the digest of a file's first line; empty if it has no complete line, or is gone."""
+def first_line_digest(path: str) -> str:
+    """Return the digest of a file's first line, or "" if the file is missing or has no complete line."""
     try:
         with open_log(path) as file:
             line = file.readline(MAX_FIRST_LINE_BYTES)
@@ -67,65 +67,65 @@ def first_line(path: str) -> str:
     )
 
 
-def whole_lines(text: bytes, limit: int) -> bytes:
-    """Return the complete lines of a text. A line as long as the limit is returned as it is."""
+def complete_lines(text: bytes, limit: int) -> bytes:
+    """Return the complete lines of a text. If a single line fills the whole limit, return it unchanged."""
     return text[: text.rfind(b"\n") + 1] or (text if len(text) == limit else b"")
 
 
-def identity(path: str) -> tuple[str, int, int, int] | None:
-    """Return values that change when a file is written to; None if it is gone."""
+def fingerprint(path: str) -> tuple[str, int, int, int] | None:
+    """Return values that change when a file is written to, or None if the file is missing."""
     try:
         status = os.stat(path)
     except FileNotFoundError:
         return None
-    return path, status.st_ino, status.st_size, status.st_mtime_ns  # a new file may have an old one's inode
+    return path, status.st_ino, status.st_size, status.st_mtime_ns  # a new file can reuse an inode number
 
 
-def index_of(paths: Sequence[str], position: Position) -> int | None:
-    """Return the index of the file that a position is in; None if it is gone."""
+def find_file_index(paths: Sequence[str], position: Position) -> int | None:
+    """Return the index of the file that contains a position, or None if that file was removed."""
     indexes = reversed(range(len(paths) if position.first else 0))
-    return next((index for index in indexes if first_line(paths[index]) == position.first), None)
+    return next((index for index in indexes if first_line_digest(paths[index]) == position.first), None)
 
 
 class Stream:
-    """Reads one stream. Once all lines are read, `unchanged` holds the `identity` of the newest file."""
+    """Reads one stream. Once all lines are read, `last_fingerprint` holds the fingerprint of the newest file."""
 
     def __init__(self) -> None:
-        self.unchanged: tuple[str, int, int, int] | None = None
+        self.last_fingerprint: tuple[str, int, int, int] | None = None
         self.packed: BufferedIOBase | None = None
         self.packed_path = ""
 
-    def forget(self) -> None:
+    def reset_fingerprint(self) -> None:
         """Make the next `read` open the newest file again, even if it is unchanged."""
-        self.unchanged = None
+        self.last_fingerprint = None
 
     def read(self, paths: Sequence[str], position: Position, limit: int) -> Part:
         """Return the lines after a position, up to about `limit` bytes."""
-        newest = identity(paths[-1])
-        if newest and newest == self.unchanged:
+        newest = fingerprint(paths[-1])
+        if newest and newest == self.last_fingerprint:
             return Part(position, position)
-        index = index_of(paths, position)
+        index = find_file_index(paths, position)
         lost, offset = (position.unread, 0) if index is None else (0, position.offset)
         before, after, length = Position(), Position(), 0
         lines: list[str] = []
         for path in paths[index or 0 :]:
-            if not (first := first_line(path)):
+            if not (file_id := first_line_digest(path)):
                 continue
-            size, text = self.text(path, offset, limit)
+            size, text = self.read_bytes(path, offset, limit)
             # rsyslog has closed all files but the newest, so they end with a complete line
-            closed = path != paths[-1] and len(text) < limit
-            taken = text if closed else whole_lines(text, limit)
-            before = before if before.first else Position(first, offset, size)
-            after = Position(first, offset + len(taken), max(size, offset + len(taken)))
-            lines += filter(None, taken.decode("utf-8", "replace").split("\n"))
+            is_finished = path != paths[-1] and len(text) < limit
+            consumed = text if is_finished else complete_lines(text, limit)
+            before = before if before.first else Position(file_id, offset, size)
+            after = Position(file_id, offset + len(consumed), max(size, offset + len(consumed)))
+            lines += filter(None, consumed.decode("utf-8", "replace").split("\n"))
             length, offset = length + len(text), 0
             if length >= limit:
                 return Part(before, after, tuple(lines), False, lost)
-        self.unchanged = newest
+        self.last_fingerprint = newest
         return Part(before, after, tuple(lines), True, lost)
 
-    def text(self, path: str, offset: int, limit: int) -> tuple[int, bytes]:
-        """Return a file's size on the disk, and its text from an offset on.
+    def read_bytes(self, path: str, offset: int, limit: int) -> tuple[int, bytes]:
+        """Return a file's size on the disk, and up to `limit` bytes of its text, starting at `offset`.
 
         A compressed file stays open between calls. Otherwise, each call would decompress it from its start.
         """
@@ -139,14 +139,14 @@ class Stream:
                 self.packed, self.packed_path = open_log(path), path
             self.packed.seek(offset)
             return size, self.packed.read(limit)
-        except (FileNotFoundError, EOFError):  # it is gone, or incomplete
+        except (FileNotFoundError, EOFError):  # the file is missing or incomplete
             return 0, b""
 
-    def end(self, paths: Sequence[str], limit: int) -> Position:
+    def end_position(self, paths: Sequence[str], limit: int) -> Position:
         """Return the position after the stream's last complete line. Files without a complete line are skipped."""
         for path in reversed(paths):
-            part = Part(Position(), Position(), all=False)
-            while not part.all:
+            part = Part(Position(), Position(), at_end=False)
+            while not part.at_end:
                 part = self.read([path], part.after, limit)
             if part.after.first:
                 return part.after

@@ -1,4 +1,4 @@
-"""The accounts on MariaDB for replication, and for the health check of role doorbell."""
+"""Build the statements that maintain MariaDB's replication account and health check account."""
 
 import hashlib
 import re
@@ -8,13 +8,13 @@ from cluster_node.base.mysql import Server
 from cluster_node.replication.engine import Statement
 from cluster_node.replication.settings import Settings
 
-DOORBELL = "cluster-doorbell"
+HEALTH_CHECK_USER = "cluster-doorbell"  # used by the health check that the role `doorbell` installs
 
 
 def replication_statements(server: Server, settings: Settings) -> Iterator[Statement]:
     """Yield statements that give the replication account its passwords and its only privilege."""
-    account, hashes = f"`{settings.user}`@`%`", [password_hash(each) for each in settings.passwords]
-    clause = " OR ".join(f"mysql_native_password USING '{each}'" for each in hashes)
+    account, hashes = f"`{settings.user}`@`%`", [password_hash(value) for value in settings.passwords]
+    clause = " OR ".join(f"mysql_native_password USING '{value}'" for value in hashes)
     exists = server.rows("SELECT 1 FROM mysql.global_priv WHERE user = %s AND host = '%%'", settings.user)
     if not exists:
         yield (f"CREATE USER {account} IDENTIFIED VIA {clause} REQUIRE SSL",)
@@ -26,20 +26,20 @@ def replication_statements(server: Server, settings: Settings) -> Iterator[State
         yield (f"GRANT REPLICATION SLAVE ON *.* TO {account}",)
 
 
-def doorbell_statements(server: Server) -> Iterator[Statement]:
-    """Yield statements for the account of role doorbell, which sees the state of replication but no data."""
-    exists = server.rows("SELECT 1 FROM mysql.global_priv WHERE user = %s", DOORBELL)
+def health_check_statements(server: Server) -> Iterator[Statement]:
+    """Yield statements that create the health check account. It can read the replication status, but no data."""
+    exists = server.rows("SELECT 1 FROM mysql.global_priv WHERE user = %s", HEALTH_CHECK_USER)
     if not exists:
-        yield (f"CREATE USER `{DOORBELL}`@localhost IDENTIFIED VIA unix_socket",)
-    if not exists or "SLAVE MONITOR" not in server.value(f"SHOW GRANTS FOR `{DOORBELL}`@localhost"):
-        yield (f"GRANT SLAVE MONITOR ON *.* TO `{DOORBELL}`@localhost",)
+        yield (f"CREATE USER `{HEALTH_CHECK_USER}`@localhost IDENTIFIED VIA unix_socket",)
+    if not exists or "SLAVE MONITOR" not in server.value(f"SHOW GRANTS FOR `{HEALTH_CHECK_USER}`@localhost"):
+        yield (f"GRANT SLAVE MONITOR ON *.* TO `{HEALTH_CHECK_USER}`@localhost",)
 
 
 def accepts_only(definition: str, hashes: Collection[str]) -> bool:
-    """Return whether an account requires TLS and has exactly these passwords, given its SHOW CREATE USER."""
+    """Return whether the output of SHOW CREATE USER requires TLS and has exactly these password hashes."""
     return set(re.findall(r"\*[0-9A-F]{40}", definition)) == set(hashes) and "REQUIRE SSL" in definition
 
 
 def password_hash(password: str) -> str:
-    """Return the hash that mysql_native_password stores (MariaDB's documentation of this plugin)."""
+    """Return the hash that mysql_native_password stores (see MariaDB's documentation of that plugin)."""
     return "*" + hashlib.sha1(hashlib.sha1(password.encode()).digest()).hexdigest().upper()

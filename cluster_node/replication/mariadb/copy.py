@@ -1,4 +1,4 @@
-"""Copy all data with mariabackup, over TLS. The donor continues to work."""
+"""Copy all data with mariabackup, over TLS. The donor keeps serving clients during the copy."""
 
 import json
 import os
@@ -16,17 +16,17 @@ from cluster_node.base.mysql import SOCKET
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.rollback import roll_back
 from cluster_node.replication import old_data, paths, service
-from cluster_node.replication.copy_progress import report
+from cluster_node.replication.copy_progress import record_progress
 from cluster_node.replication.follow import follow
-from cluster_node.replication.mariadb.put_in_place import incoming, put_in_place
+from cluster_node.replication.mariadb.put_in_place import incoming_folder, put_in_place
 from cluster_node.replication.settings import Settings, read_settings
 
 PORT = 4444
-CHUNK = 1 << 20
-OTHER_SECONDS = 120  # how long to wait for the other node to be ready
+CHUNK_BYTES = 1 << 20
+PEER_WAIT_SECONDS = 120  # how long to wait for the other node to be ready
 REPORT_SECONDS = 0.5
 LOG = "/var/log/cluster-copy.log"
-BACKUP = (
+BACKUP_COMMAND = (
     "mariabackup", "--backup", "--skip-ssl", "--user=root", f"--socket={SOCKET}",
     "--stream=xbstream", "--parallel=2",
 )  # fmt: skip
@@ -34,61 +34,65 @@ POSITION_FILES = "mariadb_backup_binlog_info", "xtrabackup_binlog_info"  # names
 
 
 def send(node: str) -> None:
-    """Send all data of this node to another one, which waits for it. Raises RefusedError."""
+    """Send all of this node's data to `node`, which must be waiting in `receive`. Raises RefusedError."""
     settings = read_settings()
     verify_certificate(settings)
-    header = {"size": old_data.size(paths.DATA), "history": service.connect().value("SELECT @@gtid_binlog_state")}
+    header = {
+        "size": old_data.directory_size(paths.DATA),
+        "history": service.connect().value("SELECT @@gtid_binlog_state"),
+    }
     address = (
-        f"OPENSSL:{settings.address(node)}:{PORT},{tls_options(settings, node)},retry={OTHER_SECONDS},interval=1"
+        f"OPENSSL:{settings.address(node)}:{PORT},{tls_options(settings, node)},"
+        f"retry={PEER_WAIT_SECONDS},interval=1"
     )
     with open(LOG, "w", encoding="utf-8") as log:
-        line = subprocess.Popen(["socat", "-u", "STDIN", address], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
-        assert line.stdin
-        assert line.stderr
-        line.stdin.write(f"{json.dumps(header)}\n".encode())
-        line.stdin.flush()
-        backup = subprocess.Popen(BACKUP, stdout=line.stdin, stderr=log)
-        line.stdin.close()
-        errors = line.stderr.read().decode(errors="replace").strip()
-        if line.wait() != 0:
+        socat = subprocess.Popen(["socat", "-u", "STDIN", address], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
+        assert socat.stdin
+        assert socat.stderr
+        socat.stdin.write(f"{json.dumps(header)}\n".encode())
+        socat.stdin.flush()
+        backup = subprocess.Popen(BACKUP_COMMAND, stdout=socat.stdin, stderr=log)
+        socat.stdin.close()
+        errors = socat.stderr.read().decode(errors="replace").strip()
+        if socat.wait() != 0:
             backup.kill()
             backup.wait()
-            raise RefusedError(f"{node} does not receive the copy: {errors[-300:]}")
+            raise RefusedError(f"the copy could not be sent to {node}: {errors[-300:]}")
         if backup.wait() != 0:
             raise RefusedError(f"mariabackup failed: {last_lines(LOG)}")
 
 
 def receive(donor: str, source: str) -> dict[str, Any]:
-    """Replace the data of this node with a copy from the donor, and replicate from the source."""
-    began, settings = time.monotonic(), read_settings()
+    """Replace this node's data with a copy from the node `donor`, then replicate from the node `source`."""
+    started_at, settings = time.monotonic(), read_settings()
     verify_certificate(settings)
-    shutil.rmtree(incoming(), ignore_errors=True)
-    os.makedirs(os.path.dirname(incoming()), mode=0o700, exist_ok=True)
-    os.mkdir(incoming(), mode=0o700)
-    history, count = receive_files(settings, donor)
-    report(count, count, "preparing")
+    shutil.rmtree(incoming_folder(), ignore_errors=True)
+    os.makedirs(os.path.dirname(incoming_folder()), mode=0o700, exist_ok=True)
+    os.mkdir(incoming_folder(), mode=0o700)
+    history, byte_count = receive_files(settings, donor)
+    record_progress(byte_count, byte_count, "preparing")
     prepare(donor)
-    position = position_of(incoming())
-    aside = put_in_place()
-    report(count, count, "starting")
+    position = read_position(incoming_folder())
+    old_data_dir = put_in_place()
+    record_progress(byte_count, byte_count, "starting")
     service.start()
     set_position(position, history)
     follow(source)
-    seconds = round(time.monotonic() - began, 1)
-    report(count, count, "done")
-    return {"bytes": count, "seconds": seconds, "aside": aside, "position": position}
+    seconds = round(time.monotonic() - started_at, 1)
+    record_progress(byte_count, byte_count, "done")
+    return {"bytes": byte_count, "seconds": seconds, "aside": old_data_dir, "position": position}
 
 
 def tls_options(settings: Settings, peer: str) -> str:
-    """Return the options of socat for TLS. Each side checks that the certificate belongs to the expected node."""
+    """Return socat's TLS options. Each side checks that the peer's certificate belongs to the expected node."""
     return (
-        f"cert={settings.certificate}/cert.pem,key={settings.certificate}/key.pem,cafile={settings.authority},verify=1,"
-        f"openssl-min-proto-version=TLS1.2,commonname={peer}"
+        f"cert={settings.certificate}/cert.pem,key={settings.certificate}/key.pem,cafile={settings.authority},"
+        f"verify=1,openssl-min-proto-version=TLS1.2,commonname={peer}"
     )
 
 
 def verify_certificate(settings: Settings) -> None:
-    """Raise RefusedError if this node's certificate is not valid. A failed handshake would not say why."""
+    """Raise RefusedError if this node's certificate is invalid. A failed TLS handshake would not give a reason."""
     certificate = f"{settings.certificate}/cert.pem"
     try:
         run("openssl", "verify", "-CAfile", settings.authority, "-untrusted", certificate, certificate)
@@ -103,85 +107,85 @@ def last_lines(path: str) -> str:
 
 
 def receive_files(settings: Settings, donor: str) -> tuple[str, int]:
-    """Receive the donor's files. Return the donor's history and the number of bytes. Raises RefusedError."""
-    own = settings.address(settings.node)
-    address = f"OPENSSL-LISTEN:{PORT},bind={own},reuseaddr,{tls_options(settings, donor)}"
-    words = ["socat", "-u", f"{address},accept-timeout={OTHER_SECONDS}", "STDOUT"]
-    line = subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-    assert line.stdout
-    errors = collect_errors(line)
-    first = line.stdout.readline()
-    if not first:
-        line.wait()
+    """Receive the donor's files. Return the donor's GTID history and the byte count. Raises RefusedError."""
+    own_address = settings.address(settings.node)
+    address = f"OPENSSL-LISTEN:{PORT},bind={own_address},reuseaddr,{tls_options(settings, donor)}"
+    args = ["socat", "-u", f"{address},accept-timeout={PEER_WAIT_SECONDS}", "STDOUT"]
+    socat = subprocess.Popen(args, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    assert socat.stdout
+    errors = collect_errors(socat)
+    header_line = socat.stdout.readline()
+    if not header_line:
+        socat.wait()
         time.sleep(0.1)
         raise RefusedError(f"{donor} sent nothing: {b''.join(errors).decode(errors='replace').strip()[-300:]}")
-    header = json.loads(first)
-    if (free := shutil.disk_usage(incoming()).free) < header["size"] + old_data.RESERVE:
-        line.kill()
-        raise RefusedError(no_room(header["size"], free))
-    unpack = subprocess.Popen(["mbstream", "-x", "-C", incoming()], stdin=subprocess.PIPE)
-    assert unpack.stdin
-    count = forward(line.stdout, unpack.stdin, header["size"])
-    unpack.stdin.close()
-    if unpack.wait() != 0 or line.wait() != 0 or not position_file(incoming()):
-        raise RefusedError(f"the copy from {donor} stopped after {count} bytes")
-    return header["history"], count
+    header = json.loads(header_line)
+    if (free := shutil.disk_usage(incoming_folder()).free) < header["size"] + old_data.RESERVED_BYTES:
+        socat.kill()
+        raise RefusedError(no_space_message(header["size"], free))
+    mbstream = subprocess.Popen(["mbstream", "-x", "-C", incoming_folder()], stdin=subprocess.PIPE)
+    assert mbstream.stdin
+    byte_count = copy_stream(socat.stdout, mbstream.stdin, header["size"])
+    mbstream.stdin.close()
+    if mbstream.wait() != 0 or socat.wait() != 0 or not position_file(incoming_folder()):
+        raise RefusedError(f"the copy from {donor} stopped after {byte_count} bytes")
+    return header["history"], byte_count
 
 
-def collect_errors(line: subprocess.Popen[bytes]) -> list[bytes]:
-    """Return a list to which a thread appends the error output of the process once the process ends."""
+def collect_errors(socat: subprocess.Popen[bytes]) -> list[bytes]:
+    """Return an empty list. When the process exits, a background thread appends its error output to the list."""
     errors: list[bytes] = []
-    assert line.stderr
-    threading.Thread(target=lambda stream: errors.append(stream.read()), args=(line.stderr,), daemon=True).start()
+    assert socat.stderr
+    threading.Thread(target=lambda stream: errors.append(stream.read()), args=(socat.stderr,), daemon=True).start()
     return errors
 
 
-def no_room(size: int, free: int) -> str:
+def no_space_message(size: int, free: int) -> str:
     """Return the message for a copy of `size` bytes that does not fit into `free` bytes."""
-    needed = size + old_data.RESERVE
-    kept = paths.aside() if is_mount_point(paths.DATA) else f"{paths.DATA}.before-*"
+    needed = size + old_data.RESERVED_BYTES
+    old_data_dir = paths.aside_folder() if is_mount_point(paths.DATA) else f"{paths.DATA}.before-*"
     return (
-        f"there is no room for the copy next to the existing data: {size >> 20} MB are expected, {free >> 20} MB "
-        f"are free, {(needed - free >> 20) + 1} MB are missing. Next: free space for {incoming()}, or move "
-        f"replaced data ({kept}) elsewhere"
+        f"there is no room for the copy next to the existing data. The copy has about {size >> 20} MB, "
+        f"{free >> 20} MB are free, and {(needed - free >> 20) + 1} MB more are needed. Next: free up space for "
+        f"{incoming_folder()}, or move the data that earlier copies replaced ({old_data_dir}) elsewhere"
     )
 
 
-def forward(source: IO[bytes], target: IO[bytes], expected: int) -> int:
+def copy_stream(source: IO[bytes], target: IO[bytes], expected: int) -> int:
     """Copy a stream, and record the progress. Return the number of bytes."""
-    count, last = 0, 0.0
-    while chunk := source.read1(CHUNK):  # type: ignore[attr-defined]
+    byte_count, reported_at = 0, 0.0
+    while chunk := source.read1(CHUNK_BYTES):  # type: ignore[attr-defined]
         target.write(chunk)
-        count += len(chunk)
-        if time.monotonic() - last > REPORT_SECONDS:
-            report(count, max(expected, count), "copying")
-            last = time.monotonic()
-    return count
+        byte_count += len(chunk)
+        if time.monotonic() - reported_at > REPORT_SECONDS:
+            record_progress(byte_count, max(expected, byte_count), "copying")
+            reported_at = time.monotonic()
+    return byte_count
 
 
 def prepare(donor: str) -> None:
-    """Make the received files consistent, and mark them as a copy that does not replicate yet."""
-    run("mariabackup", "--prepare", f"--target-dir={incoming()}")
-    if why := roll_back(incoming()):
-        raise RefusedError(f"the copy cannot be prepared: {why}")
-    mark = Path(incoming(), os.path.basename(paths.incomplete_copy_file()))
-    mark.write_text(json.dumps({"donor": donor}), encoding="utf-8")
+    """Make the received files consistent, and mark the copy as incomplete until it starts to replicate."""
+    run("mariabackup", "--prepare", f"--target-dir={incoming_folder()}")
+    if reason := roll_back(incoming_folder()):
+        raise RefusedError(f"the copy cannot be prepared: {reason}")
+    marker = Path(incoming_folder(), os.path.basename(paths.incomplete_copy_file()))
+    marker.write_text(json.dumps({"donor": donor}), encoding="utf-8")
 
 
 def position_file(folder: str) -> str | None:
-    """Return the file in which mariabackup wrote the position; None if the copy is incomplete."""
+    """Return the file to which mariabackup wrote the position, or None if the copy is incomplete."""
     paths = (os.path.join(folder, name) for name in POSITION_FILES)
     return next((path for path in paths if os.path.exists(path)), None)
 
 
-def position_of(folder: str) -> str:
-    """Return a copy's position: column 3 of its position file (mariabackup's documentation, "Files Created")."""
+def read_position(folder: str) -> str:
+    """Return a copy's position, from column 3 of its position file (mariabackup's manual, "Files Created")."""
     fields = Path(position_file(folder) or "").read_text(encoding="utf-8").split()
     return fields[2] if len(fields) > 2 else ""
 
 
 def set_position(position: str, history: str) -> None:
-    """Set the position and the history of a server that started with a copy."""
+    """Set the GTID position and the GTID history of a server that has just started with a copy."""
     server = service.connect()
     for statement in ("STOP SLAVE", "RESET SLAVE ALL", "RESET MASTER"):
         server.execute(statement)
@@ -197,8 +201,8 @@ def history_at(history: str, position: str) -> str:
         history: The donor's history when the copy began.
         position: The position of the copy. Its GTIDs must come last in the result.
     """
-    last: dict[tuple[int, int], gtid.Gtid] = {}
-    for each in (*gtid.parse(history), *gtid.parse(position)):
-        last.pop((each.domain, each.server), None)
-        last[each.domain, each.server] = each
-    return ",".join(map(str, last.values()))
+    latest: dict[tuple[int, int], gtid.Gtid] = {}
+    for entry in (*gtid.parse(history), *gtid.parse(position)):
+        latest.pop((entry.domain, entry.server), None)
+        latest[entry.domain, entry.server] = entry
+    return ",".join(map(str, latest.values()))

@@ -1,4 +1,4 @@
-"""Replication with MariaDB."""
+"""Implement the replication Engine for MariaDB."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -12,7 +12,7 @@ from cluster_node.replication import paths
 from cluster_node.replication.engine import Engine, Statement
 from cluster_node.replication.mariadb import account, relay_log
 from cluster_node.replication.mariadb.resume import resume
-from cluster_node.replication.semi_sync import longest_wait, status
+from cluster_node.replication.semi_sync import longest_wait, semi_sync_status
 from cluster_node.replication.settings import Settings
 
 
@@ -43,15 +43,15 @@ class MariaDB(Engine):
     )
 
     def state(self, server: Server) -> dict[str, Any]:
-        own = server.rows(
+        variables = server.rows(
             "SELECT @@read_only AS read_only, @@rpl_semi_sync_master_enabled AS master,"
             " @@gtid_binlog_pos AS position, @@gtid_binlog_state AS history"
         )[0]
-        semi_sync = status(server)
+        semi_sync = semi_sync_status(server)
         return {
-            **own,
-            "read_only": bool(own["read_only"]),
-            "master": bool(own["master"]),
+            **variables,
+            "read_only": bool(variables["read_only"]),
+            "master": bool(variables["master"]),
             "clients": int(semi_sync.get("rpl_semi_sync_master_clients", 0)),
             "stalled": int(semi_sync.get("rpl_semi_sync_master_wait_sessions", 0)),
             "stalled_seconds": longest_wait(server),
@@ -61,7 +61,7 @@ class MariaDB(Engine):
     def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
         return replica.replica_status(server, channel)
 
-    def never_used(self, server: Server, settings: Settings) -> bool:  # noqa: ARG002
+    def is_unused(self, server: Server, settings: Settings) -> bool:  # noqa: ARG002
         return not server.value("SELECT @@gtid_binlog_state") and not server.value("SELECT @@gtid_slave_pos")
 
     def stored_password(self, server: Server) -> str | None:  # noqa: ARG002
@@ -74,7 +74,7 @@ class MariaDB(Engine):
         run("mariadb-install-db", "--user=mysql", "--skip-test-db", "--auth-root-authentication-method=socket")
 
     def clear_history(self, server: Server) -> None:
-        """Do nothing: installing the package writes nothing to the binary log."""
+        """Do nothing, because installing the package writes nothing to the binary log."""
 
     def position(self, server: Server) -> str:
         return str(server.value("SELECT @@gtid_binlog_pos"))
@@ -89,7 +89,7 @@ class MariaDB(Engine):
         return gtid.contains(server.value("SELECT @@gtid_binlog_state"), position)
 
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:  # noqa: ARG002
-        """Return "". With gtid_strict_mode, MariaDB itself refuses to replicate if it has extra transactions."""
+        """Return "". With gtid_strict_mode, a MariaDB server with extra transactions refuses to replicate."""
         return ""
 
     def change_password(self, server: Server, password: str) -> None:
@@ -116,8 +116,8 @@ class MariaDB(Engine):
     def apply_without_delay(self, server: Server) -> str:
         """Apply the relay log by piping it through the command-line client.
 
-        The delay cannot simply be set to 0: MariaDB changes it only while both replication threads are stopped,
-        and then deletes the relay log (sql/sql_repl.cc, change_master).
+        Setting the delay to 0 is not an option. MariaDB allows that change only while both replication threads are
+        stopped, and the change deletes the relay log (sql/sql_repl.cc, change_master).
         """
         server.execute(self.stop)
         errors = relay_log.apply(self.position(server), relay_log.files())
@@ -129,4 +129,4 @@ class MariaDB(Engine):
 
     def account_statements(self, server: Server, settings: Settings) -> Iterator[Statement]:
         yield from account.replication_statements(server, settings)
-        yield from account.doorbell_statements(server)
+        yield from account.health_check_statements(server)

@@ -1,8 +1,8 @@
-"""Replace the data directory with a received copy. Previous data is kept, unless it is disposable.
+"""Replace the data directory with a received copy. The previous data is kept unless it is disposable.
 
-A data directory that is a mount point cannot be renamed. In that case, one subdirectory holds the previous data
-and the incoming copy, each in its own folder. The server and mariabackup skip that subdirectory
-(`ignore_db_dirs`); they would treat any other subdirectory as a schema.
+If the data directory is a mount point, it cannot be renamed. In that case, the previous data and the incoming copy
+each get a folder inside one special subdirectory. The server and mariabackup skip that subdirectory
+(`ignore_db_dirs`), whereas they would treat any other subdirectory as a schema.
 """
 
 import glob
@@ -18,73 +18,75 @@ from cluster_node.replication import old_data, paths, service
 from cluster_node.replication.engines import engine
 
 
-def incoming() -> str:
+def incoming_folder() -> str:
     """Return the directory in which a copy arrives."""
-    return os.path.join(paths.aside(), "incoming") if is_mount_point(paths.DATA) else f"{paths.DATA}.incoming"
+    return (
+        os.path.join(paths.aside_folder(), "incoming") if is_mount_point(paths.DATA) else f"{paths.DATA}.incoming"
+    )
 
 
 def put_in_place() -> str:
-    """Replace the data. Return the directory with the previous data; "" if it was disposable and is deleted."""
+    """Replace the data. Return the directory with the previous data, or "" if that data has been deleted."""
     disposable = old_data.is_disposable()
     if disposable:
         systemctl("stop", engine().unit)
     else:
         service.kill()
     owner = pwd.getpwnam("mysql")
-    for parent, folders, names in os.walk(incoming()):
+    for parent, folders, names in os.walk(incoming_folder()):
         for name in (".", *folders, *names):
             os.chown(os.path.join(parent, name), owner.pw_uid, owner.pw_gid, follow_symlinks=False)
-    os.chmod(incoming(), 0o755)
+    os.chmod(incoming_folder(), 0o755)
     if is_mount_point(paths.DATA):
-        return exchange(disposable, owner)
-    aside = ""
+        return replace_in_mount_point(disposable, owner)
+    old_data_dir = ""
     if os.path.isdir(paths.DATA):
-        aside = old_data.new_folder()
-        os.rename(paths.DATA, aside)
-    os.rename(incoming(), paths.DATA)
-    if disposable and aside:
-        shutil.rmtree(aside)
+        old_data_dir = old_data.new_folder()
+        os.rename(paths.DATA, old_data_dir)
+    os.rename(incoming_folder(), paths.DATA)
+    if disposable and old_data_dir:
+        shutil.rmtree(old_data_dir)
         return ""
-    return aside
+    return old_data_dir
 
 
-def exchange(disposable: bool, owner: pwd.struct_passwd) -> str:
-    """Replace the data inside a mount point. Return the directory with the previous data; "" if it is deleted.
+def replace_in_mount_point(disposable: bool, owner: pwd.struct_passwd) -> str:
+    """Replace the data inside a mount point. Return the previous data's directory, or "" if it was deleted.
 
-    No server starts without the directory `mysql`. That directory is moved out first and moved in last, so an
-    interruption never leaves a data directory that looks complete. The directory for the previous data has the
-    suffix ".part" until it is complete.
+    A server cannot start without the subdirectory `mysql`. That subdirectory is moved out first and moved in last,
+    so that a half-filled data directory never looks complete. The directory for the previous data has the suffix
+    ".part" until all files have been moved into it.
     """
-    parts = sorted(glob.glob(os.path.join(paths.aside(), "*.part")))
-    target = folder_for_previous_data(parts)
-    kept = target.removesuffix(".part")
-    move(paths.DATA, target, order=lambda name: name != "mysql")
-    for part in {*parts, target}:
-        os.rename(part, part.removesuffix(".part"))
-    move(incoming(), paths.DATA, order=lambda name: name == "mysql")
+    partial_dirs = sorted(glob.glob(os.path.join(paths.aside_folder(), "*.part")))
+    target = folder_for_previous_data(partial_dirs)
+    old_data_dir = target.removesuffix(".part")
+    move_contents(paths.DATA, target, order=lambda name: name != "mysql")
+    for partial_dir in {*partial_dirs, target}:
+        os.rename(partial_dir, partial_dir.removesuffix(".part"))
+    move_contents(incoming_folder(), paths.DATA, order=lambda name: name == "mysql")
     os.chown(paths.DATA, owner.pw_uid, owner.pw_gid)
-    os.rmdir(incoming())
-    if disposable and not parts:
-        shutil.rmtree(kept)
+    os.rmdir(incoming_folder())
+    if disposable and not partial_dirs:
+        shutil.rmtree(old_data_dir)
         return ""
-    return kept
+    return old_data_dir
 
 
-def folder_for_previous_data(parts: list[str]) -> str:
+def folder_for_previous_data(partial_dirs: list[str]) -> str:
     """Return the directory that an interrupted run has partly filled, or create a new one.
 
-    A partly filled directory is not used if one of its files would be overwritten.
+    A partly filled directory is not reused if that would overwrite one of its files.
     """
-    if parts and set(os.listdir(parts[-1])).isdisjoint(os.listdir(paths.DATA)):
-        return parts[-1]
-    folder = os.path.join(paths.aside(), f"before-{time.strftime('%Y%m%dT%H%M%S')}.part")
+    if partial_dirs and set(os.listdir(partial_dirs[-1])).isdisjoint(os.listdir(paths.DATA)):
+        return partial_dirs[-1]
+    folder = os.path.join(paths.aside_folder(), f"before-{time.strftime('%Y%m%dT%H%M%S')}.part")
     os.mkdir(folder, mode=0o700)
     return folder
 
 
-def move(source: str, target: str, order: Callable[[str], bool]) -> None:
+def move_contents(source: str, target: str, order: Callable[[str], bool]) -> None:
     """Move all data from one directory to another. The names for which `order` returns true are moved last."""
-    keep = (paths.aside(), os.path.join(paths.DATA, "lost+found"))
+    excluded = (paths.aside_folder(), os.path.join(paths.DATA, "lost+found"))
     for name in sorted(os.listdir(source), key=order):
-        if os.path.join(source, name) not in keep:
+        if os.path.join(source, name) not in excluded:
             os.rename(os.path.join(source, name), os.path.join(target, name))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from cluster_node.replication import paths
 
-CLIENT = ("mariadb", "--no-defaults", "--skip-ssl", "--binary-mode")
+CLIENT_COMMAND = ("mariadb", "--no-defaults", "--skip-ssl", "--binary-mode")
 
 
 def files() -> list[str]:
@@ -21,22 +21,22 @@ def files() -> list[str]:
 
 
 def apply(position: str, names: Sequence[str]) -> str:
-    """Apply relay logs from a position on, each transaction with its own GTID. Return the errors."""
+    """Apply relay log files, starting at `position`. Each transaction keeps its GTID. Return the error output."""
     if not names or not position:
         return ""
-    read = ["mariadb-binlog", f"--start-position={position}", *names]
-    with subprocess.Popen(read, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as source:
-        assert source.stdout
-        assert source.stderr
-        done = subprocess.run(CLIENT, stdin=source.stdout, capture_output=True, text=True, check=False)
-        source.stdout.close()
-        errors = source.stderr.read().decode(errors="replace").strip()  # the last transaction may be incomplete
-    return f"{done.stderr.strip()} {errors}".strip()
+    command = ["mariadb-binlog", f"--start-position={position}", *names]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as reader:
+        assert reader.stdout
+        assert reader.stderr
+        result = subprocess.run(CLIENT_COMMAND, stdin=reader.stdout, capture_output=True, text=True, check=False)
+        reader.stdout.close()
+        errors = reader.stderr.read().decode(errors="replace").strip()  # the last transaction may be incomplete
+    return f"{result.stderr.strip()} {errors}".strip()
 
 
 def saved_folder() -> str:
-    """Return the directory with a copy of the relay log."""
-    return os.path.join(paths.aside(), "relay")
+    """Return the directory that holds the saved relay log."""
+    return os.path.join(paths.aside_folder(), "relay")
 
 
 def saved_files() -> list[str]:
@@ -48,13 +48,13 @@ def saved_files() -> list[str]:
 def save() -> None:
     """Save the relay log as hard links, which survive when the server deletes the original files.
 
-    An existing saved relay log is kept: it holds changes that the replica still has to fetch.
+    If a saved relay log already exists, it is kept, because the replica has not yet fetched its changes again.
     """
     if os.path.isdir(saved_folder()):
         return
-    draft = f"{saved_folder()}.new"
-    shutil.rmtree(draft, ignore_errors=True)
-    os.makedirs(draft, mode=0o700)
+    temp_folder = f"{saved_folder()}.new"
+    shutil.rmtree(temp_folder, ignore_errors=True)
+    os.makedirs(temp_folder, mode=0o700)
     for name in files():
-        os.link(name, os.path.join(draft, os.path.basename(name)))
-    os.rename(draft, saved_folder())
+        os.link(name, os.path.join(temp_folder, os.path.basename(name)))
+    os.rename(temp_folder, saved_folder())

@@ -1,12 +1,12 @@
-"""Resume replication of MariaDB without losing received changes.
+"""Resume MariaDB's replication without losing received changes.
 
 A replica that uses GTIDs deletes its relay log when both replication threads start (sql/slave.cc,
-start_slave_threads), and requests those changes again. If the source is lost by then, the changes are lost too,
-although the source acknowledged them to clients because this node had received them. A replica therefore applies
-its relay log first.
+start_slave_threads), and requests the deleted changes again. If the source has failed by then, those changes are
+lost. Yet the source has already confirmed them to its clients, because this replica had received them. A replica
+therefore applies its relay log before it starts replication.
 
 A delayed replica must not apply its relay log yet. It keeps a copy of the log until it has received the same
-changes again. If the source does not send them, the replica applies that copy immediately.
+changes again. If the source does not send those changes, the replica applies the saved log immediately.
 """
 
 import shutil
@@ -23,22 +23,22 @@ from cluster_node.mysql.remote import RemoteServer
 from cluster_node.replication.mariadb import relay_log
 from cluster_node.replication.settings import read_settings
 
-SOURCE_SECONDS = 20  # how long to wait for the source to answer
+SOURCE_SECONDS = 20  # how long to wait for the source to respond
 STUCK_SECONDS = 30  # the source is considered lost after this time without new changes
 
 
 def resume(server: Server, source: ReplicaStatus) -> str:
     """Start replication. Return any errors that occurred while applying the relay log."""
-    if source.delay and received_again(server, source):
+    if source.delay and receive_again(server, source):
         return ""
     return apply_and_start(server)
 
 
 def apply_and_start(server: Server) -> str:
-    """Apply everything received before, then start replication. Return the errors."""
-    old = relay_log.saved_files()
-    errors = relay_log.apply(server.value("SELECT @@gtid_slave_pos"), old)
-    start = server.value("SELECT @@gtid_binlog_pos" if old else "SELECT @@gtid_slave_pos")
+    """Apply the saved and the current relay log, then start replication. Return the error output."""
+    saved_files = relay_log.saved_files()
+    errors = relay_log.apply(server.value("SELECT @@gtid_slave_pos"), saved_files)
+    start = server.value("SELECT @@gtid_binlog_pos" if saved_files else "SELECT @@gtid_slave_pos")
     errors += relay_log.apply(start, relay_log.files())
     if server.value("SELECT @@gtid_binlog_pos") != server.value("SELECT @@gtid_slave_pos"):
         server.execute("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
@@ -47,18 +47,21 @@ def apply_and_start(server: Server) -> str:
     return errors
 
 
-def received_again(server: Server, source: ReplicaStatus) -> bool:
-    """Start replication, and return whether the replica received everything that its source has."""
-    goal = source_position(source)
-    if goal is None:
+def receive_again(server: Server, source: ReplicaStatus) -> bool:
+    """Save the relay log and start replication. Return whether the replica has received all the source's changes.
+
+    If the source does not respond, return False without doing either.
+    """
+    target = source_position(source)
+    if target is None:
         return False
     relay_log.save()
     server.execute("START SLAVE")
-    before, since = None, time.monotonic()
-    while not gtid.reaches((now := current_status(server)).received, goal):
-        if now.received != before:
-            before, since = now.received, time.monotonic()
-        elif time.monotonic() - since > STUCK_SECONDS or (now.io == "No" and now.io_error):
+    last_received, last_progress_at = None, time.monotonic()
+    while not gtid.reaches((status := current_status(server)).received, target):
+        if status.received != last_received:
+            last_received, last_progress_at = status.received, time.monotonic()
+        elif time.monotonic() - last_progress_at > STUCK_SECONDS or (status.io == "No" and status.io_error):
             server.execute("STOP SLAVE")
             return False
         time.sleep(0.2)
@@ -67,14 +70,14 @@ def received_again(server: Server, source: ReplicaStatus) -> bool:
 
 
 def current_status(server: Server) -> ReplicaStatus:
-    """Return the state of the replica. Raises RefusedError if it has no source any more."""
+    """Return the replica status. Raises RefusedError if the server's source has been removed."""
     if status := replica_status(server):
         return status
-    raise RefusedError("it is no longer a replica")
+    raise RefusedError("this node is no longer a replica")
 
 
 def source_position(source: ReplicaStatus) -> str | None:
-    """Return the position of the source; None if it does not answer."""
+    """Return the source's position, or None if the source does not respond."""
     settings, deadline = read_settings(), time.monotonic() + SOURCE_SECONDS
     while True:
         try:

@@ -1,4 +1,4 @@
-"""The replication account on MySQL. MySQL can store two passwords per account."""
+"""Build the statements that maintain MySQL's replication account. MySQL can store two passwords per account."""
 
 from collections.abc import Iterator
 
@@ -11,7 +11,7 @@ from cluster_node.replication.settings import Settings
 
 ACCESS_DENIED = 1045
 NEW_PASSWORD = "%s@'%%' IDENTIFIED WITH caching_sha2_password BY %s"
-PRIVILEGES = {"REPLICATION SLAVE", "BACKUP_ADMIN"}  # for replication, and for copies of all data
+PRIVILEGES = {"REPLICATION SLAVE", "BACKUP_ADMIN"}  # BACKUP_ADMIN is needed for cloning
 
 
 def replication_statements(server: Server, settings: Settings) -> Iterator[Statement]:
@@ -26,29 +26,35 @@ def replication_statements(server: Server, settings: Settings) -> Iterator[State
         yield "CREATE USER %s@'%%' REQUIRE SSL", user
     elif not account[0]["correct"]:
         yield "ALTER USER %s@'%%' REQUIRE SSL ACCOUNT UNLOCK", user
-    has_two = bool(account and account[0]["second"])
-    if not account or has_two != (len(passwords) > 1) or not all(accepts(settings, each) for each in passwords):
+    has_two_passwords = bool(account and account[0]["second"])
+    if (
+        not account
+        or has_two_passwords != (len(passwords) > 1)
+        or not all(accepts_password(settings, password) for password in passwords)
+    ):
         yield f"ALTER USER {NEW_PASSWORD}", user, passwords[-1]
         yield "ALTER USER %s@'%%' DISCARD OLD PASSWORD", user
-        yield from ((f"ALTER USER {NEW_PASSWORD} RETAIN CURRENT PASSWORD", user, each) for each in passwords[:-1])
-    if privileges(server, user) != PRIVILEGES:
+        yield from (
+            (f"ALTER USER {NEW_PASSWORD} RETAIN CURRENT PASSWORD", user, password) for password in passwords[:-1]
+        )
+    if global_privileges(server, user) != PRIVILEGES:
         yield "REVOKE ALL PRIVILEGES, GRANT OPTION FROM %s@'%%'", user
         yield f"GRANT {', '.join(sorted(PRIVILEGES))} ON *.* TO %s@'%%'", user
 
 
-def privileges(server: Server, user: str) -> set[str] | None:
-    """Return the global privileges of an account; None if it does not exist, or has privileges on schemas."""
+def global_privileges(server: Server, user: str) -> set[str] | None:
+    """Return an account's global privileges, or None if the account is missing or has privileges on schemas."""
     if not server.rows("SELECT 1 FROM mysql.user WHERE user = %s AND host = '%%'", user):
         return None
     lines = [next(iter(row.values())) for row in server.rows(f"SHOW GRANTS FOR `{user}`@`%`")]
     parts = [line.removeprefix("GRANT ").split(" ON ", 1) for line in lines]
-    if any(not where.startswith("*.* ") for _, where in parts):
+    if any(not target.startswith("*.* ") for _, target in parts):
         return None
     return {privilege for granted, _ in parts for privilege in granted.split(", ")}
 
 
-def accepts(settings: Settings, password: str) -> bool:
-    """Return whether this node's server accepts a password, by logging in with it."""
+def accepts_password(settings: Settings, password: str) -> bool:
+    """Try to log in to this node's server, and return whether the server accepts the password."""
     try:
         address = settings.address(settings.node)
         RemoteServer(address, settings.port, (settings.user, password), settings.authority).connection.close()

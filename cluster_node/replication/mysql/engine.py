@@ -1,4 +1,4 @@
-"""Replication with MySQL. Its positions are sets of GTIDs (gtid_executed), which are also its history."""
+"""Implement the replication Engine for MySQL. One GTID set (gtid_executed) is both position and history."""
 
 import os
 import shutil
@@ -17,14 +17,14 @@ from cluster_node.mysql.replica import without_spaces
 from cluster_node.replication import paths
 from cluster_node.replication.engine import Engine, Statement
 from cluster_node.replication.mysql import account as accounts
-from cluster_node.replication.semi_sync import longest_wait, status
+from cluster_node.replication.semi_sync import longest_wait, semi_sync_status
 from cluster_node.replication.settings import Settings
 
 START_RECEIVING = "START REPLICA IO_THREAD"
-UNUSED_PORT = 1  # no server listens there
+UNUSED_PORT = 1  # no server listens on this port
 # The statements that the package's postinst script runs for an empty data directory. SHUTDOWN is left out: `mysqld
-# --initialize` exits by itself, and SHUTDOWN might end it too early.
-FIRST_STATEMENTS = """USE mysql;
+# --initialize` exits by itself, and SHUTDOWN might stop it too early.
+INIT_STATEMENTS = """USE mysql;
 INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';
 ALTER USER 'root'@'localhost' IDENTIFIED WITH 'auth_socket';
 """
@@ -55,16 +55,16 @@ class MySQL(Engine):
 
     def state(self, server: Server) -> dict[str, Any]:
         """See the base class. `master` is false if the server timed out waiting for replicas."""
-        own = server.rows("SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_executed AS position")[0]
-        # The variable does not exist before the plugin is configured.
+        variables = server.rows("SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_executed AS position")[0]
+        # Use SHOW instead of SELECT, because the variable does not exist until the plugin is configured.
         enabled = server.rows("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
-        semi_sync = status(server)
-        waits = bool(enabled) and enabled[0]["Value"] == "ON"
+        semi_sync = semi_sync_status(server)
+        waits_for_replicas = bool(enabled) and enabled[0]["Value"] == "ON"
         return {
-            "read_only": bool(own["read_only"]),
-            "position": without_spaces(own["position"]),
-            "history": without_spaces(own["position"]),
-            "master": waits and semi_sync.get("rpl_semi_sync_source_status") == "ON",
+            "read_only": bool(variables["read_only"]),
+            "position": without_spaces(variables["position"]),
+            "history": without_spaces(variables["position"]),
+            "master": waits_for_replicas and semi_sync.get("rpl_semi_sync_source_status") == "ON",
             "clients": int(semi_sync.get("rpl_semi_sync_source_clients", 0)),
             "stalled": int(semi_sync.get("rpl_semi_sync_source_wait_sessions", 0)),
             "stalled_seconds": longest_wait(server),
@@ -74,7 +74,7 @@ class MySQL(Engine):
     def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
         return replica.replica_status(server, channel)
 
-    def never_used(self, server: Server, settings: Settings) -> bool:
+    def is_unused(self, server: Server, settings: Settings) -> bool:
         return not server.rows("SELECT 1 FROM mysql.user WHERE user = %s", settings.user)
 
     def stored_password(self, server: Server) -> str | None:
@@ -88,13 +88,14 @@ class MySQL(Engine):
     def initialize(self) -> None:
         if systemctl("is-enabled", self.unit).stdout.strip() == "masked":
             raise RefusedError(
-                "a restore is replacing its data. Next: `cluster status` shows how to continue or undo the restore"
+                "a restore is replacing this node's data. Next: run `cluster status` to see how to continue or "
+                "undo the restore"
             )
         folder = tempfile.mkdtemp()
         try:
             script = os.path.join(folder, "first.sql")
             with open(script, "w", encoding="utf-8") as handle:
-                handle.write(FIRST_STATEMENTS)
+                handle.write(INIT_STATEMENTS)
             for path in (folder, script):
                 shutil.chown(path, "mysql", "mysql")
             run("mysqld", "--no-defaults", "--initialize-insecure", "--user=mysql", f"--init-file={script}")
@@ -119,10 +120,10 @@ class MySQL(Engine):
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
         """Return the applied or received GTIDs that `node` lacks. MySQL itself would not report them."""
         source = self.replica_status(server)
-        own = ",".join(filter(None, (self.position(server), source.received if source else "")))
+        own_gtids = ",".join(filter(None, (self.position(server), source.received if source else "")))
         account = settings.user, settings.passwords[0]
-        with RemoteServer(settings.address(node), settings.port, account, settings.authority) as other:
-            return without_spaces(other.value("SELECT GTID_SUBTRACT(%s, @@GLOBAL.gtid_executed)", own))
+        with RemoteServer(settings.address(node), settings.port, account, settings.authority) as remote:
+            return without_spaces(remote.value("SELECT GTID_SUBTRACT(%s, @@GLOBAL.gtid_executed)", own_gtids))
 
     def change_password(self, server: Server, password: str) -> None:
         self.stop_only_receiving(server)
@@ -154,10 +155,10 @@ class MySQL(Engine):
         server.execute("CHANGE REPLICATION SOURCE TO SOURCE_DELAY = %s", seconds)
 
     def apply_without_delay(self, server: Server) -> str:
-        """Set the delay to 0, and point the replica to an unused port so that it receives nothing.
+        """Set the delay to 0, and point the replica at an unused port so that it receives nothing.
 
-        The delay can be changed only while the applier is stopped. MySQL then keeps the relay log only if the
-        receiver thread is running (sql/rpl_replica.cc, change_master).
+        The applier thread must be stopped to change the delay. The receiver thread must keep running, or else the
+        change deletes the relay log (sql/rpl_replica.cc, change_master).
         """
         self.stop_only_receiving(server)
         server.execute("CHANGE REPLICATION SOURCE TO SOURCE_PORT = %s", UNUSED_PORT)
@@ -168,8 +169,9 @@ class MySQL(Engine):
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:  # noqa: ARG002
         """Start replication, unless the data is a fresh clone that still has its donor's replication settings.
 
-        With relay_log_recovery = OFF, MySQL applies its relay log, even if the source is unavailable, and then
-        receives later changes. This was tested with kill -9 while receiving and while applying.
+        No received change is lost: with relay_log_recovery = OFF, MySQL applies its relay log even if the source
+        is unavailable, and then receives later changes. This was tested with `kill -9` while the replica was
+        receiving and while it was applying.
         """
         if not os.path.exists(paths.incomplete_copy_file()):
             server.execute(self.start)

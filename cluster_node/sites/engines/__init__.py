@@ -1,1 +1,1 @@
-"""Read and change the server of this node. There is one class for each combination of engine and mode."""
+"""Inspect and control this node's server. There is one class for each combination of engine and mode."""

@@ -1,4 +1,4 @@
-"""Choose the class for the server of this node."""
+"""Choose the Engine class that matches the engine and mode of this node's server."""
 
 from collections.abc import Callable, Mapping
 
@@ -16,6 +16,6 @@ ENGINES: Mapping[tuple[str, str], Callable[[Pair], Engine]] = {
 }
 
 
-def engine_of(pair: Pair) -> Engine:
-    """Return the Engine that reads and changes this node's server."""
+def create_engine(pair: Pair) -> Engine:
+    """Return the Engine that inspects and controls this node's server."""
     return ENGINES[pair.engine, pair.mode](pair)

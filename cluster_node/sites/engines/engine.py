@@ -1,4 +1,4 @@
-"""What the controller needs from a server, and the parts that all servers have in common."""
+"""Define the interface between the controller and a server, and implement the parts that all engines share."""
 
 import json
 from abc import ABC, abstractmethod
@@ -15,19 +15,19 @@ from cluster_node.mysql import positions
 from cluster_node.sites.settings import Pair
 from cluster_node.sites.state import History, NodeState, Receiver, next_history
 
-TABLE = """CREATE TABLE IF NOT EXISTS mysql.cluster_site (
+CREATE_HISTORY_TABLE = """CREATE TABLE IF NOT EXISTS mysql.cluster_site (
     one TINYINT PRIMARY KEY, id VARCHAR(32) NOT NULL, site VARCHAR(64) NOT NULL, group_uuid VARCHAR(36) NOT NULL,
     ancestors TEXT NOT NULL, opened DATETIME(6) NOT NULL) ENGINE = InnoDB"""
-NO_TABLE = 1146
+NO_SUCH_TABLE = 1146
 INTERNAL_ACCOUNTS = (
     "root", "mysql", "system user", "event_scheduler", "prometheus", "cluster-doorbell", "mysql.session",
 )  # fmt: skip
-CLOSE_SECONDS = 1  # time that running writes get to finish before their sessions are ended
+READ_ONLY_SECONDS = 1  # time that running writes get to finish before their sessions are killed
 
 
 @dataclass(frozen=True)
 class Membership:
-    """The place of a server in its site. NodeState describes the fields."""
+    """A server's membership of its site. The fields have the same meaning as in NodeState."""
 
     members: tuple[str, ...]
     may_write: bool
@@ -35,10 +35,10 @@ class Membership:
 
 
 class Engine(ABC):
-    """The server of this node. Methods raise pymysql.MySQLError."""
+    """Inspects and controls this node's server. Methods raise pymysql.MySQLError on failure."""
 
     fence: ClassVar[str]  # the file that `cluster db fence` writes
-    kill: ClassVar[str]  # the statement that ends a session
+    kill: ClassVar[str]  # the statement that kills a session
 
     def __init__(self, pair: Pair) -> None:
         self.pair = pair
@@ -47,24 +47,24 @@ class Engine(ABC):
         """Return the state of the server."""
         node, site = self.pair.node, self.pair.site
         writable, receiver = self.is_writable(server), self.receiver(server)
-        if (place := self.membership(server, busy=writable or bool(receiver))) is None:
+        if (membership := self.membership(server, busy=writable or bool(receiver))) is None:
             return NodeState(node, site, term, writable=writable, receiver=receiver)
-        # Read the history last. If the position were newer than the history, the node would seem to have made
-        # writes of its own.
+        # Read the history after the position. If the position were newer than the history, the node would seem to
+        # have made writes of its own.
         if not writable:
             self.catch_up(server)
         position = self.position(server)
         if not writable:
             self.catch_up(server)
-        facts = place.members, place.group, position, writable, read_history(server), receiver
-        return NodeState(node, site, term, True, *facts, may_write=place.may_write)
+        fields = membership.members, membership.group, position, writable, read_history(server), receiver
+        return NodeState(node, site, term, True, *fields, may_write=membership.may_write)
 
     def is_writable(self, server: Server) -> bool:
         """Return whether applications can write."""
         return not server.value("SELECT @@read_only")
 
     def receiver(self, server: Server) -> Receiver | None:
-        """Return the replication from the other site; None if this node has none."""
+        """Return the state of the replication from the other site, or None if it is not set up on this node."""
         if (status := self.channel_status(server)) is None:
             return None
         received = positions.in_domain(status.received, self.pair.domain)
@@ -72,9 +72,10 @@ class Engine(ABC):
         return Receiver(self.pair.node_at(status.host), status.io == "Yes", status.sql == "Yes", received, error)
 
     def close(self, server: Server) -> None:
-        """Make the server read-only, and end the sessions of applications, so that they connect to the other site.
+        """Make the server read-only, and kill application sessions so that clients reconnect to the other site.
 
-        If a write does not finish in time, ending its session lets the next attempt succeed.
+        If a running write blocks the change to read-only, the sessions are still killed, so that the next attempt
+        can succeed.
         """
         try:
             self.set_read_only(server)
@@ -91,37 +92,37 @@ class Engine(ABC):
     def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
         """Record in the database that this site is now its writer.
 
-        `after` is the last transaction of the database, or None if applications are writing.
+        `after` is the position of the database's last transaction, or None if applications are already writing.
         """
         if own.history is None:
-            server.execute(TABLE)
-        new = next_history(own, after or "")
-        values = new.id, new.site, new.group, json.dumps(new.ancestors)
+            server.execute(CREATE_HISTORY_TABLE)
+        history = next_history(own, after or "")
+        values = history.id, history.site, history.group, json.dumps(history.ancestors)
         server.execute("REPLACE INTO mysql.cluster_site VALUES (1, %s, %s, %s, %s, UTC_TIMESTAMP(6))", *values)
 
     def catch_up(self, server: Server) -> None:  # noqa: B027
         """Apply the writes that other members have committed, if that is needed to learn the site's position."""
 
     def prepare(self, server: Server, own: NodeState) -> None:  # noqa: B027
-        """Correct the settings of a member. This is called in every check."""
+        """Correct a member's server settings. The controller calls this method in every check."""
 
     def release(self, server: Server) -> None:  # noqa: B027
         """Undo this service's settings, because the database no longer has two sites."""
 
     @abstractmethod
     def membership(self, server: Server, *, busy: bool) -> Membership | None:
-        """Return the place of the server; None if it is not a working member of its site.
+        """Return the server's membership, or None if the server is not a healthy member of its site.
 
-        `busy` is true if the server takes writes, or replicates from the other site.
+        `busy` is true if the server accepts writes, or replicates from the other site.
         """
 
     @abstractmethod
     def position(self, server: Server) -> str:
-        """Return the last transaction of the database; for MySQL, all of them."""
+        """Return the GTID of the database's last transaction. For MySQL, return the set of all executed GTIDs."""
 
     @abstractmethod
     def set_read_only(self, server: Server) -> None:
-        """Make the server read-only, or fail after CLOSE_SECONDS."""
+        """Make the server read-only, or fail after READ_ONLY_SECONDS."""
 
     @abstractmethod
     def channel_status(self, server: Server) -> ReplicaStatus | None:
@@ -129,15 +130,15 @@ class Engine(ABC):
 
     @abstractmethod
     def start_receiving(self, server: Server, source: str, after: str) -> None:
-        """Replicate from a node of the other site, after a position."""
+        """Start replicating from a node of the other site, with the first change after the position `after`."""
 
     @abstractmethod
     def stop_receiving(self, server: Server) -> None:
-        """Receive no more changes, but continue to apply those that have arrived."""
+        """Stop receiving changes, but keep applying those that have already arrived."""
 
     @abstractmethod
     def remove_source(self, server: Server) -> None:
-        """End the replication. Changes that were received but not applied are deleted."""
+        """Stop and remove the replication. Changes that were received but not applied are deleted."""
 
     def login(self, source: str) -> Sequence[object]:
         """Return the host, port, account, password and CA file with which to connect to a source."""
@@ -146,11 +147,11 @@ class Engine(ABC):
 
 
 def read_history(server: Server) -> History | None:
-    """Return the history of the data; None if it has none yet."""
+    """Return the history that is stored in the database, or None if there is none yet."""
     try:
         rows = server.rows("SELECT id, site, group_uuid, ancestors FROM mysql.cluster_site")
     except pymysql.ProgrammingError as error:
-        if error.args[0] != NO_TABLE:
+        if error.args[0] != NO_SUCH_TABLE:
             raise
         return None
     return next(

@@ -1,4 +1,4 @@
-"""The statements for MariaDB, in any mode."""
+"""Implement the parts of the Engine that all MariaDB modes share."""
 
 import secrets
 from ipaddress import IPv4Network
@@ -8,9 +8,10 @@ from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.base.site_primary import CHANNEL
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.replica import replica_status
-from cluster_node.sites.engines.engine import CLOSE_SECONDS, Engine
+from cluster_node.sites.engines.engine import READ_ONLY_SECONDS, Engine
 
-UNUSED_IDS = IPv4Network("240.0.0.0/4")  # the server id of a node is its address, and no node has one of these
+# A node's server id is its IPv4 address. No node has an address in this range, so these ids are free.
+UNUSED_IDS = IPv4Network("240.0.0.0/4")
 
 
 class MariaDB(Engine):
@@ -20,25 +21,25 @@ class MariaDB(Engine):
     kill = "KILL HARD"
 
     def position(self, server: Server) -> str:
-        """See the base class. After a full copy, the binary log may not know the position yet."""
+        """See the base class. gtid_slave_pos is included, as a fresh copy's binary log may lack the position."""
         row = server.rows("SELECT @@gtid_slave_pos, @@gtid_binlog_pos")[0]
-        return gtid.in_domain(gtid.merged(*row.values()), self.pair.domain)
+        return gtid.in_domain(gtid.merge(*row.values()), self.pair.domain)
 
     def set_server_id(self, server: Server, number: int) -> None:
-        """Change the id of the server until its next start."""
+        """Change the server id until the server's next start."""
         server.execute("SET GLOBAL server_id = %s", number)
 
     def set_read_only(self, server: Server) -> None:
-        server.execute(f"SET STATEMENT lock_wait_timeout = {CLOSE_SECONDS} FOR SET GLOBAL read_only = ON")
+        server.execute(f"SET STATEMENT lock_wait_timeout = {READ_ONLY_SECONDS} FOR SET GLOBAL read_only = ON")
 
     def channel_status(self, server: Server) -> ReplicaStatus | None:
         return replica_status(server, CHANNEL)
 
     def start_receiving(self, server: Server, source: str, after: str) -> None:
-        """See the base class. The local transactions of the source have other domains, and are left out.
+        """See the base class. The source's local transactions are skipped, because they use other GTID domains.
 
-        The server gets a random id first. MariaDB silently skips changes that have its own id, and the other
-        site may write with the id of this node: with Galera, all nodes of both sites have the same one.
+        The server first gets a random server id, because MariaDB silently skips changes that carry its own id. The
+        other site's changes can carry this node's id, because with Galera all nodes of both sites share one id.
         """
         if gtid.in_domain(server.value("SELECT @@gtid_slave_pos"), self.pair.domain) != after:
             server.execute("SET GLOBAL gtid_slave_pos = %s", after)

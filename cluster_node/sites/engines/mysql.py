@@ -1,10 +1,10 @@
-"""The statements for MySQL, in any mode."""
+"""Implement the parts of the Engine that all MySQL modes share."""
 
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.base.site_primary import CHANNEL
 from cluster_node.mysql.replica import replica_status, without_spaces
-from cluster_node.sites.engines.engine import CLOSE_SECONDS, Engine
+from cluster_node.sites.engines.engine import READ_ONLY_SECONDS, Engine
 from cluster_node.sites.state import NodeState
 
 FOR_CHANNEL = f"FOR CHANNEL '{CHANNEL}'"
@@ -20,7 +20,7 @@ class MySQL(Engine):
         return without_spaces(server.value("SELECT @@GLOBAL.gtid_executed"))
 
     def set_read_only(self, server: Server) -> None:
-        server.execute(f"SET SESSION lock_wait_timeout = {CLOSE_SECONDS}")
+        server.execute(f"SET SESSION lock_wait_timeout = {READ_ONLY_SECONDS}")
         server.execute("SET GLOBAL super_read_only = ON")
 
     def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
@@ -31,7 +31,7 @@ class MySQL(Engine):
         return replica_status(server, CHANNEL)
 
     def start_receiving(self, server: Server, source: str, after: str) -> None:  # noqa: ARG002
-        """See the base class. The server finds the position itself, from the transactions that it has."""
+        """See the base class. `after` is not needed, because MySQL derives the position from its own GTIDs."""
         self.set_read_only(server)
         server.execute(
             "CHANGE REPLICATION SOURCE TO SOURCE_HOST = %s, SOURCE_PORT = %s, SOURCE_USER = %s,"

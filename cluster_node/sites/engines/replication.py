@@ -1,4 +1,4 @@
-"""A primary or a replica in mode replication."""
+"""Control a primary or a replica of a database in the mode `replication`."""
 
 import os
 from abc import abstractmethod
@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from cluster_node.base.mysql import Server
 from cluster_node.base.replica_status import ReplicaStatus
-from cluster_node.base.site_primary import has_resigned, in_office
+from cluster_node.base.site_primary import has_resigned, prevent_resignation
 from cluster_node.mariadb import replica as mariadb_replica
 from cluster_node.mysql import replica as mysql_replica
 from cluster_node.sites.engines.engine import Engine, Membership
@@ -17,7 +17,7 @@ from cluster_node.sites.state import NodeState
 
 
 class Replication(Engine):
-    """Only the primary takes writes, or replicates from the other site.
+    """In this mode, only the primary can accept writes or replicate from the other site.
 
     `cluster` appoints a primary by enabling semi-synchronous replication on it. A restart undoes that.
     """
@@ -27,14 +27,14 @@ class Replication(Engine):
 
     @abstractmethod
     def local_source(self, server: Server) -> ReplicaStatus | None:
-        """Return the replication from the primary of this site."""
+        """Return the status of the replication from this site's primary, or None if this node has no source."""
 
     def membership(self, server: Server, *, busy: bool) -> Membership | None:
         """See the base class. The members are the primary and this node. A delayed replica is not a member."""
         node = self.pair.node
         if source := self.local_source(server):
-            works = source.io == source.sql == "Yes" and not source.delay
-            return Membership((self.pair.node_at(source.host), node), may_write=False) if works else None
+            is_healthy = source.io == source.sql == "Yes" and not source.delay
+            return Membership((self.pair.node_at(source.host), node), may_write=False) if is_healthy else None
         if not server.value(f"SELECT @@{self.primary_prefix}_enabled"):
             return None
         # A primary with no connected replica may have been replaced in a failover, so it must not begin to write.
@@ -43,27 +43,30 @@ class Replication(Engine):
         return Membership((node,), not is_handing_over and (busy or clients != "0"))
 
     def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
-        with in_office() as allowed:
+        with prevent_resignation() as allowed:
             if allowed:
                 super().write_history(server, own, after)
 
     def open_for_writes(self, server: Server) -> None:
-        with in_office() as allowed:
+        with prevent_resignation() as allowed:
             if allowed:
                 super().open_for_writes(server)
 
     def release(self, server: Server) -> None:
-        """Let a former receiver acknowledge writes again, as its configuration says (see `start_receiving`)."""
+        """Unless this node still replicates from the other site, let it acknowledge writes again.
+
+        This restores the configured value, which `start_receiving` overrides.
+        """
         if not self.receiver(server):
             server.execute(f"SET GLOBAL {self.replica_prefix}_enabled = ON")
 
     def start_receiving(self, server: Server, source: str, after: str) -> None:
         """See the base class.
 
-        This node must not acknowledge the writes of the other site. A failover there compares only that site's
+        This node must not acknowledge the other site's writes. A failover at that site compares only that site's
         replicas, so it would lose a write that only this node has received.
         """
-        with in_office() as allowed:
+        with prevent_resignation() as allowed:
             if allowed:
                 server.execute(f"SET GLOBAL {self.replica_prefix}_enabled = OFF")
                 super().start_receiving(server, source, after)  # type: ignore[safe-super]
@@ -78,7 +81,7 @@ class MariaDBReplication(Replication, MariaDB):
         return mariadb_replica.replica_status(server)
 
     def prepare(self, server: Server, own: NodeState) -> None:
-        """Give a former receiver its own server id again (see `MariaDB.start_receiving`)."""
+        """Restore the server id once replication from the other site has ended (see `MariaDB.start_receiving`)."""
         if not own.receiver and not own.writable:
             self.set_server_id(server, int(IPv4Address(self.pair.addresses[own.node])))
 

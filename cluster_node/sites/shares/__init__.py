@@ -1,1 +1,1 @@
-"""The part of the service for shares. One node of the following site keeps copying the files with rsync."""
+"""The part of the service that handles shares. One node of the passive site keeps copying the files with rsync."""

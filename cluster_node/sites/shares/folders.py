@@ -1,6 +1,10 @@
-"""The service's own files in a share, relative to its top directory. They are not copied to the other site."""
+"""Name the service's own files in a share. These files are not copied to the other site.
 
-OWN = ".cluster-site"
-LOCK = "lock"  # in OWN; held by the node that changes the files or the mark
-PARTIAL = f"{OWN}/partial"  # files that are still arriving
-SAVED = f"{OWN}/saved"  # has a directory for each time that files of this site were replaced
+The paths are relative to the share's top directory.
+"""
+
+SERVICE_FOLDER = ".cluster-site"
+LOCK_FILE = "lock"  # a file in SERVICE_FOLDER; a node locks it while it changes the files or the mark
+PARTIAL_FOLDER = f"{SERVICE_FOLDER}/partial"  # files that are still arriving
+# SAVED_FOLDER gets a new subdirectory each time a copy saves this site's files before replacing them.
+SAVED_FOLDER = f"{SERVICE_FOLDER}/saved"

@@ -1,4 +1,4 @@
-"""End the writes of a brick when its lease ends, even if cluster-sites.service has stopped or hangs."""
+"""Make a brick read-only when its lease expires, even if cluster-sites.service has stopped or hangs."""
 
 import time
 
@@ -10,10 +10,10 @@ PERIOD = 0.5
 
 
 def run() -> None:
-    """Check the leases until the service is stopped. The settings are read each time, as a run can change them."""
+    """Check the leases until the service is stopped. Reread the settings each time, as Ansible can change them."""
     while True:
         for pair in read_all_pairs().values():
             if isinstance(pair, SharePair) and pair.site and gate.has_expired(pair.site):
-                print(f"{pair.site} takes no writes: its lease has ended", flush=True)
+                print(f"{pair.site} stops accepting writes: its lease has expired", flush=True)
                 Brick(pair).set_open(False)
         time.sleep(PERIOD)

@@ -1,4 +1,4 @@
-"""Mounts of a share that only this service can see, because its sandbox has a mount namespace of its own."""
+"""Mount a share for this service. Only the service sees the mount, because it has a private mount namespace."""
 
 import os
 import subprocess
@@ -12,15 +12,15 @@ from cluster_node.sites.settings import SharePair
 
 # GlusterFS treats a client with a negative process ID as one of its own programs, and lets it write to a read-only
 # volume. The IDs from -1 to about -15 are reserved.
-PRIVILEGED = "--client-pid=-99"
+PRIVILEGED_OPTION = "--client-pid=-99"
 MOUNT_SECONDS = 20.0
 
 
 class Mount:
-    """Mounts this site of a share on first use, and again if the client has died.
+    """Mounts this site's volume of a share on first use, and again if the GlusterFS client has died.
 
     Args:
-        options: Further options of glusterfs(8).
+        options: Additional options for glusterfs(8).
     """
 
     def __init__(self, pair: SharePair, *options: str) -> None:
@@ -29,25 +29,25 @@ class Mount:
         self.client: subprocess.Popen[bytes] | None = None
 
     @contextmanager
-    def opened(self) -> Iterator[int]:
+    def open_root(self) -> Iterator[int]:
         """Yield a descriptor of the share's top directory.
 
-        Use it instead of a path. If the client ends, the path leads to an empty directory, and rsync would
-        conclude that all files were deleted.
+        Use the descriptor instead of a path. If the client exits, the path leads to an empty directory, and rsync
+        would conclude that all files were deleted.
         """
         with self.lock:
             if self.client is None or self.client.poll() is not None:
                 self.start()
-            top = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY)
+            root_fd = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY)
         try:
-            if not self.is_mounted(top):
-                raise OSError(f"the mount of {self.pair.site} has ended")
-            yield top
+            if not self.is_mounted(root_fd):
+                raise OSError(f"{self.pair.site} is no longer mounted")
+            yield root_fd
         finally:
-            os.close(top)
+            os.close(root_fd)
 
     def is_mounted(self, folder: str | int) -> bool:
-        """Return whether a directory is on another file system than the directory that holds the mount point."""
+        """Return whether a directory is on a different file system from the mount point's parent directory."""
         return os.stat(folder).st_dev != os.stat(os.path.dirname(self.path)).st_dev
 
     def start(self) -> None:
@@ -56,10 +56,10 @@ class Mount:
         source = (f"--volfile-server={pair.addresses[pair.node]}", f"--volfile-id={pair.site}")
         quiet = ("--log-file=/dev/null", "--log-level=NONE")
         self.client = subprocess.Popen(["glusterfs", "--no-daemon", *source, *quiet, *self.options, self.path])
-        failure = f"{pair.site} cannot be mounted; /dev/fuse must exist, and most copies must run"
+        failure = f"{pair.site} cannot be mounted; /dev/fuse must exist, and most bricks must be running"
         wait_for_start(self.client, lambda: self.is_mounted(self.path), MOUNT_SECONDS, lambda: failure)
 
 
-def path_of(descriptor: int) -> str:
-    """Return the path of an open directory. It is also valid in a child process that inherits the descriptor."""
+def descriptor_path(descriptor: int) -> str:
+    """Return the path of an open directory. The path also works in a child that inherits the descriptor."""
     return f"/proc/self/fd/{descriptor}"

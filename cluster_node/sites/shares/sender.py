@@ -1,4 +1,4 @@
-"""Send the files of this site to a node of the other site."""
+"""Send this site's files to a node of the other site."""
 
 import errno
 import os
@@ -8,23 +8,23 @@ import tempfile
 import time
 from dataclasses import asdict
 
-from cluster_node.base.commands import stop
-from cluster_node.base.copy_server import Request, names
+from cluster_node.base.commands import stop_process
+from cluster_node.base.copy_server import RequestHandler, dns_names
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 from cluster_node.glusterfs.marks import read_mark
 from cluster_node.sites.settings import SharePair
-from cluster_node.sites.shares.mount import Mount, path_of
-from cluster_node.sites.shares.relay import CHUNK, relay
+from cluster_node.sites.shares.mount import Mount, descriptor_path
+from cluster_node.sites.shares.relay import CHUNK_BYTES, relay
 
-MODULE = "files"
-SILENT_SECONDS = 120  # rsync gives up if the other side sends nothing for this long
+RSYNC_MODULE = "files"
+IDLE_SECONDS = 120  # rsync gives up if the other side sends nothing for this long
 CLOSE_SECONDS = 5.0
-CACHE_SECONDS = 1.1  # a GlusterFS client remembers the attributes of files for a second
+CACHE_SECONDS = 1.1  # a GlusterFS client caches file attributes for one second
 CONFIG = f"""\
 log file = /dev/null
 reverse lookup = no
-[{MODULE}]
+[{RSYNC_MODULE}]
 path = {{path}}
 read only = yes
 use chroot = yes
@@ -32,57 +32,57 @@ numeric ids = yes
 munge symlinks = no
 uid = 0
 gid = 0
-timeout = {SILENT_SECONDS}
+timeout = {IDLE_SECONDS}
 """
 
 
 class Sender:
-    """Answers GET /PAIR/files with the mark of this site. The connection then carries the protocol of rsync."""
+    """Responds to GET /PAIR/files with this site's mark. After that, the connection carries the rsync protocol."""
 
     def __init__(self, pair: SharePair) -> None:
         self.pair, self.mount = pair, Mount(pair)
 
-    def answer(self, request: Request, *, final: bool) -> None:
+    def answer(self, request: RequestHandler, *, final: bool) -> None:
         """Send the files. If `final` is true, first make sure that they can no longer change."""
         request.close_connection = True
-        if not set(names(request.connection.getpeercert())) & set(self.pair.nodes_at(self.pair.other_site)):
-            request.send_json(403, {"why": f"only nodes of {self.pair.other_site} get these files"})
+        if not set(dns_names(request.connection.getpeercert())) & set(self.pair.nodes_at(self.pair.other_site)):
+            request.send_json(403, {"why": f"only nodes of {self.pair.other_site} may read these files"})
             return
         try:
-            with self.mount.opened() as top:
+            with self.mount.open_root() as root_fd:
                 if final:
-                    wait_for(lambda: refuses_writes(top), CLOSE_SECONDS, "it still takes writes", 0.05)
+                    wait_for(lambda: refuses_writes(root_fd), CLOSE_SECONDS, "it still accepts writes", 0.05)
                     time.sleep(CACHE_SECONDS)
-                if (mark := read_mark(top)) is None:
+                if (mark := read_mark(root_fd)) is None:
                     raise RefusedError("its files have no mark")
                 request.send_json(200, asdict(mark))
-                serve(request.connection, top)
+                serve_rsync(request.connection, root_fd)
         except (OSError, RefusedError) as error:
             request.send_json(503, {"why": str(error)})
 
 
-def refuses_writes(top: int) -> bool:
-    """Return whether an ordinary client finds the share read-only."""
+def refuses_writes(root_fd: int) -> bool:
+    """Return whether the share is read-only for an unprivileged client."""
     try:
-        os.utime(top)
+        os.utime(root_fd)
     except OSError as error:
         return error.errno == errno.EROFS
     return False
 
 
-def serve(connection: socket.socket, top: int) -> None:
-    """Run a daemon of rsync that can only read this directory, for one connection."""
-    # Wait for the client's greeting. Otherwise its HTTP library could buffer the first bytes of rsync.
-    greeting = connection.recv(CHUNK)
-    near, far = socket.socketpair()
-    with near, far, tempfile.NamedTemporaryFile("w", encoding="utf-8") as config:
-        config.write(CONFIG.format(path=path_of(top)))
+def serve_rsync(connection: socket.socket, root_fd: int) -> None:
+    """Run an rsync daemon for one connection. The daemon gives read-only access to the directory `root_fd`."""
+    # Wait for the client's greeting. Otherwise, the client's HTTP library could buffer the daemon's first bytes.
+    greeting = connection.recv(CHUNK_BYTES)
+    relay_end, rsync_end = socket.socketpair()
+    with relay_end, rsync_end, tempfile.NamedTemporaryFile("w", encoding="utf-8") as config:
+        config.write(CONFIG.format(path=descriptor_path(root_fd)))
         config.flush()
-        words = ["rsync", "--daemon", f"--config={config.name}"]
-        daemon = subprocess.Popen(words, stdin=far.fileno(), stdout=far.fileno(), pass_fds=(top,))
-        far.close()
+        args = ["rsync", "--daemon", f"--config={config.name}"]
+        daemon = subprocess.Popen(args, stdin=rsync_end.fileno(), stdout=rsync_end.fileno(), pass_fds=(root_fd,))
+        rsync_end.close()
         try:
-            near.sendall(greeting)
-            relay(connection, near, lambda: True)
+            relay_end.sendall(greeting)
+            relay(connection, relay_end, lambda: True)
         finally:
-            stop(daemon, CLOSE_SECONDS)
+            stop_process(daemon, CLOSE_SECONDS)

@@ -16,7 +16,7 @@ author: the cluster maintainers
 
 
 class InventoryModule(Topology):  # type: ignore[misc]
-    """Change the variables of the connection."""
+    """The topology inventory, with the connection variables that `cluster up` uses."""
 
     NAME = "accelerated"
 

@@ -21,7 +21,7 @@
   rescue:
     - name: Check the reason of the error
       ansible.builtin.assert:
-        that: ansible_failed_result.msg is search(drift_words | default('rejected the new text'))
+        that: ansible_failed_result.msg is search(drift_words | default('the new text failed validation|rejected the new text'))
         fail_msg: "{{ ansible_failed_result.msg }}"
         quiet: true
 

@@ -1,12 +1,12 @@
 ---
 argument_specs:
   main:
-    short_description: Manage the accounts and rights of operators
+    short_description: Manage operator accounts and their privileges
     options:
       access_operators:
         type: list
         elements: dict
-        description: Operators with an account. The accounts of operators who are no longer listed are locked.
+        description: Operators who get an account. The accounts of operators who are no longer listed are locked.
         options:
           name:
             type: str
@@ -24,11 +24,11 @@ argument_specs:
           principal:
             type: str
             required: true
-            description: Principal that an SSH certificate must have for a login to this account.
+            description: Principal that an SSH certificate must contain to log in to this account.
       access_services:
         type: list
         elements: dict
-        description: Services of the cluster on this node, which operators may view, reload and restart.
+        description: The cluster's services on this node. Operators may inspect, reload and restart them.
         options:
           name:
             type: str

@@ -1,9 +1,9 @@
 ---
-- name: Write keys, principals, sudo rules and the programs for operators
+- name: Install the operators' keys, principals, sudo rules and programs
   cluster.core.managed_files:
     files: "{{ [__access_programs, __access_files, (__access_accounts.stdout | from_json).files] | flatten }}"
   vars:
-    __access_programs: >- # written before the sudo rules, which refer to them
+    __access_programs: >- # the programs are written first, because the sudo rules refer to them
       {{ lookup('cluster.core.program', 'access.observe', path=__access_observe_program)
          + lookup('cluster.core.program', 'access.operate', path=__access_operate_program) }}
     __access_files:

@@ -1,6 +1,6 @@
 ---
-- name: Create and lock the accounts of operators
+- name: Create or lock operator accounts
   ansible.builtin.import_tasks: accounts.yml
 
-- name: Configure the rights of operators
+- name: Configure the operators' privileges
   ansible.builtin.import_tasks: configure.yml

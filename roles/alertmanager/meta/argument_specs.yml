@@ -14,7 +14,7 @@ argument_specs:
         description: Directory with the node's certificate.
       alertmanager_authority:
         type: path
-        description: CA certificate that clients' certificates are checked against.
+        description: CA certificate that is used to verify client certificates.
       alertmanager_gossip_port:
         type: int
         description: Port on which Alertmanagers talk to each other.
@@ -24,7 +24,7 @@ argument_specs:
         description: The other Alertmanagers, each as "address:port". They coordinate so that each notification is sent only once.
       alertmanager_group_wait_seconds:
         type: int
-        description: Seconds to wait for alerts of the same group.
+        description: Seconds to wait for more alerts of a group before the first notification is sent.
       alertmanager_group_interval_seconds:
         type: int
         description: Seconds between two notifications about changes in a group.
@@ -48,7 +48,7 @@ argument_specs:
             description: Seconds after which a notification is repeated while the alert is active.
           webhook:
             type: dict
-            description: Send the notifications by HTTP.
+            description: Settings for notifications by HTTP.
             options:
               url:
                 type: str
@@ -61,10 +61,10 @@ argument_specs:
               token:
                 type: str
                 required: true
-                description: Name of the secret with the bearer token. Empty for none.
+                description: Name of the secret that holds the bearer token. Empty if no token is needed.
           email:
             type: dict
-            description: Send the notifications by email.
+            description: Settings for notifications by email.
             options:
               to:
                 type: str
@@ -81,11 +81,11 @@ argument_specs:
               user:
                 type: str
                 required: true
-                description: User on the mail server. Empty for none.
+                description: User name for the mail server. Empty if no login is needed.
               password:
                 type: str
                 required: true
-                description: Name of the secret with the user's password.
+                description: Name of the secret that holds the user's password.
               tls:
                 type: bool
                 required: true

@@ -4,13 +4,13 @@
     files:
       - path: "{{ __alertmanager_config }}"
         content: "{{ lookup('cluster.core.template', 'alertmanager.yml.j2') }}"
-        validate: sh -c 'amtool check-config "$0" >&2' %s # amtool writes errors to its standard output
+        validate: sh -c 'amtool check-config "$0" >&2' %s # redirected, because amtool writes errors to its standard output
         group: prometheus
         mode: '0640'
         secret: true
-      - path: "{{ __alertmanager_web }}"
+      - path: "{{ __alertmanager_web_config }}"
         content: "{{ lookup('cluster.core.template', 'web.yml.j2') }}"
-      - path: "{{ __alertmanager_gossip }}"
+      - path: "{{ __alertmanager_gossip_config }}"
         content: "{{ lookup('cluster.core.template', 'gossip.yml.j2') }}"
         state: "{{ 'present' if alertmanager_peers else 'absent' }}"
       - path: /etc/prometheus/amtool.yml # for administrators on the node

@@ -3,11 +3,11 @@
   cluster.core.service_config:
     service: "{{ __alertmanager_service }}"
     config: ["{{ __alertmanager_config }}"]
-    # Alertmanager rereads the certificate that it shows to clients at each request. It reads the certificate for other
-    # Alertmanagers only at startup, so with peers a new certificate needs a restart.
+    # For clients, Alertmanager rereads its certificate at each request. For connections to its peers, it reads the certificate
+    # only at startup. So a new certificate needs a restart only if there are peers.
     restart_config: >-
-      {{ [__alertmanager_arguments, __alertmanager_sandbox, __alertmanager_web]
-         + ([__alertmanager_gossip, alertmanager_certificate, alertmanager_authority] if alertmanager_peers else []) }}
+      {{ [__alertmanager_arguments, __alertmanager_sandbox, __alertmanager_web_config]
+         + ([__alertmanager_gossip_config, alertmanager_certificate, alertmanager_authority] if alertmanager_peers else []) }}
     check: amtool check-config {{ __alertmanager_config }}
     healthy: "{{ __alertmanager_healthy }}"
     timeout: 30

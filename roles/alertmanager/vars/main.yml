@@ -3,14 +3,14 @@ __alertmanager_packages: [prometheus-alertmanager]
 __alertmanager_service: prometheus-alertmanager
 __alertmanager_arguments: /etc/default/prometheus-alertmanager
 __alertmanager_config: /etc/prometheus/alertmanager.yml
-__alertmanager_web: /etc/prometheus/alertmanager-web.yml
-__alertmanager_gossip: /etc/prometheus/alertmanager-gossip.yml
+__alertmanager_web_config: /etc/prometheus/alertmanager-web.yml
+__alertmanager_gossip_config: /etc/prometheus/alertmanager-gossip.yml
 __alertmanager_data: /var/lib/prometheus/alertmanager
 __alertmanager_sandbox: /etc/systemd/system/prometheus-alertmanager.service.d/40-sandbox.conf
 __alertmanager_healthy: "python3 -I -c {{ lookup('cluster.core.template', 'healthy.py.j2') | quote }}"
-# Alerts that suppress others. While an alert matching `source` fires, no notification is sent for an alert matching `target` that
-# has the same values of the labels in `equal`.
-__alertmanager_inhibitions:
+# Rules by which one alert suppresses others. While an alert that matches `source` fires, no notifications are sent for alerts
+# that match `target`. This applies only if both alerts have the same values for the labels in `equal`.
+__alertmanager_inhibit_rules:
   - {source: 'alertname="NodeDown"', target: 'alertname!="NodeDown"', equal: [instance]}
   - {source: 'alertname="DiskFull"', target: 'alertname="DiskFilling"', equal: [instance, mountpoint]}
   - {source: 'alertname="VirtualIpUnheld"', target: 'alertname="FrontendFailing"', equal: [address]}

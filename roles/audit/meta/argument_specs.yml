@@ -5,7 +5,7 @@ argument_specs:
     options:
       audit_node_name:
         type: str
-        description: Name of this node in the records of a collector.
+        description: Name under which a collector stores this node's records.
       audit_collectors:
         type: list
         elements: dict
@@ -29,16 +29,16 @@ argument_specs:
         options: *node
       audit_port:
         type: int
-        description: Port of the collectors (RELP over TLS).
+        description: Port on which the collectors listen (RELP over TLS).
       audit_certificate:
         type: path
         description: Directory with the node's certificate and key, cert.pem and key.pem.
       audit_authority:
         type: path
-        description: CA certificate that other nodes' certificates are checked against.
+        description: CA certificate that is used to verify the other nodes' certificates.
       audit_keep_days:
         type: int
         description: Days for which a collector keeps records.
       audit_spool_size:
         type: str
-        description: Maximum size of the queue on the node's disk for each unreachable collector, such as 256m.
+        description: Maximum size of each disk queue, such as 256m. A queue holds the records for one collector while it is unreachable.

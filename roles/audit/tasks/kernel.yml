@@ -9,4 +9,4 @@
   ansible.builtin.command:
     argv: [augenrules, --load]
   register: __audit_load
-  changed_when: "'No change' not in (__audit_load.stdout | default('No change'))" # augenrules prints this if no rule has changed
+  changed_when: "'No change' not in (__audit_load.stdout | default('No change'))" # augenrules prints this if the rules are unchanged

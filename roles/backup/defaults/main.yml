@@ -8,7 +8,7 @@ backup_cluster: cluster
 backup_store: /srv/cluster-backup
 # Settings of the S3 bucket, or empty for a directory. meta/argument_specs.yml describes the fields.
 backup_s3: {}
-# Name of the secret with the key of the repository.
+# Name of the secret that holds the repository's key.
 backup_secret: backup_repository.node
 # restic's compression mode: off, auto or max.
 backup_compression: auto
@@ -16,7 +16,7 @@ backup_compression: auto
 backup_port: 9201
 # Port on which nodes provide files (role backup_files).
 backup_sets_port: 9202
-# Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
+# The directory with the node's certificate and key, and the path of the CA certificate. The role `certificates` creates both.
 backup_certificate: /etc/cluster/certificates/backup
 backup_authority: /etc/cluster/certificates/ca.pem
 # Speed limit for copying a database from a node, or 0 for no limit.
@@ -25,9 +25,9 @@ backup_jitter_seconds: 600
 backup_keep: {daily: 7, weekly: 5, monthly: 6, binlogs_seconds: 1209600}
 # The databases that are backed up. meta/argument_specs.yml describes their fields.
 backup_databases: []
-# The file sets that are backed up: files of nodes (role backup_files), or snapshots of services. meta/argument_specs.yml
-# describes their fields.
+# The file sets that are backed up. A set consists of files on nodes (role backup_files) or of a service's snapshots.
+# meta/argument_specs.yml describes the fields.
 backup_sets: []
-# Server packages that are needed to test snapshots of services, and their systemd units. The role masks the units.
+# Server packages that are needed to test service snapshots, and their systemd units. The role masks the units.
 backup_test_packages: []
 backup_test_units: []

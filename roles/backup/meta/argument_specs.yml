@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Make, keep and test backups of databases
+    short_description: Make, store and test database backups
     options:
       backup_engine:
         type: str
@@ -18,11 +18,11 @@ argument_specs:
         description: Directory of the repository, or a bucket in restic's format.
       backup_s3:
         type: dict
-        description: Settings of the S3 bucket. Give all fields for a bucket, or none for a directory.
+        description: Settings of the S3 bucket. For a bucket, set all fields. For a directory, leave this empty.
         options:
           endpoint:
             type: str
-            description: Address of the store.
+            description: Address of the S3 server.
           bucket:
             type: str
             description: Name of the bucket.
@@ -32,19 +32,19 @@ argument_specs:
             description: Whether requests name the bucket in the host name (dns) or in the URL path (path).
           region:
             type: str
-            description: Region of the bucket; empty if the store reports it.
+            description: Region of the bucket. Empty if the S3 server reports the region.
           authority:
             type: str
-            description: File on the control machine with the CA certificate of the store; empty if nodes trust it already.
+            description: Path of the S3 server's CA certificate on the control machine. Empty if the nodes already trust that CA.
           access_key_id:
             type: str
-            description: Name of the secret with the access key ID.
+            description: Name of the secret that holds the access key ID.
           secret_access_key:
             type: str
-            description: Name of the secret with the secret access key.
+            description: Name of the secret that holds the secret access key.
       backup_secret:
         type: str
-        description: Name of the secret with the key of the repository.
+        description: Name of the secret that holds the repository's key.
       backup_compression:
         type: str
         choices: ["off", auto, max]
@@ -74,15 +74,15 @@ argument_specs:
           daily:
             type: int
             required: true
-            description: Number of days whose last full copy is kept.
+            description: Number of daily copies to keep. The last full copy of each day is kept.
           weekly:
             type: int
             required: true
-            description: Number of weeks whose last full copy is kept.
+            description: Number of weekly copies to keep. The last full copy of each week is kept.
           monthly:
             type: int
             required: true
-            description: Number of months whose last full copy is kept.
+            description: Number of monthly copies to keep. The last full copy of each month is kept.
           binlogs_seconds:
             type: int
             required: true
@@ -143,11 +143,11 @@ argument_specs:
           topology:
             type: str
             required: true
-            description: Hash of the database's description in the topology. It is stored with each backup.
+            description: Hash of the database's section in the topology. The hash is stored with each backup.
       backup_sets:
         type: list
         elements: dict
-        description: The file sets that are backed up. A set consists of files of nodes, or of snapshots of a service.
+        description: The file sets that are backed up. A set consists of files on nodes or of a service's snapshots.
         options:
           name:
             type: str
@@ -157,7 +157,7 @@ argument_specs:
             type: list
             elements: dict
             required: true
-            description: The nodes with these files.
+            description: The nodes that have these files.
             options:
               name:
                 type: str
@@ -173,12 +173,12 @@ argument_specs:
             description: Schedule of copies, as a systemd calendar event.
           program:
             type: str
-            description: For snapshots of a service, the program that tests them. Omitted for plain files.
+            description: Program that tests the service's snapshots. Omit it if the set consists of plain files.
       backup_test_packages:
         type: list
         elements: str
-        description: Server packages that are needed to test snapshots of services.
+        description: Server packages that are needed to test service snapshots.
       backup_test_units:
         type: list
         elements: str
-        description: Units of the packages in backup_test_packages. They are masked, so that they never start.
+        description: systemd units of the packages in backup_test_packages. The role masks these units, so that they never start.

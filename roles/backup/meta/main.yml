@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Make, keep and test backups of databases
+  description: Makes, stores and tests database backups
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

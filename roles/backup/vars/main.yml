@@ -3,13 +3,14 @@ __backup_packages:
   mariadb: [mariadb-backup, mariadb-client, mariadb-server, python3-pymysql, restic]
   mysql: [mysql-client, mysql-server, python3-pymysql, restic]
 
-# These units are masked, because a server must run only when the backup program starts it for a restore test.
-__backup_masked:
+# These units are masked, so that no server runs unless the backup program starts one for a restore test.
+__backup_masked_units:
   mariadb: [mariadb.service, mariadb.socket, mariadb-extra.socket]
   mysql: [mysql.service]
 __backup_user: mysql
-# Ubuntu's AppArmor profile limits MySQL's server to its data directory. MariaDB has no such limit.
-__backup_apparmor:
+# Ubuntu's AppArmor profile confines the MySQL server to its data directory, so the server needs a rule for the restored files.
+# MariaDB is not confined in this way.
+__backup_apparmor_files:
   mariadb: []
   mysql:
     - path: /etc/apparmor.d/local/usr.sbin.mysqld
@@ -23,12 +24,12 @@ __backup_load_apparmor: >-
 __backup_home: /var/lib/cluster-backup
 __backup_settings: /etc/cluster/backup.json
 __backup_key: /etc/cluster/backup.key
-__backup_s3_access: /etc/cluster/backup-s3.ini
-__backup_s3_authority: /etc/cluster/backup-s3.pem
-# The directory for restores, and that of the repository if it is not in a bucket.
-__backup_folders: "{{ ([] if backup_s3 else [backup_store]) + [__backup_home] }}"
+__backup_s3_credentials: /etc/cluster/backup-s3.ini
+__backup_s3_ca_file: /etc/cluster/backup-s3.pem
+# The directory for restores and, unless the repository is in a bucket, the repository's directory.
+__backup_directories: "{{ ([] if backup_s3 else [backup_store]) + [__backup_home] }}"
 __backup_program: /usr/local/lib/cluster/backup
-__backup_units: /etc/systemd/system
+__backup_unit_dir: /etc/systemd/system
 
 __backup_schedule: >-
   {%- set found = [] -%}
@@ -46,15 +47,15 @@ __backup_schedule: >-
         'database': each['name'], 'calendar': each['fetched'], 'seconds': 0}) -%}
   {%- endfor -%}
   {{ found }}
-__backup_timer_files: >-
+__backup_timer_paths: >-
   {{ (['cluster-backup.target'] + (__backup_schedule | map(attribute='timer') | list))
-     | map('regex_replace', '^', __backup_units ~ '/') | list }}
+     | map('regex_replace', '^', __backup_unit_dir ~ '/') | list }}
 # Validates the OnCalendar= lines of a timer with systemd-analyze.
 __backup_check_timer: >-
   sh -c 'sed -n "s/^OnCalendar=//p" "$0" | while read -r when; do systemd-analyze calendar "$when" >/dev/null || exit 1;
   done' %s
-# Programs that test snapshots of services.
-__backup_tests: >-
+# Programs that test service snapshots.
+__backup_test_programs: >-
   {%- set found = [] -%}
   {%- for module in backup_sets | map(attribute='program', default='') | select | unique -%}
   {%- set path = '/usr/local/lib/cluster/' ~ module | replace('.', '-') -%}

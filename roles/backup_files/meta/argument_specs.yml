@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Send files of a node to backup nodes
+    short_description: Send a node's files to backup nodes
     options:
       backup_files_address:
         type: str
@@ -12,7 +12,7 @@ argument_specs:
       backup_files_askers:
         type: list
         elements: str
-        description: Names in the certificates of backup nodes that may read the files.
+        description: The backup nodes that may read the files, identified by the names in their certificates.
       backup_files_certificate:
         type: path
         description: Directory with the node's certificate and key.
@@ -21,7 +21,7 @@ argument_specs:
         description: CA certificate that this node trusts.
       backup_files_sets:
         type: dict
-        description: For each file set, by name, the absolute paths of its files and directories.
+        description: Maps the name of each file set to the absolute paths of its files and directories.
       backup_files_programs:
         type: dict
-        description: For each set that consists of snapshots of a service, the module of cluster_node that writes and restores them.
+        description: Maps each set of service snapshots to the cluster_node module that creates and restores the snapshots.

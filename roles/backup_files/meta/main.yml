@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Send files of a node to backup nodes
+  description: Sends a node's files to backup nodes
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

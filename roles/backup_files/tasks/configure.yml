@@ -1,10 +1,10 @@
 ---
-- name: Install the programs, their settings and the unit
+- name: Install the programs, their settings and the systemd unit
   cluster.core.managed_files:
     files: >-
       {{ __backup_files_config + lookup('cluster.core.program', 'backup_files.main', path=__backup_files_program)
-         + lookup('cluster.core.program', 'backup_files.exchange', path=__backup_files_exchange)
-         + __backup_files_snapshots }}
+         + lookup('cluster.core.program', 'backup_files.exchange', path=__backup_files_exchange_program)
+         + __backup_files_snapshot_programs }}
   vars:
     __backup_files_config:
       - path: "{{ __backup_files_settings }}"
@@ -12,5 +12,5 @@
         validate: python3 -m json.tool %s /dev/null
       - path: "{{ __backup_files_unit }}"
         content: "{{ lookup('cluster.core.template', 'backup-files.service.j2') }}"
-      - path: "{{ __backup_files_old_exchange }}"
+      - path: "{{ __backup_files_obsolete_program }}"
         state: absent

@@ -1,5 +1,5 @@
 ---
-- name: Run the service
+- name: Run the service that sends files to backup nodes
   cluster.core.service_config:
     service: "{{ __backup_files_service }}"
     restart_config:
@@ -9,6 +9,6 @@
       - "{{ backup_files_certificate }}"
       - "{{ backup_files_authority }}"
     reload: false
-    canary: true # nodes may restart in parallel, because the backup node repeats an interrupted copy
+    canary: true # nodes may restart in parallel, because the backup node retries an interrupted copy
     healthy: timeout 1 bash -c '</dev/tcp/{{ backup_files_address }}/{{ backup_files_port }}'
     timeout: 60

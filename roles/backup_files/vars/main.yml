@@ -4,11 +4,11 @@ __backup_files_program: /usr/local/lib/cluster/backup-files
 __backup_files_settings: /etc/cluster/backup-files.json
 __backup_files_unit: /etc/systemd/system/cluster-backup-files.service
 # `cluster restore NAME --to cluster` runs this program.
-__backup_files_exchange: /usr/local/lib/cluster/files-exchanger
+__backup_files_exchange_program: /usr/local/lib/cluster/files-exchanger
 # Earlier versions installed the program as this single file. The role removes the file.
-__backup_files_old_exchange: /usr/local/lib/cluster/files-exchange
-# Programs that write and restore snapshots of services.
-__backup_files_snapshots: >-
+__backup_files_obsolete_program: /usr/local/lib/cluster/files-exchange
+# Programs that create and restore service snapshots.
+__backup_files_snapshot_programs: >-
   {%- set found = [] -%}
   {%- for module in backup_files_programs.values() | unique -%}
   {%- set path = '/usr/local/lib/cluster/' ~ module | replace('.', '-') -%}

@@ -19,7 +19,7 @@ argument_specs:
       backup_source_askers:
         type: list
         elements: str
-        description: Names in the certificates of backup nodes that may read copies.
+        description: The backup nodes that may download copies, identified by the names in their certificates.
       backup_source_certificate:
         type: path
         description: Directory with the node's certificate and key.

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Send copies of a node's database to backup nodes
+  description: Sends copies of a node's database to backup nodes
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -4,7 +4,7 @@ __backup_source_packages:
   mysql: [python3-pymysql]
 
 # MySQL stages copies in this directory, because its AppArmor profile allows it to write there.
-__backup_source_folders:
+__backup_source_staging_dirs:
   mariadb: []
   mysql: [/var/lib/mysql-files]
 __backup_source_user: mysql
@@ -13,6 +13,6 @@ __backup_source_program: /usr/local/lib/cluster/backup-source
 __backup_source_settings: /etc/cluster/backup-source.json
 __backup_source_unit: /etc/systemd/system/cluster-backup-source.service
 # `cluster restore` runs this program.
-__backup_source_exchange: /usr/local/lib/cluster/exchanger
+__backup_source_exchange_program: /usr/local/lib/cluster/exchanger
 # Earlier versions installed the program as this single file. The role removes the file.
-__backup_source_old_exchange: /usr/local/lib/cluster/exchange
+__backup_source_obsolete_program: /usr/local/lib/cluster/exchange

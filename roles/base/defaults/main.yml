@@ -8,22 +8,22 @@ base_hosts: []
 base_packages: []
 # Additional package repositories. meta/argument_specs.yml describes their fields.
 base_repositories: []
-# Names of repositories that other roles manage.
+# Names of repositories that other roles manage. This role does not remove them.
 base_repositories_of_roles: []
 # Kernel settings, for example {net.ipv4.ip_nonlocal_bind: 1}.
 base_sysctl: {}
 base_timezone: Etc/UTC
 base_locale: C.UTF-8
-# Units that the node needs. Other units that cluster has set up are stopped. If the list is empty, no unit is stopped.
+# Units that the node needs. The role stops other units that `cluster` has set up. If the list is empty, no unit is stopped.
 base_units: []
-# Additional units that are stopped if they are not in base_units.
+# Units that the role stops if they are not in base_units, in addition to the built-in list of such units.
 base_removable_units: []
-# The administrator's account, and public keys to add to it. The account has sudo rights, and Ansible also logs in
+# The administrator's account, and public keys to add to it. The account has sudo privileges, and Ansible also logs in
 # with it. Existing keys are kept.
 base_admin_user: admin
 base_admin_keys: []
-# Free space in MB that each disk must have: base_install_mb if packages must be installed, otherwise base_spare_mb.
+# Free space in MB that each disk must have. base_install_mb applies if packages must be installed, and base_spare_mb otherwise.
 base_install_mb: 500
 base_spare_mb: 100
-# Permitted difference from the control machine's clock, in seconds. A larger one can make certificates seem invalid.
+# Maximum difference from the control machine's clock, in seconds. A larger difference can make certificates appear invalid.
 base_clock_tolerance: 300

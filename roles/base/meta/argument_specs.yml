@@ -52,16 +52,16 @@ argument_specs:
           key:
             type: str
             required: true
-            description: File on the control machine with the armored public key.
+            description: Path of the repository's ASCII-armoured public key on the control machine.
           origin:
             type: str
             required: true
-            description: Host name in the URL, by which APT's preferences identify the repository. Empty for a directory on the node.
+            description: Host name in the URL. APT preferences use it to identify the repository. Empty for a directory on the node.
           packages:
             type: list
             elements: str
             required: true
-            description: Name patterns of the packages that may be installed from the repository. An empty list allows all.
+            description: Name patterns of the packages that may be installed from the repository. An empty list allows all packages.
           priority:
             type: int
             required: true
@@ -69,7 +69,7 @@ argument_specs:
       base_repositories_of_roles:
         type: list
         elements: str
-        description: Names of repositories that other roles manage.
+        description: Names of repositories that other roles manage. This role does not remove them.
       base_sysctl:
         type: dict
         description: Kernel settings by name.
@@ -82,24 +82,24 @@ argument_specs:
       base_units:
         type: list
         elements: str
-        description: Units that the node needs. Other units that cluster has set up are stopped, but none if the list is empty.
+        description: Units that the node needs. The role stops other units that `cluster` has set up, unless this list is empty.
       base_removable_units:
         type: list
         elements: str
-        description: Additional units that are stopped if they are not in base_units.
+        description: Units that the role stops if they are not in base_units, in addition to the built-in list of such units.
       base_admin_user:
         type: str
-        description: Administrator's account. It has sudo rights, and Ansible also logs in with it.
+        description: Administrator's account. It has sudo privileges, and Ansible also logs in with it.
       base_admin_keys:
         type: list
         elements: str
         description: Public keys that are added to the administrator's account. Existing keys are kept.
       base_install_mb:
         type: int
-        description: Free space in MB that each disk must have if packages are missing.
+        description: Free space in MB that each disk must have if packages must be installed.
       base_spare_mb:
         type: int
-        description: Free space in MB that each disk must have if no package is missing.
+        description: Free space in MB that each disk must have if all packages are already installed.
       base_clock_tolerance:
         type: int
-        description: Permitted difference from the control machine's clock, in seconds.
+        description: Maximum difference from the control machine's clock, in seconds.

@@ -7,7 +7,7 @@
     shell: /bin/bash
   when: not (__base_state.stdout | from_json).admin.sudo
 
-- name: Create the administrator's directory of SSH keys
+- name: Create the administrator's .ssh directory
   ansible.builtin.file:
     path: "{{ __base_admin.home }}/.ssh"
     state: directory
@@ -18,7 +18,7 @@
     __base_admin: "{{ (__base_state.stdout | from_json).admin }}"
   when: not __base_admin.ssh_ready
 
-- name: Write names, kernel settings, locale, and the administrator's rights
+- name: Write host names, system settings, and the administrator's sudo rule and keys
   cluster.core.managed_files:
     files:
       - {path: /etc/hostname, content: "{{ __base_node.hostname }}\n"}
@@ -46,5 +46,5 @@
     stdin: "{{ lookup('cluster.core.program', 'preparation.node') }}"
   register: __base_apply
   when: (__base_state.stdout | from_json).live | length > 0
-  check_mode: false # runs in check mode too, but then only lists the changes
+  check_mode: false # in check mode, the program runs too, but only lists what it would change
   changed_when: __base_apply.stdout | length > 0 # the program prints what it changed

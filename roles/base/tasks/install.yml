@@ -20,6 +20,6 @@
         stdin: "{{ lookup('cluster.core.program', 'preparation.repair_packages') }}"
       changed_when: true # the program always downloads the index
 
-    - name: Install packages, second attempt
+    - name: Retry installing the packages
       cluster.core.packages:
         name: "{{ __base_packages }}"

@@ -7,7 +7,7 @@
   check_mode: false
   changed_when: false # the program only reads
 
-- name: Stop if there is a problem
+- name: Stop if the checks found a problem
   ansible.builtin.fail:
     msg: "{{ (__base_state.stdout | from_json).problems | join(' ') }}"
   when: (__base_state.stdout | from_json).problems | length > 0

@@ -1,8 +1,8 @@
 ---
-# Role grafana also uses this file, to add the repository of its package.
-- name: Write keys and preferences of package repositories
+# The role `grafana` also uses this file, to add Grafana's package repository.
+- name: Write the signing keys and APT preferences of package repositories
   cluster.core.managed_files:
-    files: "{{ __base_repository_keys }}"
+    files: "{{ __base_repository_keys_and_pins }}"
   when: base_repositories | length > 0
 
 - name: Add package repositories whose index has a valid signature

@@ -5,7 +5,7 @@ __base_packages: >-
      + (['tzdata'] if base_timezone not in ['UTC', 'Etc/UTC', 'Universal', 'Zulu'] else [])
      + (['locales'] if base_locale not in ['C', 'C.UTF-8', 'POSIX'] else [])) | unique }}
 
-# Argument of the program preparation.node.
+# The request that is passed, as JSON, to the program preparation.node.
 __base_request:
   hostname: "{{ base_hostname }}"
   domain: "{{ base_domain }}"
@@ -23,8 +23,8 @@ __base_request:
   clock_tolerance: "{{ base_clock_tolerance | int }}"
   now: "{{ now().timestamp() }}"
 
-# Keys and preferences of package repositories. Preferences limit a repository to the packages that the topology lists for it.
-__base_repository_keys: >-
+# Signing keys and APT preferences of the repositories. Preferences limit a repository to the packages that the topology lists for it.
+__base_repository_keys_and_pins: >-
   {%- set found = [] -%}
   {%- for each in base_repositories -%}
   {%- set _ = found.append({'path': '/etc/apt/keyrings/cluster-%s.asc' % each.name,

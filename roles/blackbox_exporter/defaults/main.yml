@@ -1,4 +1,4 @@
 ---
 blackbox_exporter_port: 9115
-# Modules of the exporter by name. Each describes a check.
+# The exporter's modules, by name. Each module describes a probe.
 blackbox_exporter_modules: {}

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Checks services as clients do
+  description: Probes services as a client would
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

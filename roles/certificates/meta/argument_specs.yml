@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Issue TLS certificates for the services of a node
+    short_description: Issue TLS certificates for a node's services
     options:
       certificates_wanted:
         type: list
@@ -26,27 +26,27 @@ argument_specs:
             description: Whether the certificate is for a server, a client, or both. The default is server.
           group:
             type: str
-            description: Group that can read the key. By default, only root can.
+            description: Group that can read the key. By default, only root can read the key.
           combined:
             type: bool
             description: Whether to also write the chain and the key to one file, combined.pem.
           source:
             type: str
             choices: [authority, files, acme]
-            description: Source of the certificate. The default is authority, the cluster's CA.
+            description: Source of the certificate. The default is C(authority), which means the cluster's CA.
           certificate:
             type: str
-            description: Path of your own certificate with its chain on the control machine, if source is files.
+            description: Path of your own certificate and its chain on the control machine. Used if C(source) is C(files).
           key:
             type: str
-            description: Path of that certificate's private key on the control machine, if source is files.
+            description: Path of that certificate's private key on the control machine. Used if C(source) is C(files).
           renew:
             type: bool
             description: Whether to renew the certificate even if it is still valid.
       certificates_scope:
         type: dict
         description: >-
-          Names and networks for which the cluster's CA can issue certificates. Adding to them requires a new CA certificate.
+          Names and networks for which the cluster's CA can issue certificates. Adding a name or network requires a new CA certificate.
         options:
           names:
             type: list

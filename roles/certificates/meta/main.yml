@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Issues TLS certificates for the services of a node
+  description: Issues TLS certificates for a node's services
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

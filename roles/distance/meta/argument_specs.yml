@@ -8,7 +8,7 @@ argument_specs:
         description: Time that is added to a round trip, in milliseconds. This node adds half of it.
       distance_loss_percent:
         type: float
-        description: Percentage of the packets from other sites that are dropped.
+        description: Percentage of packets to drop. It applies to packets from other sites.
       distance_remote_addresses:
         type: list
         elements: str
@@ -16,4 +16,4 @@ argument_specs:
       distance_moving_addresses:
         type: list
         elements: str
-        description: Virtual IPs that can be at this site or at another one. Their holder delays what it sends to other sites.
+        description: Virtual IPs that can move between sites. The node that holds such an IP delays its packets to other sites.

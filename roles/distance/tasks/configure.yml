@@ -1,5 +1,5 @@
 ---
-- name: Write the rules, the program that delays packets, and its unit
+- name: Install the iptables rules, the program that delays packets, and its unit
   cluster.core.managed_files:
     files: "{{ __distance_files + lookup('cluster.core.program', 'distance.main', path=__distance_program) }}"
   vars:

@@ -6,7 +6,7 @@
     healthy: timeout 1 bash -c '</dev/tcp/{{ doorbell_address }}/{{ doorbell_port }}'
     timeout: 60
 
-- name: Run the program that stops a server with a full disk
+- name: Run the program that stops a server whose disk is full
   cluster.core.service_config:
     service: "{{ __doorbell_full_disk_service }}"
     restart_config: ["{{ __doorbell_full_disk_unit }}", "{{ __doorbell_full_disk_program }}"]

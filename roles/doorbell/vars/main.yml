@@ -3,7 +3,7 @@ __doorbell_packages: [python3-pymysql]
 __doorbell_service: cluster-doorbell
 __doorbell_user: cluster-doorbell
 __doorbell_program: /usr/local/lib/cluster/database-doorbell
-__doorbell_old_program: /usr/local/lib/cluster/doorbell # earlier versions installed this file; the role removes it
+__doorbell_obsolete_program: /usr/local/lib/cluster/doorbell # earlier versions installed this file; the role removes it
 __doorbell_unit: /etc/systemd/system/cluster-doorbell.service
 __doorbell_full_disk_service: cluster-room
 __doorbell_full_disk_program: /usr/local/lib/cluster/room

@@ -7,14 +7,15 @@ etcd_service: etcd
 etcd_node: "{{ inventory_hostname }}"
 etcd_members:
   - {name: "{{ inventory_hostname }}", address: "{{ ansible_facts['default_ipv4']['address'] }}"}
-# Address on which this node serves metrics. Empty for none.
+# Address on which this node serves metrics. If empty, no metrics port is opened.
 etcd_metrics_address: ''
-# Directory with cert.pem and key.pem of this node, and the certificate of the authority that signed all certificates.
+# Directory with this node's cert.pem and key.pem.
 etcd_certificate: /etc/cluster/certificates/etcd
+# Certificate of the CA that signed the certificates of all nodes and clients.
 etcd_authority: /etc/cluster/certificates/ca.pem
-# Maximum size of the data, in MiB. Writes fail once it is reached.
+# Maximum size of the data, in MiB. Writes fail once the data reaches this size.
 etcd_quota_megabytes: 2048
-# Name of the secret with the password of root.
+# Name of the secret that holds the password of the etcd account `root`.
 etcd_root_secret: etcd_root
-# Accounts of applications, for example [{name: shop, secret: shop_password, prefixes: [/shop/], rights: write}].
+# Application accounts, for example [{name: shop, secret: shop_password, prefixes: [/shop/], rights: write}].
 etcd_accounts: []

@@ -27,7 +27,7 @@ argument_specs:
             description: IP address of the member. It must be in the node's certificate.
       etcd_metrics_address:
         type: str
-        description: Address on which this node serves metrics to clients with a certificate. Empty for none.
+        description: Address on which this node serves metrics to clients with a certificate. If empty, no metrics port is opened.
       etcd_certificate:
         type: path
         description: Directory with the node's certificate and key, cert.pem and key.pem.
@@ -36,14 +36,14 @@ argument_specs:
         description: CA certificate that signed the certificates of all nodes and clients.
       etcd_quota_megabytes:
         type: int
-        description: Maximum size of the data, in MiB. Writes fail once it is reached.
+        description: Maximum size of the data, in MiB. Writes fail once the data reaches this size.
       etcd_root_secret:
         type: str
-        description: Name of the secret with the password of the account C(root), which has all rights.
+        description: Name of the secret that holds the password of the account C(root), which has all permissions.
       etcd_accounts:
         type: list
         elements: dict
-        description: Accounts of applications. Accounts that this role created are removed when they are no longer listed.
+        description: Application accounts. Accounts that this role created are removed when they are no longer listed.
         options:
           name:
             type: str
@@ -52,14 +52,14 @@ argument_specs:
           secret:
             type: str
             required: true
-            description: Name of the secret with the account's password.
+            description: Name of the secret that holds the account's password.
           prefixes:
             type: list
             elements: str
             required: true
-            description: Key prefixes. The account can use only the keys that begin with one of them.
+            description: Key prefixes. The account can use only the keys that begin with one of these prefixes.
           rights:
             type: str
             required: true
             choices: [read, write]
-            description: With read, the account can only read its keys. With write, it can also change and delete them.
+            description: With C(read), the account has read-only access to its keys. With C(write), it can also change and delete them.

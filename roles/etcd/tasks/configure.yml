@@ -4,10 +4,10 @@
     files: "{{ __etcd_files + lookup('cluster.core.program', 'etcd.main', path=__etcd_program) }}"
   vars:
     __etcd_files:
-      # This file comes first, because its check fails if the node runs an etcd that this role did not set up.
+      # This file comes first, because its validation stops the task if the node runs an etcd that this role did not set up.
       - path: "{{ __etcd_drop_ins }}/50-cluster.conf"
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
-        validate: "{{ __etcd_refuse_others }}"
+        validate: "{{ __etcd_refuse_unmanaged_server }}"
       - path: "{{ __etcd_drop_ins }}/60-sandbox.conf"
         content: "{{ lookup('cluster.core.template', 'sandbox.conf.j2') }}"
       - path: "{{ __etcd_environment }}"
@@ -19,7 +19,7 @@
         secret: true
       - path: /etc/systemd/system/cluster-etcd@.service
         content: "{{ lookup('cluster.core.template', 'service@.service.j2') }}"
-      - path: /etc/systemd/system/{{ __etcd_defragment }}.service
+      - path: /etc/systemd/system/{{ __etcd_defragment_unit }}.service
         content: "{{ lookup('cluster.core.template', 'defragment.service.j2') }}"
-      - path: /etc/systemd/system/{{ __etcd_defragment }}.timer
+      - path: /etc/systemd/system/{{ __etcd_defragment_unit }}.timer
         content: "{{ lookup('cluster.core.template', 'defragment.timer.j2') }}"

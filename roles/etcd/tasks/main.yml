@@ -5,5 +5,5 @@
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
-- name: Start the member, and update the members of its cluster
+- name: Start the member, and update the cluster's member list
   ansible.builtin.import_tasks: service.yml

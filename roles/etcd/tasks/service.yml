@@ -14,10 +14,10 @@
     timeout: 60
     carries: python3 -IB {{ __etcd_program }} leads
 
-- name: Defragment the data at night
+- name: Start the timer that defragments the data every night
   cluster.core.service_config:
-    service: "{{ __etcd_defragment }}.timer"
-    restart_config: ["/etc/systemd/system/{{ __etcd_defragment }}.timer"]
+    service: "{{ __etcd_defragment_unit }}.timer"
+    restart_config: ["/etc/systemd/system/{{ __etcd_defragment_unit }}.timer"]
     reload: false
 
 - name: Start the unit that retires the member when its service is removed from the topology

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Permit declared connections only, with nftables
+    short_description: Use nftables to permit only declared connections
     options:
       firewall_enabled:
         type: bool
@@ -32,7 +32,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Destination addresses on the node to which the rule applies. An empty list means all its addresses.
+            description: Destination addresses on the node to which the rule applies. An empty list means all of the node's addresses.
           sources:
             type: list
             elements: str
@@ -46,7 +46,7 @@ argument_specs:
       firewall_resets:
         type: list
         elements: dict
-        description: Servers whose packets get a TCP reset, instead of being dropped, if they belong to no connection.
+        description: Servers that get a TCP reset if they send a packet that belongs to no known connection, instead of a silent drop.
         options:
           address:
             type: str
@@ -61,7 +61,7 @@ argument_specs:
         description: Seconds after which the old rules are restored, unless the control machine has opened a new connection.
       firewall_limit_rate:
         type: int
-        description: New connections per second from one source, for limited rules.
+        description: Number of new connections per second that a limited rule accepts from one source.
       firewall_limit_burst:
         type: int
-        description: Connections that one source may open at once, for limited rules.
+        description: Number of new connections that a limited rule accepts from one source in a single burst.

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: firewall
   namespace: cluster
   author: the cluster maintainers
-  description: Permits declared connections only, with nftables
+  description: Uses nftables to permit only declared connections
   license: Apache-2.0
   min_ansible_version: "2.19"
   platforms:

@@ -1,28 +1,28 @@
 ---
-# Name of the group. Nodes with a different name cannot join.
+# Name of the group. A node that is configured with a different group name cannot join.
 galera_name: "{{ galera_nodes | join('-') }}"
 galera_node: "{{ inventory_hostname }}"
 galera_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 galera_port: 3306
-# galera_nodes has the names of the nodes with data, in the same order on every node. galera_members has the addresses of all
-# voting members: first the nodes with data, then arbiters.
+# Names of the data nodes. The list must have the same order on every node.
 galera_nodes: ["{{ inventory_hostname }}"]
+# Addresses of all voting members: first the data nodes, then the arbiters.
 galera_members: ["{{ galera_address }}"]
 galera_server_id: 1
 galera_domain_id: 1
-# Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
+# The directory with the node's certificate and key, and the path of the CA certificate. The role `certificates` creates both.
 galera_certificate: /etc/cluster/certificates/database
 galera_authority: /etc/cluster/certificates/ca.pem
 galera_schemas: []
-# Accounts of applications. meta/argument_specs.yml describes their fields.
+# Application accounts. meta/argument_specs.yml describes their fields.
 galera_accounts: []
-# Name of the secret with the replication password of standby servers and of another site. Empty if there are none.
+# Name of the secret that holds the replication password for standbys and for the other site. Empty if there are neither.
 galera_follower_secret: ''
-# Name of this site, if the database has two. A new server then starts read-only, until the role `sites` makes it writable.
+# Name of this site, if the database spans two sites. If it is set, a new server is read-only until the role `sites` makes it writable.
 galera_site: ''
 # Nodes that are permanently lost. Only `cluster recover --without` sets this, for one run.
 galera_lost: []
-# System account that may monitor the server over its socket. Empty for none.
+# System account that may monitor the server through its Unix socket. Empty if there is no such account.
 galera_watcher: ''
 galera_settings: {}
 # Additional lines for the server's section of the configuration.

@@ -18,17 +18,17 @@ argument_specs:
       galera_nodes:
         type: list
         elements: str
-        description: Names of the nodes with data. The list must have the same order on every node.
+        description: Names of the data nodes. The list must have the same order on every node.
       galera_members:
         type: list
         elements: str
         description: Addresses of all members of the group, with arbiters last.
       galera_server_id:
         type: int
-        description: Server ID, unique in the group.
+        description: Server ID. It must be unique in the group.
       galera_domain_id:
         type: int
-        description: GTID domain of the group, the same on all nodes.
+        description: GTID domain of the group. It must be the same on all nodes.
       galera_certificate:
         type: str
         description: Directory with the certificate and key for connections with clients and other nodes.
@@ -42,7 +42,7 @@ argument_specs:
       galera_accounts:
         type: list
         elements: dict
-        description: Accounts of applications. Accounts that are not listed remain unchanged.
+        description: Application accounts. Accounts that are not listed remain unchanged.
         options:
           name:
             type: str
@@ -51,7 +51,7 @@ argument_specs:
           secret:
             type: str
             required: true
-            description: Name of the secret with the password.
+            description: Name of the secret that holds the password.
           schemas:
             type: list
             elements: str
@@ -64,17 +64,17 @@ argument_specs:
             description: The account's privileges on its schemas.
       galera_follower_secret:
         type: str
-        description: Name of the secret with the replication password of standby servers and of another site. Empty for none.
+        description: Name of the secret that holds the replication password for standbys and for the other site. Empty if there are neither.
       galera_site:
         type: str
-        description: Name of this site, if the database has two. A new server then starts read-only (see role sites).
+        description: Name of this site, if the database spans two sites. If it is set, a new server starts read-only (see role C(sites)).
       galera_lost:
         type: list
         elements: str
         description: Nodes that are permanently lost. Only `cluster recover --without` sets this, for one run.
       galera_watcher:
         type: str
-        description: System account that may monitor the server over its socket. Empty for none.
+        description: System account that may monitor the server through its Unix socket. Empty if there is no such account.
       galera_settings:
         type: dict
         description: Additional server variables.

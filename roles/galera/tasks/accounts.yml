@@ -1,14 +1,14 @@
 ---
-- name: Create schemas, and accounts with the required privileges
+- name: Create schemas and accounts, and grant privileges
   cluster.core.mariadb_accounts:
     schemas: "{{ galera_schemas }}"
-    accounts: "{{ __galera_logins }}"
+    accounts: "{{ __galera_accounts_with_passwords }}"
     watcher: "{{ galera_watcher }}"
     site: "{{ galera_site }}"
     replication_passwords: >-
       {{ lookup('cluster.core.secret', galera_follower_secret, valid=true) if galera_follower_secret else [] }}
   vars:
-    __galera_logins: >-
+    __galera_accounts_with_passwords: >-
       {%- set found = [] -%}
       {%- for account in galera_accounts -%}
       {%- set _ = found.append(account | combine({

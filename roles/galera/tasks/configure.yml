@@ -1,11 +1,11 @@
 ---
-- name: Read the size of the memory
+- name: Read the node's memory size
   ansible.builtin.command: awk '/^MemTotal/ {print int($2 / 1024)}' /proc/meminfo
-  register: __galera_memory
+  register: __galera_memory_mb
   check_mode: false
   changed_when: false # the command only reads
 
-- name: Test settings on one node first if they need a restart
+- name: Test settings that need a restart on one node first
   cluster.core.settings_trial:
     name: "{{ galera_name }}"
     members: "{{ galera_nodes }}"
@@ -26,7 +26,7 @@
   register: __galera_saved_state
   when: galera_site | length > 0
 
-- name: Write the configuration, and install the programs that read the state and help after a crash
+- name: Write the configuration, and install the programs for state queries and crash recovery
   cluster.core.managed_files:
     files: >-
       {{ __galera_files + lookup('cluster.core.program', 'galera.state', path=__galera_state_program)
@@ -34,7 +34,7 @@
          + lookup('cluster.core.program', 'galera.catch_up', path=__galera_catch_up_program)
          + lookup('cluster.core.program', 'galera.numbering', path=__galera_numbering_program)
          + lookup('cluster.core.program', 'galera.second_group', path=__galera_second_group_program)
-         + ([] if galera_site else __galera_files_of_sites) }}
+         + ([] if galera_site else __galera_unused_site_files) }}
   vars:
     __galera_files:
       - path: "{{ __galera_config_file }}"
@@ -57,6 +57,6 @@
         content: "{{ lookup('cluster.core.template', 'numbering.service.j2') }}"
       - path: /etc/systemd/system/mariadb.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
-        validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone
+        validate: ls /usr/share/zoneinfo/{{ galera_time_zone }} # the drop-in sets this time zone, so it must exist
       - path: /etc/systemd/system/mariadb.service.d/60-sandbox.conf
         content: "{{ lookup('cluster.core.template', 'sandbox.conf.j2') }}"

@@ -12,14 +12,14 @@
     name: "{{ galera_name }}"
     members: "{{ galera_nodes }}"
     lost_nodes: "{{ galera_lost }}"
-    domain: "{{ omit if galera_site else galera_domain_id }}" # with two sites, all nodes have one server id
+    domain: "{{ omit if galera_site else galera_domain_id }}" # with two sites, all nodes share one server ID and need no correction
 
-# All running nodes must be corrected before one restarts, or that node could keep its own sequence numbers.
-# With two sites, cluster-sites.service sets the domain.
-- name: Return to the GTID domain of the group
+# Correct all running nodes before any node restarts. Otherwise, the restarted node could keep its own sequence numbers.
+# With two sites, this task is skipped, because cluster-sites.service sets the domain.
+- name: Switch the node back to the group's GTID domain
   ansible.builtin.command: timeout 120 python3 -I {{ __galera_numbering_program }} {{ galera_domain_id }}
-  register: __galera_numbering
-  changed_when: __galera_numbering.stdout | length > 0
+  register: __galera_numbering_result
+  changed_when: __galera_numbering_result.stdout | length > 0
   when: __galera_installed and not galera_site
 
 - name: Apply settings that do not need a restart

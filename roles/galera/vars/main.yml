@@ -1,7 +1,7 @@
 ---
 __galera_packages: [galera-4, mariadb-backup, mariadb-client, mariadb-server, socat, tzdata]
 
-# False only in check mode before the first run.
+# Whether the packages are installed. This can be false only in check mode, before the first real run.
 __galera_installed: "{{ not ansible_check_mode or __galera_packages_result['missing'] | length == 0 }}"
 
 __galera_config_file: /etc/mysql/mariadb.conf.d/90-cluster.cnf
@@ -15,8 +15,8 @@ __galera_numbering_program: /usr/local/lib/cluster/galera-numbering
 __galera_second_group_program: /usr/local/lib/cluster/galera-second-group
 __galera_state_transfer_file: /usr/local/lib/cluster/galera-state-transfer.bash
 
-# Files of the role `sites`. They are removed when a database no longer has two sites.
-__galera_files_of_sites:
+# Files that the role `sites` writes. This role removes them if the database does not have two sites.
+__galera_unused_site_files:
   - {path: /etc/mysql/mariadb.conf.d/93-site.cnf, state: absent}
   - {path: /run/cluster-sites/permit, state: absent}
 
@@ -31,14 +31,14 @@ __galera_healthy: >-
 __galera_has_other_members: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qvw 1
 
-# Succeeds if clients use the node. Prints 2 if the node commits a client's write during a one-second sample,
-# and 1 otherwise.
+# Succeeds if clients are using the node. It prints 2 if the node commits a client's write during a one-second sample, and 1
+# otherwise. The node with the highest number is restarted last.
 __galera_in_use: >-
   mariadb --no-defaults --skip-ssl -BNe "
   SELECT COUNT(*) FROM information_schema.processlist WHERE user IN
   ('{{ ([''] + galera_accounts | map(attribute='name') | list) | join("','") }}');
   {{ __galera_commits }}; DO SLEEP(1); {{ __galera_commits }}"
-  | awk '{ said[NR] = $NF } END { writes = said[3] > said[2]; print 1 + writes; exit !(said[1] || writes) }'
+  | awk '{ counts[NR] = $NF } END { writes = counts[3] > counts[2]; print 1 + writes; exit !(counts[1] || writes) }'
 
 __galera_commits: SHOW STATUS LIKE 'wsrep_local_commits'
 
@@ -59,7 +59,7 @@ __galera_provider_options:
   - evs.inactive_timeout=PT5S
   - evs.install_timeout=PT4S
 
-# Patterns of files in the data directory that a node keeps when it receives a copy (cpat of wsrep_sst_mariabackup).
+# Patterns of files in the data directory that a node keeps when it receives a full copy (option cpat of wsrep_sst_mariabackup).
 __galera_kept_files:
   - '.*\.pem$'
   - '.*galera\.cache$'
@@ -82,5 +82,5 @@ __galera_in_container: >-
 # galera_settings takes precedence over the default size of the buffer pool.
 __galera_all_settings: >-
   {{ {'innodb_buffer_pool_size': '128M' if __galera_in_container
-     else '%dM' % ((__galera_memory.stdout | default('1024', true) | int) * galera_memory_percent // 100)}
+     else '%dM' % ((__galera_memory_mb.stdout | default('1024', true) | int) * galera_memory_percent // 100)}
      | combine(galera_settings) }}

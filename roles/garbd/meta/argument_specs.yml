@@ -8,7 +8,7 @@ argument_specs:
         description: Name of the Galera group.
       garbd_address:
         type: str
-        description: Address of this node, for the group.
+        description: Address at which the other members of the group reach this node.
       garbd_members:
         type: list
         elements: str

@@ -15,6 +15,6 @@ __garbd_options:
   - evs.inactive_timeout=PT5S
   - evs.install_timeout=PT4S
 
-# Succeeds if the arbiter runs and is connected to a member of the group.
+# Succeeds if the arbiter is running and is connected to a member of the group.
 __garbd_healthy: >-
   systemctl is-active --quiet garb && ss -Hnt state established '( sport = :4567 or dport = :4567 )' | grep -q .

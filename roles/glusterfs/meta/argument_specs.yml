@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Keep copies of shared files with GlusterFS
+    short_description: Replicate shared files with GlusterFS
     options:
       glusterfs_address:
         type: str
@@ -23,14 +23,14 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Addresses of the nodes that hold a copy (brick) of the share. An arbiter comes last.
+            description: Addresses of the nodes that hold a brick of the share. If the share has an arbiter, list it last.
           arbiter:
             type: bool
             required: true
             description: Whether the last node is an arbiter, which stores the names of the files but not their content.
           two_sites:
             type: bool
-            description: Whether the share is read-only unless role sites allows writes. False by default.
+            description: Whether the share has two sites. If so, it is read-only unless the role `sites` allows writes. False by default.
           allowed_addresses:
             type: list
             elements: str
@@ -46,7 +46,7 @@ argument_specs:
         description: Directory with the node's certificate and key, cert.pem and key.pem. The path must be the same on all nodes.
       glusterfs_authority:
         type: path
-        description: CA certificate that signed the certificates of all nodes.
+        description: Certificate of the CA that signed the certificates of all nodes.
       glusterfs_metrics_seconds:
         type: int
         description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.

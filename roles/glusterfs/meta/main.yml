@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Keeps copies of shared files with GlusterFS
+  description: Replicates shared files with GlusterFS
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -4,9 +4,9 @@
     service: glusterd
     restart_config: ["{{ __glusterfs_config }}", "{{ __glusterfs_drop_in }}"]
     reload: false
-    healthy: "{{ __glusterfs_run }} check"
-    # A restart stops this node's copies. If a share depends on one of them, the restart is postponed to a later run.
-    keep_running_if: "! {{ __glusterfs_run }} check_others"
+    healthy: "{{ __glusterfs_command }} check"
+    # A restart stops this node's bricks. If a share depends on one of these bricks, the restart is postponed to a later run.
+    keep_running_if: "! {{ __glusterfs_command }} check_others"
     timeout: 60
 
 - name: Report metrics

@@ -5,20 +5,20 @@ __glusterfs_config: /etc/glusterfs/glusterd.vol
 __glusterfs_drop_in: /etc/systemd/system/glusterd.service.d/50-cluster.conf
 __glusterfs_program: /usr/local/lib/cluster/glusterfs
 __glusterfs_filter: /usr/local/lib/cluster/glusterfs-filter # see cluster_node/glusterfs/gate.py
-__glusterfs_run: /usr/bin/python3 -IB {{ __glusterfs_program }}
+__glusterfs_command: /usr/bin/python3 -IB {{ __glusterfs_program }}
 __glusterfs_reporter: cluster-share-copies
 __glusterfs_reporter_unit: /etc/systemd/system/cluster-share-copies.service
 __glusterfs_reporter_program: /usr/local/lib/cluster/share-copies
 
 __glusterfs_data: /var/lib/cluster-shares
-# The range of ports for bricks. It must match cluster_cli/topology/shares.py.
+# The port range of the bricks. It must match cluster_cli/topology/shares.py.
 __glusterfs_ports: [49152, 49159]
 
 # Options of all volumes.
 __glusterfs_options:
   # Seconds for which clients wait for a node that has vanished without closing its connections. The default is 42.
   network.ping-timeout: '5'
-  # Without a majority of the copies, files cannot be changed.
+  # Files can be changed only while a majority of the bricks is available.
   cluster.quorum-type: auto
   # Seconds between scans for files that need healing. This matters if GlusterFS did not notice that a brick is back.
   cluster.heal-timeout: '60'
@@ -29,21 +29,23 @@ __glusterfs_options:
   ssl.ca-list: "{{ glusterfs_authority }}"
   ssl.certificate-depth: '2'
 
-__glusterfs_two_sites:
+# Additional options of a share with two sites.
+__glusterfs_two_site_options:
   features.read-only: 'on'
-  # Otherwise, closing a file succeeds before its data has arrived. That data would be lost when a site stops its writes.
+  # With flush-behind, closing a file succeeds before its data has reached the bricks. That data would be lost when a site stops
+  # accepting writes.
   performance.flush-behind: 'off'
-  # Bricks do not become writable at the same instant. Otherwise, a file could be created on the first brick alone.
+  # Bricks do not become writable at the same instant. With this option on, a file could be created on the first brick alone.
   cluster.optimistic-change-log: 'off'
-__glusterfs_one_site: {features.read-only: 'off', performance.flush-behind: 'on', cluster.optimistic-change-log: 'on'}
+__glusterfs_one_site_options: {features.read-only: 'off', performance.flush-behind: 'on', cluster.optimistic-change-log: 'on'}
 
 __glusterfs_volumes: >-
   {%- set found = [] -%}
   {%- for share in glusterfs_shares -%}
-  {%-   set allowed = {'auth.allow': share['allowed_addresses'] | join(','), 'auth.ssl-allow': share['allowed_names'] | join(',')} -%}
-  {%-   set sites = __glusterfs_two_sites if share['two_sites'] | default(false) else __glusterfs_one_site -%}
+  {%-   set access = {'auth.allow': share['allowed_addresses'] | join(','), 'auth.ssl-allow': share['allowed_names'] | join(',')} -%}
+  {%-   set site_options = __glusterfs_two_site_options if share['two_sites'] | default(false) else __glusterfs_one_site_options -%}
   {%-   set _ = found.append({'name': share['name'], 'folder': __glusterfs_data ~ '/' ~ share['name'], 'nodes': share['nodes'],
-                              'arbiter': share['arbiter'], 'options': __glusterfs_options | combine(allowed, sites)}) -%}
+                              'arbiter': share['arbiter'], 'options': __glusterfs_options | combine(access, site_options)}) -%}
   {%- endfor -%}
   {{ found }}
 

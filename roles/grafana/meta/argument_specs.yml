@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Serve dashboards of a cluster in Grafana
+    short_description: Serve a cluster's dashboards in Grafana
     options:
       grafana_address:
         type: str
@@ -23,7 +23,7 @@ argument_specs:
         description: Name of the cluster, and of the Grafana folder with its dashboards.
       grafana_interval_seconds:
         type: int
-        description: Interval in seconds at which Prometheus queries its targets.
+        description: Interval in seconds at which Prometheus scrapes its targets.
       grafana_sources:
         type: list
         elements: dict
@@ -44,7 +44,7 @@ argument_specs:
       grafana_repository:
         type: dict
         description: >-
-          Grafana package repository, in the format of an entry of base_repositories. Empty if the node can already install
+          Grafana package repository, in the same format as a base_repositories entry. Empty if the node can already install
           Grafana.
         options:
           name:
@@ -62,7 +62,7 @@ argument_specs:
             description: Components of the repository, for example main. Empty for a flat repository.
           key:
             type: str
-            description: File on the control machine with the armored public key.
+            description: File on the control machine with the ASCII-armoured public key.
           origin:
             type: str
             description: Host name in the URL, by which APT's preferences identify the repository. Empty for a directory on the node.

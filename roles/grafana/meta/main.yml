@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Serves dashboards of a cluster in Grafana
+  description: Serves a cluster's dashboards in Grafana
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -1,9 +1,9 @@
 ---
 - name: Write Grafana's configuration, data sources and dashboards
   cluster.core.managed_files:
-    files: "{{ __grafana_own_files + __grafana_dashboard_files }}"
+    files: "{{ __grafana_config_files + __grafana_dashboard_files }}"
   vars:
-    __grafana_own_files:
+    __grafana_config_files:
       - path: "{{ __grafana_password_file }}"
         content: "{{ lookup('cluster.core.secret', 'grafana_password') }}\n"
         group: "{{ __grafana_user }}"

@@ -17,7 +17,7 @@
       ansible.builtin.fail:
         msg: >-
           the package grafana is not available: {{ ansible_failed_result.msg | default('its installation failed') }}.
-          {{ 'The repository `' ~ grafana_repository.name ~ '` should have it: ' ~ grafana_repository.uri ~ ' '
+          {{ 'The repository `' ~ grafana_repository.name ~ '` should provide it: ' ~ grafana_repository.uri ~ ' '
              ~ grafana_repository.suite ~ '.' if grafana_repository else
-             'Debian has no such package. Name a repository with it in `monitoring.grafana.repository`.' }}
+             'Debian has no such package. Name a repository that provides it in `monitoring.grafana.repository`.' }}
           Other services are not affected.

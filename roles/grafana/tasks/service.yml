@@ -13,10 +13,10 @@
     healthy: "{{ __grafana_healthy }}"
     timeout: 180 # the first start is slow, because Grafana creates its database
 
-- name: Set the password of the administrator
+- name: Set the administrator's password
   ansible.builtin.command:
     argv: [python3, -I, "-", "{{ 'look' if ansible_check_mode else 'set' }}"]
     stdin: "{{ lookup('cluster.core.template', 'password.py.j2') }}"
-  register: __grafana_set_password
-  check_mode: false # runs in check mode too, but then only compares
-  changed_when: __grafana_set_password.stdout | length > 0 # the script prints what it changed
+  register: __grafana_password_result
+  check_mode: false # runs in check mode too, but then only compares the passwords
+  changed_when: __grafana_password_result.stdout | length > 0 # the script prints what it changed

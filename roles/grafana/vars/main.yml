@@ -11,7 +11,7 @@ __grafana_dashboards: /etc/grafana/dashboards
 __grafana_sandbox: /etc/systemd/system/grafana-server.service.d/40-sandbox.conf
 __grafana_healthy: "python3 -I -c {{ lookup('cluster.core.template', 'healthy.py.j2') | quote }}"
 
-# Grafana has no command that checks its configuration. This command finds syntax errors; other errors only show at startup.
+# Grafana has no command that checks its configuration. The command below finds syntax errors. Other errors appear only at startup.
 __grafana_check_config: >-
   python3 -I -c 'import configparser, sys; configparser.RawConfigParser(strict=True).read_string(open(sys.argv[1]).read())' %s
 __grafana_check_json: python3 -I -m json.tool %s /dev/null

@@ -11,13 +11,13 @@ group_replication_members: ["{{ group_replication_address }}"]
 group_replication_server_id: 1
 # Account that nodes use for replication. `secret` is the name of the secret with its password.
 group_replication_account: {name: cluster_replication, secret: cluster_replication}
-# Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
+# The directory with the node's certificate and key, and the path of the CA certificate. The role `certificates` creates both.
 group_replication_certificate: /etc/cluster/certificates/database
 group_replication_authority: /etc/cluster/certificates/ca.pem
 group_replication_schemas: []
-# Accounts of applications. meta/argument_specs.yml describes their fields.
+# Application accounts. meta/argument_specs.yml describes their fields.
 group_replication_accounts: []
-# System account that may monitor the server over its socket. Empty for none.
+# System account that is allowed to monitor the server through its socket. Empty for none.
 group_replication_watcher: ''
 group_replication_settings: {}
 # Additional lines for the server's section of the configuration.
@@ -26,5 +26,5 @@ group_replication_my_cnf: ''
 group_replication_time_zone: ''
 # Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
 group_replication_memory_percent: 40
-# Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
+# Name of this site, if the database has two sites. If this is set, only the role `sites` makes the primary writable.
 group_replication_site: ''

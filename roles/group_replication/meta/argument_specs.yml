@@ -8,27 +8,27 @@ argument_specs:
         description: Name of the group.
       group_replication_group:
         type: str
-        description: UUID in the GTIDs of the group, the same on all nodes.
+        description: UUID that the group uses in its GTIDs. It must be the same on all nodes.
       group_replication_node:
         type: str
         description: Name of this node.
       group_replication_address:
         type: str
-        description: Address of this node, for clients and for the group.
+        description: Address at which clients and the other members reach this node.
       group_replication_port:
         type: int
         description: Port for clients.
       group_replication_nodes:
         type: list
         elements: str
-        description: Names of the nodes with data. The list must have the same order on every node.
+        description: Names of the data nodes. The list must have the same order on every node.
       group_replication_members:
         type: list
         elements: str
         description: Addresses of all members of the group.
       group_replication_site:
         type: str
-        description: Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
+        description: Name of this site, if the database has two sites. If this is set, only the role `sites` makes the primary writable.
       group_replication_server_id:
         type: int
         description: Server ID, unique in the group.
@@ -57,7 +57,7 @@ argument_specs:
       group_replication_accounts:
         type: list
         elements: dict
-        description: Accounts of applications. Accounts that are not listed remain unchanged.
+        description: Application accounts. Accounts that are not listed remain unchanged.
         options:
           name:
             type: str
@@ -79,7 +79,7 @@ argument_specs:
             description: The account's privileges on its schemas.
       group_replication_watcher:
         type: str
-        description: System account that may monitor the server over its socket. Empty for none.
+        description: System account that is allowed to monitor the server through its socket. Empty for none.
       group_replication_settings:
         type: dict
         description: Additional server variables.

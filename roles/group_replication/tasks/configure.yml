@@ -1,5 +1,5 @@
 ---
-- name: Read the size of the memory
+- name: Read the memory size
   ansible.builtin.command: awk '/^MemTotal/ {print int($2 / 1024)}' /proc/meminfo
   register: __group_replication_memory
   check_mode: false

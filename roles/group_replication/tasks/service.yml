@@ -36,5 +36,5 @@
       ["{{ __group_replication_config_file }}", "{{ __group_replication_pending_file }}", "{{ __group_replication_drop_in }}"]
     healthy: "{{ __group_replication_healthy }}"
     timeout: 600
-    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has already tested the new settings
     in_use: "{{ __group_replication_is_primary }}"

@@ -1,18 +1,18 @@
 ---
 __group_replication_packages: [mysql-client, mysql-server, python3-pymysql, tzdata]
 
-# False only in check mode before the first run.
+# Whether MySQL is installed. This is false only in check mode, before the first real run.
 __group_replication_installed: "{{ not ansible_check_mode or __group_replication_packages_result['missing'] | length == 0 }}"
 
-# MySQL reads the files of this directory in the order of their names. The prefix zz- puts these two after mysqld.cnf.
+# MySQL reads the files of this directory in the order of their names. The prefix zz- puts these two files after mysqld.cnf.
 __group_replication_config_file: /etc/mysql/mysql.conf.d/zz-cluster.cnf
 __group_replication_settings_file: /etc/mysql/mysql.conf.d/zz-settings.cnf
 __group_replication_pending_file: /var/lib/cluster/mysql-settings
 __group_replication_drop_in: /etc/systemd/system/mysql.service.d/50-cluster.conf
 # MySQL needs the root and the intermediate certificates in one file. The command below creates that file.
-__group_replication_authorities: /run/mysqld/authorities.pem
-__group_replication_write_authorities: >-
-  cat {{ group_replication_authority }} {{ group_replication_certificate }}/cert.pem >{{ __group_replication_authorities }}
+__group_replication_ca_bundle: /run/mysqld/authorities.pem
+__group_replication_write_ca_bundle: >-
+  cat {{ group_replication_authority }} {{ group_replication_certificate }}/cert.pem >{{ __group_replication_ca_bundle }}
 __group_replication_join_program: /usr/local/lib/cluster/group-member
 __group_replication_old_join_program: /usr/local/lib/cluster/group-join # from earlier versions; the role removes it
 __group_replication_join_service: cluster-group-join

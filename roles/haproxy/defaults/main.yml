@@ -5,7 +5,7 @@ haproxy_frontends: []
 # Backends: the pools of servers that get the traffic. meta/argument_specs.yml describes their fields.
 haproxy_backends: []
 
-# Address of the statistics (/), Prometheus metrics (/metrics) and the health of the load balancer itself (/healthz).
+# Listener that serves the statistics (/), Prometheus metrics (/metrics) and the load balancer's own health check (/healthz).
 haproxy_stats:
   address: 127.0.0.1
   port: 8404
@@ -14,7 +14,7 @@ haproxy_stats:
 # TLS listener that serves metrics to monitoring nodes, as {address, port, certificate, authority}. Empty for none.
 haproxy_metrics: {}
 
-# Maximum number of concurrent connections. Each needs two open files, which the node must allow.
+# Maximum number of concurrent connections. Each connection needs two open files, so the node's limit must be high enough.
 haproxy_maxconn: 4000
 
 # Timeout of inactive clients in milliseconds.
@@ -26,6 +26,6 @@ haproxy_passwords: []
 # Additional sections for the end of haproxy.cfg.
 haproxy_extra_config: ''
 
-# Only needed for backends with one_at_a_time: the name of this node, and all load balancers as {name, address, port}.
+# The name of this node, and all load balancers as {name, address, port}. Only backends with one_at_a_time need these variables.
 haproxy_node: "{{ inventory_hostname }}"
 haproxy_peers: []

@@ -44,7 +44,7 @@ argument_specs:
                 type: list
                 elements: dict
                 required: true
-                description: The backend for each path prefix, longest prefix first. In mode tcp, only / is possible.
+                description: The backend for each path prefix, longest prefix first. In TCP mode, the only possible prefix is /.
                 options:
                   path:
                     type: str
@@ -68,21 +68,21 @@ argument_specs:
                 description: Length of the period in milliseconds.
           accept_proxy:
             type: bool
-            description: Whether each connection must begin with the PROXY protocol.
+            description: Whether each connection must begin with a PROXY protocol header.
           config:
             type: str
             description: Additional lines for the frontend section.
           acme:
             type: bool
-            description: Whether the frontend answers challenges of an ACME service (HTTP-01).
+            description: Whether the frontend answers ACME challenges (HTTP-01).
           tls:
             type: dict
-            description: TLS settings. Without them, the frontend does not use TLS.
+            description: TLS settings. If omitted, the frontend does not use TLS.
             options:
               certificate:
                 type: str
                 required: true
-                description: Directory with the certificate that role certificates creates.
+                description: Directory with the certificate that the role `certificates` creates.
               certificates:
                 type: list
                 elements: str
@@ -95,7 +95,7 @@ argument_specs:
               hsts:
                 type: bool
                 required: true
-                description: Whether browsers must always use TLS from now on (RFC 6797).
+                description: Whether the frontend tells browsers to always use TLS (HSTS, RFC 6797).
       haproxy_backends:
         type: list
         elements: dict
@@ -129,7 +129,7 @@ argument_specs:
               authority:
                 type: str
                 required: true
-                description: Path on the control machine of the CA certificate. Empty for the CAs that the system trusts.
+                description: Path of the CA certificate on the control machine. Empty for the CAs that the system trusts.
           balance:
             type: str
             required: true
@@ -144,10 +144,10 @@ argument_specs:
                 type: str
                 required: true
                 choices: [http, tcp, none]
-                description: Whether a check requests a page, only connects, or is omitted.
+                description: Type of the check. `http` requests a page, `tcp` only connects, and `none` disables the check.
               port:
                 type: int
-                description: Port to check, if it is not the port of the server.
+                description: Port to check, if it differs from the server's port.
               path:
                 type: str
                 description: Path of an HTTP check.
@@ -162,16 +162,16 @@ argument_specs:
                 description: Milliseconds between checks.
               fast_interval_ms:
                 type: int
-                description: Milliseconds between checks while the state of a server changes.
+                description: Milliseconds between checks while a server is going up or down.
               timeout_ms:
                 type: int
                 description: Timeout of a check in milliseconds.
               fall:
                 type: int
-                description: Failed checks after which a server is down.
+                description: Number of failed checks after which a server is marked down.
               rise:
                 type: int
-                description: Successful checks after which a server is up again.
+                description: Number of successful checks after which a server is marked up again.
           one_at_a_time:
             type: bool
             description: Whether all connections go to a single server, until that server is down.
@@ -180,7 +180,7 @@ argument_specs:
             required: true
             choices: [none, cookie, source]
             description: >-
-              How the requests of a client are kept on the same server (by a cookie, or by source address).
+              How a client's requests are kept on the same server (by a cookie, or by source address).
           cookie:
             type: str
             description: Name of the cookie, if sticky is cookie.
@@ -190,11 +190,11 @@ argument_specs:
             description: How many times a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
           retry_timeouts:
             type: bool
-            description: Whether a safe request is also sent again after timeout_server_ms. The default is true.
+            description: Whether a safe request is also retried when timeout_server_ms expires. The default is true.
           timeout_connect_ms:
             type: int
             required: true
-            description: Timeout of connections to a server in milliseconds.
+            description: Timeout in milliseconds for connecting to a server.
           timeout_server_ms:
             type: int
             required: true
@@ -208,7 +208,7 @@ argument_specs:
             description: Version of the PROXY protocol for connections to the servers.
           error_page:
             type: str
-            description: Path on the control machine of an HTML page that clients get while no server is up.
+            description: HTML page that clients get while no server is up, as a path on the control machine.
           config:
             type: str
             description: Additional lines for the backend section.
@@ -228,7 +228,7 @@ argument_specs:
                 description: Address or name of the server.
               resolve:
                 type: bool
-                description: Whether the address is a name that DNS resolves.
+                description: Whether the address is a host name that haproxy must resolve with DNS.
               port:
                 type: int
                 required: true
@@ -271,17 +271,17 @@ argument_specs:
             description: Port to listen on.
           certificate:
             type: str
-            description: Directory with the certificate that role certificates creates.
+            description: Directory with the certificate that the role `certificates` creates.
           authority:
             type: str
-            description: CA certificate that certificates of clients are checked against.
+            description: CA certificate with which client certificates are verified.
       haproxy_node:
         type: str
         description: Name of this node among haproxy_peers.
       haproxy_peers:
         type: list
         elements: dict
-        description: All load balancers. They agree on the server that backends with one_at_a_time use.
+        description: All load balancers. For each backend with one_at_a_time, they agree on which server gets the connections.
         options:
           name:
             type: str

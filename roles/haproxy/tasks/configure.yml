@@ -1,6 +1,6 @@
 ---
 # `haproxy -c` reads these files, so they must exist before the configuration is checked.
-- name: Write the files to which the configuration refers
+- name: Write the files that the configuration refers to
   cluster.core.managed_files:
     files: "{{ __haproxy_helper_files }}"
   when: __haproxy_helper_files | length > 0
@@ -9,7 +9,7 @@
   cluster.core.managed_files:
     files:
       - path: /etc/haproxy/haproxy.cfg
-        content: "{{ __haproxy_config | replace('@MARK@', __haproxy_mark) }}"
+        content: "{{ __haproxy_config | replace('@MARK@', __haproxy_config_hash) }}"
         group: haproxy
         mode: "0640"
         validate: "{{ __haproxy_check }} %s"

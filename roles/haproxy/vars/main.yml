@@ -4,51 +4,52 @@ __haproxy_packages: [ca-certificates, haproxy, socat]
 __haproxy_config: "{{ lookup('cluster.core.template', 'haproxy.cfg.j2') }}"
 
 # Identifies this configuration. The running process returns it at /healthz, so the role notices a failed reload.
-__haproxy_mark: "{{ (__haproxy_config ~ __haproxy_scripts.values() | join) | hash('sha256') | truncate(12, true, '') }}"
+__haproxy_config_hash: "{{ (__haproxy_config ~ __haproxy_scripts.values() | join) | hash('sha256') | truncate(12, true, '') }}"
 
-# The backends with one_at_a_time, and the texts of the scripts that they need, by path.
-__haproxy_single_backends: "{{ haproxy_backends | selectattr('one_at_a_time', 'defined') | map(attribute='name') | list }}"
+# The backends with one_at_a_time, and the Lua scripts that they need. __haproxy_scripts maps each script's path to its text.
+__haproxy_single_server_backends: "{{ haproxy_backends | selectattr('one_at_a_time', 'defined') | map(attribute='name') | list }}"
 __haproxy_wait_script: /etc/haproxy/wait_for_server.lua
 __haproxy_close_script: /etc/haproxy/close_other_sessions.lua
 __haproxy_scripts: >-
   {{ {__haproxy_wait_script: lookup('cluster.core.template', 'wait_for_server.lua.j2'),
       __haproxy_close_script: lookup('cluster.core.template', 'close_other_sessions.lua.j2')}
-     if __haproxy_single_backends else {} }}
+     if __haproxy_single_server_backends else {} }}
 __haproxy_wait_seconds: 5
 
-# Whether clients can have IPv6 addresses: a frontend listens on one, or accepts the PROXY protocol.
+# Whether clients can have IPv6 addresses. This is true if a frontend listens on an IPv6 address or accepts the PROXY protocol.
 __haproxy_has_ipv6_clients: >-
   {{ haproxy_frontends | map(attribute='binds') | flatten | select('search', ':.*:') | list | length > 0
      or haproxy_frontends | map(attribute='accept_proxy', default=false) is any }}
 
-# Whether the user's own lines have a regular expression. haproxy compiles each to machine code, and does not start if its
-# sandbox forbids that. The pattern matches all keywords that take one, such as path_reg, regsub, replace-path and rstatus.
+# Whether the user's additional configuration lines contain a regular expression. haproxy compiles regular expressions to machine
+# code, and does not start if its sandbox forbids that. The pattern below matches all keywords that take a regular expression, such
+# as path_reg, regsub, replace-path and rstatus.
 __haproxy_has_regular_expressions: >-
   {{ ((haproxy_frontends + haproxy_backends) | map(attribute='config', default='') | list + [haproxy_extra_config]) | join(' ')
      is search('(\b|_)reg(m|sub)?\b|\breplace-|\br(binary|status|string)\b') }}
 
-# Pages for clients while no server of a backend is up.
-__haproxy_pages: /etc/haproxy/pages
+# Directory of the error pages that clients get while no server of a backend is up.
+__haproxy_error_pages: /etc/haproxy/pages
 
-# Passwords of health checks. They are not in haproxy.cfg, because `cluster plan` shows changes of that file.
+# Passwords for health checks. They are not in haproxy.cfg, because `cluster plan` shows changes to that file.
 __haproxy_password_file: /etc/haproxy/passwords
 
 # CA certificates for verifying backend servers that use TLS.
-__haproxy_authorities: /etc/haproxy/authorities
-__haproxy_system_authorities: /etc/ssl/certs/ca-certificates.crt
+__haproxy_ca_directory: /etc/haproxy/authorities
+__haproxy_system_ca_file: /etc/ssl/certs/ca-certificates.crt
 
-# The files to which haproxy.cfg refers.
+# The files that haproxy.cfg refers to.
 __haproxy_helper_files: >-
   {%- set files = [] -%}
   {%- for path, text in __haproxy_scripts.items() -%}
   {%-   set _ = files.append({'path': path, 'content': text}) -%}
   {%- endfor -%}
   {%- for backend in haproxy_backends if backend['error_page'] is defined -%}
-  {%-   set _ = files.append({'path': __haproxy_pages ~ '/' ~ backend['name'] ~ '.html',
+  {%-   set _ = files.append({'path': __haproxy_error_pages ~ '/' ~ backend['name'] ~ '.html',
                               'content': lookup('ansible.builtin.file', backend['error_page'], rstrip=false)}) -%}
   {%- endfor -%}
   {%- for backend in haproxy_backends if (backend['tls'] | default({}))['authority'] | default('') -%}
-  {%-   set _ = files.append({'path': __haproxy_authorities ~ '/' ~ backend['name'] ~ '.pem',
+  {%-   set _ = files.append({'path': __haproxy_ca_directory ~ '/' ~ backend['name'] ~ '.pem',
                               'content': lookup('ansible.builtin.file', backend['tls']['authority'], rstrip=false)}) -%}
   {%- endfor -%}
   {%- if haproxy_passwords -%}
@@ -60,7 +61,7 @@ __haproxy_helper_files: >-
   {%- endif -%}
   {{ files }}
 
-# Whether haproxy can set another server timeout when the response begins. This needs version 3.0.
+# Whether haproxy can change the server timeout when the response begins. This needs version 3.0.
 __haproxy_has_response_timeout: >-
   {{ (__haproxy_packages_result['versions'] | default({}))['haproxy'] | default('0') is version('3.0', '>=') }}
 
@@ -68,17 +69,17 @@ __haproxy_has_response_timeout: >-
 __haproxy_has_connection_variables: >-
   {{ (__haproxy_packages_result['versions'] | default({}))['haproxy'] | default('0') is version('2.5', '>=') }}
 
-# Addresses on which the statistics listen. They always include the loopback address, where the role requests /healthz.
+# Addresses on which the statistics frontend listens. They always include the loopback address, where the role requests /healthz.
 __haproxy_stats_binds: >-
   {{ [haproxy_stats['address']] if haproxy_stats['address'] in ['*', '0.0.0.0', '127.0.0.1']
      else [haproxy_stats['address'], '127.0.0.1'] }}
 
 # Connections that are allowed beyond haproxy_maxconn. The frontends together can use half of this reserve; the other half is left
 # for health checks and monitoring.
-__haproxy_reserve: 100
+__haproxy_reserved_connections: 100
 
 # Open files that haproxy needs: two for each connection, and some for the process itself.
-__haproxy_open_files: "{{ (haproxy_maxconn + __haproxy_reserve) * 2 + 200 }}"
+__haproxy_open_files: "{{ (haproxy_maxconn + __haproxy_reserved_connections) * 2 + 200 }}"
 
 __haproxy_check: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') | quote }}"
 
@@ -87,11 +88,11 @@ __haproxy_sandbox: /etc/systemd/system/haproxy.service.d/40-sandbox.conf
 # Succeeds if a process with this configuration answers.
 __haproxy_healthy: >-
   bash -c 'exec 3<>/dev/tcp/127.0.0.1/{{ haproxy_stats["port"] }} &&
-  printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && timeout 2 grep -q "^ok {{ __haproxy_mark }}" <&3' ||
+  printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && timeout 2 grep -q "^ok {{ __haproxy_config_hash }}" <&3' ||
   { echo "no process with the new configuration answers on port {{ haproxy_stats['port'] }}" >&2; exit 1; }
 
 # Prints the state of each server that may get connections. The check status INI means that the server has not been checked yet
-# (haproxy's management guide, "show stat"). The master process is asked first, because its "@1" is always the newest worker.
+# (haproxy's management guide, "show stat"). The command tries the master socket first, because "@1" there is always the newest worker.
 __haproxy_server_states: >-
   { echo "@1 show stat -1 4 -1" | socat - /run/haproxy-master.sock | grep , ||
   echo "show stat -1 4 -1" | socat - /run/haproxy/admin.sock; } | awk -F, '$2 && !/^#/ && $18 !~ /^(MAINT|DRAIN)/
@@ -121,7 +122,7 @@ __haproxy_certificates: >-
 
 __haproxy_metrics_binds: "{{ [haproxy_metrics['address'] ~ ':' ~ haproxy_metrics['port']] if haproxy_metrics else [] }}"
 
-# Hashes of the Authorization header (RFC 7617) for each valid password. While the password is rotated, there are two.
+# Hashes of the Authorization header (RFC 7617) for each valid password. During a rotation, two passwords are valid.
 __haproxy_stats_digests: >-
   {{ lookup('cluster.core.secret', 'stats_password', valid=true) | map('regex_replace', '^', 'stats:')
      | map('b64encode') | map('regex_replace', '^', 'Basic ') | map('hash', 'sha256') | sort }}

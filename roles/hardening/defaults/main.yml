@@ -17,10 +17,10 @@ hardening_updates:
   minutes: 60
   reboot: false
 
-# Kernel settings; * stands for all network interfaces. Files in /etc/sysctl.d with a later name override them, for example the
-# file with the topology's system.sysctl. A setting that a node cannot change is written only as a comment.
+# Kernel settings. An asterisk stands for all network interfaces. Files in /etc/sysctl.d whose names sort later override these
+# settings, for example the file with the topology's system.sysctl. A setting that a node cannot change is written only as a comment.
 hardening_sysctl:
-  # Ignore redirects and source routes, which could lead packets to an attacker.
+  # Ignore redirects and source routes, which could divert packets to an attacker.
   net.ipv4.conf.*.accept_redirects: 0
   net.ipv4.conf.*.secure_redirects: 0
   net.ipv4.conf.*.accept_source_route: 0
@@ -30,14 +30,14 @@ hardening_sysctl:
   net.ipv4.conf.*.send_redirects: 0
   net.ipv4.conf.*.bootp_relay: 0
   # Accept a packet only on the interface that leads to its sender (strict mode). If several interfaces have addresses, replies
-  # may use another interface, so the role sets the loose mode (2) instead.
+  # might use another interface. On such a node, the role sets loose mode (2) instead.
   net.ipv4.conf.*.rp_filter: 1
   # Log packets from impossible addresses. The kernel rate-limits these messages.
   net.ipv4.conf.*.log_martians: 1
   # Use SYN cookies against floods of half-open connections. Ignore resets for connections in TIME-WAIT (RFC 1337).
   net.ipv4.tcp_syncookies: 1
   net.ipv4.tcp_rfc1337: 1
-  # Do not amplify attacks on others, and do not log invalid answers of broken routers.
+  # Do not amplify attacks on other hosts, and do not log invalid responses from broken routers.
   net.ipv4.icmp_echo_ignore_broadcasts: 1
   net.ipv4.icmp_ignore_bogus_error_responses: 1
   # Hide kernel addresses, which exploits need, and show the kernel's log to root only.
@@ -52,9 +52,9 @@ hardening_sysctl:
   vm.unprivileged_userfaultfd: 0
   dev.tty.ldisc_autoload: 0
   kernel.kexec_load_disabled: 1
-  # Permit only the SysRq keys for sync, remount read-only and reboot (16 + 32 + 128), to recover a node that hangs.
+  # Permit only the SysRq keys for sync, remount read-only and reboot (16 + 32 + 128). They help to recover a node that hangs.
   kernel.sysrq: 176
-  # Write no core dumps of privileged programs. Each dump has its own name.
+  # Write no core dumps of privileged programs. Give every other core dump its own file name.
   fs.suid_dumpable: 0
   kernel.core_uses_pid: 1
   kernel.randomize_va_space: 2
@@ -92,5 +92,5 @@ hardening_modules:
   - firewire-ohci
   - firewire-sbp2
 
-# Seconds after which an idle shell ends; 0 for never.
+# Seconds after which an idle shell exits. 0 disables this timeout.
 hardening_idle_seconds: 1800

@@ -38,4 +38,4 @@ argument_specs:
         description: Kernel modules to block from loading.
       hardening_idle_seconds:
         type: int
-        description: Seconds after which an idle shell ends, 0 for never.
+        description: Seconds after which an idle shell exits. 0 disables this timeout.

@@ -3,6 +3,6 @@
   ansible.builtin.command:
     argv: [python3, "-", look, "{{ __hardening_request | to_json }}"]
     stdin: "{{ lookup('cluster.core.program', 'hardening.node') }}"
-  register: __hardening_state
+  register: __hardening_compare_result
   check_mode: false
   changed_when: false # the program only reads

@@ -3,12 +3,12 @@
   cluster.core.managed_files:
     files: "{{ __hardening_files + __hardening_update_files + __hardening_restart_program + __hardening_permissions }}"
   vars:
-    __hardening_node: "{{ __hardening_state.stdout | from_json }}"
+    __hardening_node_state: "{{ __hardening_compare_result.stdout | from_json }}"
     __hardening_files:
       - {path: /etc/issue, content: "{{ hardening_banner.rstrip() }}\n\n"}
       - {path: /etc/issue.net, content: "{{ hardening_banner.rstrip() }}\n\n"}
-      - {path: /etc/login.defs, content: "{{ __hardening_node.login_defs }}"}
-      - {path: /etc/pam.d/su, content: "{{ __hardening_node.su }}"}
+      - {path: /etc/login.defs, content: "{{ __hardening_node_state.login_defs }}"}
+      - {path: /etc/pam.d/su, content: "{{ __hardening_node_state.su }}"}
       - path: "{{ __hardening_sysctl_file }}"
         content: "{{ lookup('cluster.core.template', 'sysctl.conf.j2') }}"
       - path: /etc/modprobe.d/cluster-hardening.conf
@@ -34,16 +34,16 @@
         content: "{{ lookup('cluster.core.template', 'updates-service.conf.j2') }}"
         state: "{{ 'present' if hardening_updates['enabled'] else 'absent' }}"
     __hardening_restart_program: >-
-      {{ lookup('cluster.core.program', 'hardening.restart_outdated', path=__hardening_library ~ '/restart-outdated')
+      {{ lookup('cluster.core.program', 'hardening.restart_outdated', path=__hardening_program_directory ~ '/restart-outdated')
          | map('combine', {'mode': '0755', 'state': 'present' if hardening_updates['enabled'] else 'absent'}) | list }}
     __hardening_permissions: >-
-      {{ (__hardening_restricted_paths + __hardening_node.homes) | map('combine', {'state': 'kept'}) }}
+      {{ (__hardening_restricted_paths + __hardening_node_state.homes) | map('combine', {'state': 'kept'}) }}
 
 - name: Apply the kernel settings to the running system
   ansible.builtin.command:
     argv: [python3, "-", "{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __hardening_request | to_json }}"]
     stdin: "{{ lookup('cluster.core.program', 'hardening.node') }}"
-  register: __hardening_apply
-  when: (__hardening_state.stdout | from_json).live | length > 0
+  register: __hardening_apply_result
+  when: (__hardening_compare_result.stdout | from_json).live | length > 0
   check_mode: false # runs in check mode too, but then only lists the changes
-  changed_when: __hardening_apply.stdout | length > 0 # the program prints what it changed
+  changed_when: __hardening_apply_result.stdout | length > 0 # the program prints what it changed

@@ -1,5 +1,5 @@
 ---
-- name: Run the timer of security updates
+- name: Run the timer for security updates
   cluster.core.service_config:
     service: "{{ __hardening_timer }}"
     restart_config: # a timer cannot reload

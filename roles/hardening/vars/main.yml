@@ -1,14 +1,14 @@
 ---
-# passwdqc rejects weak passwords, in case accounts get passwords.
+# passwdqc rejects weak passwords, in case someone sets a password for an account.
 __hardening_packages: [libpam-passwdqc, unattended-upgrades]
 
 # This package loads Debian's AppArmor profiles. It is installed only if the kernel has AppArmor.
 __hardening_apparmor_packages: [apparmor]
 
 __hardening_sysctl_file: /etc/sysctl.d/80-cluster-hardening.conf
-__hardening_library: /usr/local/lib/cluster
+__hardening_program_directory: /usr/local/lib/cluster
 __hardening_timer: apt-daily-upgrade.timer
-# Succeeds if the time in the drop-in is valid. systemd ignores an invalid one, and would never install updates.
+# Succeeds if the time in the drop-in is valid. systemd ignores an invalid time, so updates would never be installed.
 __hardening_check_time: >-
   sh -c 'systemd-analyze calendar "$(sed -n "s/^OnCalendar=\(..*\)/\1/p" "$0")" >/dev/null' %s
 __hardening_timer_drop_in: /etc/systemd/system/apt-daily-upgrade.timer.d/50-cluster.conf
@@ -21,7 +21,7 @@ __hardening_request:
   sysctl: "{{ hardening_sysctl }}"
   sysctl_file: "{{ __hardening_sysctl_file }}"
   login_defs:
-    # Only the owner and the group can read the homes of new accounts.
+    # Only the owner and the group can read the home directory of a new account.
     HOME_MODE: "0750"
     UMASK: "027"
     # Hash passwords with yescrypt, which makes guessing expensive. The rounds apply to programs that only support SHA-512.

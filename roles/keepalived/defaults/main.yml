@@ -9,10 +9,10 @@ keepalived_instances: []
 # Milliseconds between advertisements. A failed node is detected after 3 to 4 intervals.
 keepalived_advert_ms: 100
 
-# Whether the node with the highest priority takes its address back when it is available again.
+# Whether the node with the highest priority takes its address back when that node is available again.
 keepalived_preempt: true
 
-# If true, this node holds an address only when no other node can. Also give such a node the lowest priorities.
+# If true, this node holds an address only when no other node can. You must also give such a node the lowest priorities.
 keepalived_drained: false
 
 # Whether advertisements are sent to each peer, instead of by multicast.
@@ -22,12 +22,12 @@ keepalived_unicast: true
 # notify script: the word INSTANCE, the instance's name, the new state, and the priority.
 keepalived_notify: ''
 
-# Unit that must run on a node that holds an address. Empty for no check.
+# systemd unit that must be running for the node to hold an address. Empty for no check.
 keepalived_service: ''
-# URL that returns a 2xx status while the service works. Empty for no check.
+# URL that returns a 2xx status while the service is healthy. Empty for no check.
 keepalived_check_url: ''
 
-# URL that returns status 503 while the service works but has no healthy backend server. Empty for no check.
+# URL that returns status 503 while the service is running but has no healthy backend server. Empty for no check.
 keepalived_servers_url: ''
 # The corresponding URLs of the other nodes.
 keepalived_servers_peers: []
@@ -36,7 +36,7 @@ keepalived_servers_peers: []
 # for all nodes to notice that servers have failed.
 keepalived_servers_patience: 4
 
-# What cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. Leave it empty to omit the service.
+# Targets that cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. If empty, that service is not installed.
 keepalived_watch: {}
 
 # Additional blocks for the end of keepalived.conf.

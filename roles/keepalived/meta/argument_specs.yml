@@ -21,7 +21,7 @@ argument_specs:
           router_id:
             type: int
             required: true
-            description: Virtual router ID (VRID) from 1 to 255, the same on all nodes of the instance, and unique in the network.
+            description: Virtual router ID (VRID) from 1 to 255. It must be the same on the instance's nodes, and unique in the network.
           priority:
             type: int
             required: true
@@ -38,7 +38,7 @@ argument_specs:
           ahead:
             type: list
             elements: str
-            description: Inventory names of the nodes with a higher priority. Open requests finish before the address moves there.
+            description: Inventory names of the nodes with a higher priority. Open requests finish before the address moves to one of them.
           address:
             type: str
             description: This node's address for the instance, if it is not keepalived_address.
@@ -53,12 +53,12 @@ argument_specs:
         description: Milliseconds between advertisements.
       keepalived_preempt:
         type: bool
-        description: Whether the node with the highest priority takes its address back when it is available again.
+        description: Whether the node with the highest priority takes its address back when that node is available again.
       keepalived_drained:
         type: bool
         description: >-
-          Whether this node is drained. It then gives up its addresses when its configuration changes, even if keepalived_preempt
-          is false.
+          Whether this node is drained. A drained node gives up its addresses when its configuration changes, even if
+          keepalived_preempt is false.
       keepalived_unicast:
         type: bool
         description: Whether advertisements are sent to each peer, instead of by multicast.
@@ -67,14 +67,14 @@ argument_specs:
         description: Your own program, which is called when an instance changes its state. Empty if there is none.
       keepalived_service:
         type: str
-        description: Unit that must run on a node that holds an address. Empty if there is none.
+        description: systemd unit that must be running for the node to hold an address. Empty if there is none.
       keepalived_check_url:
         type: str
-        description: URL that returns a 2xx status while the service works. Empty if it is not checked.
+        description: URL that returns a 2xx status while the service is healthy. Empty if it is not checked.
       keepalived_servers_url:
         type: str
         description: >-
-          URL that returns status 503 while the service works but has no healthy backend server. Empty if it is not checked.
+          URL that returns status 503 while the service is running but has no healthy backend server. Empty if it is not checked.
       keepalived_servers_peers:
         type: list
         elements: str
@@ -85,9 +85,10 @@ argument_specs:
       keepalived_watch:
         type: dict
         description: >-
-          What cluster-vip-watch.service probes with TCP connections, each as ADDRESS:PORT. `local` is a port of
-          keepalived_service on this node. `peers` lists a port of each other node. `servers` lists a port of every backend
-          server; without it, the network is not watched. If empty, the service is not installed.
+          Targets that cluster-vip-watch.service probes with TCP connections, each as ADDRESS:PORT. `local` is a port of
+          keepalived_service on this node. `peers` lists one port for every other node. `servers` lists one port for every backend
+          server. Without `servers`, the network is not watched. If this variable is empty, cluster-vip-watch.service is not
+          installed.
       keepalived_extra_config:
         type: str
         description: Additional blocks for the end of keepalived.conf.

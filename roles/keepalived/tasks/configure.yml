@@ -3,8 +3,8 @@
   ansible.builtin.assert:
     that: __keepalived_missing_addresses | length == 0
     fail_msg: >-
-      no interface of this node has the address {{ __keepalived_missing_addresses | join(', ') }}:
-      correct the address in the topology, or set the interface (`vrrp.interface`)
+      no interface of this node has the address {{ __keepalived_missing_addresses | join(', ') }}.
+      Correct the address in the topology, or set the interface (`vrrp.interface`)
     quiet: true
 
 - name: Create the user that runs the scripts
@@ -24,4 +24,4 @@
       - path: /etc/keepalived/keepalived.conf
         content: "{{ lookup('cluster.core.template', 'keepalived.conf.j2') }}"
         validate: "{{ __keepalived_library }}/check-config %s"
-  register: __keepalived_written
+  register: __keepalived_config_result

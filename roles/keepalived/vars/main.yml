@@ -11,8 +11,8 @@ __keepalived_states: /run/keepalived-states
 __keepalived_watch_unit: /etc/systemd/system/cluster-vip-watch.service
 __keepalived_watch_program: /usr/local/lib/cluster/vip-watch
 __keepalived_watch_settings: /etc/keepalived/watch.json
-__keepalived_change_file: "{{ __keepalived_track_files }}/priority-watch"
-__keepalived_loss_file: "{{ __keepalived_track_files }}/priority-loss"
+__keepalived_watch_priority_file: "{{ __keepalived_track_files }}/priority-watch"
+__keepalived_loss_priority_file: "{{ __keepalived_track_files }}/priority-loss"
 __keepalived_watch_values:
   service: "{{ keepalived_service }}"
   local: "{{ keepalived_watch['local'] }}"
@@ -21,10 +21,10 @@ __keepalived_watch_values:
   interval_ms: "{{ [keepalived_advert_ms, 100] | max }}"
   servers_url: "{{ keepalived_servers_url }}"
   patience: "{{ keepalived_servers_patience }}"
-  change_file: "{{ __keepalived_change_file }}"
-  loss_file: "{{ __keepalived_loss_file }}"
+  change_file: "{{ __keepalived_watch_priority_file }}"
+  loss_file: "{{ __keepalived_loss_priority_file }}"
 
-# The interface of each address of this node.
+# Maps each of this node's addresses to its interface.
 __keepalived_interfaces: >-
   {%- set found = {} -%}
   {%- for fact in ansible_facts.values() if fact is mapping and fact['device'] is defined -%}
@@ -57,8 +57,8 @@ __keepalived_healthy: >-
   grep -qxE 'MASTER|BACKUP' "$i" ||
   { echo "VRRP instance $i is in state $(cat "$i" 2>/dev/null || echo unknown)" >&2; exit 1; }; done
 
-# An instance starts in state BACKUP, and takes the address if it hears no holder for up to four intervals. So the address has a
-# holder as soon as the instance is in another state, or has been in this one for longer.
+# An instance starts in state BACKUP. If it receives no advertisement, it claims the address after at most four intervals. So the
+# address has a holder as soon as the instance has left BACKUP, or has been in BACKUP for longer than four intervals.
 __keepalived_election_seconds: "{{ (4 * keepalived_advert_ms + 300) / 1000 }}"
 __keepalived_await_election: >-
   for _ in $(seq {{ (__keepalived_election_seconds * 10) | int }}); do
@@ -89,19 +89,19 @@ __keepalived_helper_files: >-
 
 # The instances whose address this node must hand over, if it is the current holder. The list is empty if the advertisement
 # interval exceeds 1 s, because new connections would have to wait too long.
-__keepalived_leaving: >-
+__keepalived_instances_to_move: >-
   {%- set names = [] -%}
   {%- for instance in keepalived_instances if keepalived_advert_ms <= 1000 -%}
   {%-   set ahead = instance['ahead'] | default([]) -%}
-  {%-   set drained_now = keepalived_drained and __keepalived_written is changed -%}
-  {%-   if (drained_now and ahead) or (keepalived_preempt and ahead | intersect(ansible_play_hosts)) -%}
+  {%-   set newly_drained = keepalived_drained and __keepalived_config_result is changed -%}
+  {%-   if (newly_drained and ahead) or (keepalived_preempt and ahead | intersect(ansible_play_hosts)) -%}
   {%-     set _ = names.append(instance['name']) -%}
   {%-   endif -%}
   {%- endfor -%}
   {{ names }}
 # Whether the holder gives up an address by entering the state FAULT. The alternative, lowering its priority, takes 3 to 4
 # intervals and needs preemption.
-__keepalived_resigns: "{{ not keepalived_preempt or keepalived_advert_ms > 200 }}"
+__keepalived_releases_by_fault: "{{ not keepalived_preempt or keepalived_advert_ms > 200 }}"
 
 # Succeeds if the node holds a virtual IP.
 __keepalived_in_use: grep -qsx MASTER {{ __keepalived_states }}/*

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Collect the logs of all nodes on one or two of them
+    short_description: Collect the logs of all nodes on one or two receiver nodes
     options:
       logs_receivers:
         type: list
@@ -28,10 +28,10 @@ argument_specs:
           path:
             type: str
             required: true
-            description: Path of a file, or a pattern for several.
+            description: Path of a file, or a glob pattern that matches several files.
       logs_queue_size:
         type: str
-        description: Maximum size of the queue on the node's disk for each unreachable receiver, such as 512m.
+        description: Maximum size of each disk queue, such as 512m. A queue grows while its receiver is unreachable.
       logs_receives:
         type: bool
         description: Whether this node receives logs.
@@ -62,7 +62,7 @@ argument_specs:
         type: int
         description: >-
           Maximum size of all logs on a receiver, in MiB; 0 for no limit. The oldest logs are removed first. Security logs are
-          removed only if no other logs are left.
+          removed only if no other logs remain.
       logs_reserve_megabytes:
         type: int
         description: >-
@@ -96,12 +96,12 @@ argument_specs:
           ca:
             type: str
             description: >-
-              File on the control machine with the CA certificate of the endpoint. Empty for the CAs that the node's
-              system trusts.
+              File on the control machine with the CA certificate of the endpoint. If empty, the node's system CAs
+              are used.
           authorization:
             type: str
             choices: ['', basic, ApiKey, Bearer]
-            description: Kind of authentication. Empty for none.
+            description: Authentication scheme. Empty for none.
           user:
             type: str
             description: User name for basic authentication.

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Collects the logs of all nodes on one or two of them
+  description: Collects the logs of all nodes on one or two receiver nodes
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -1,5 +1,5 @@
 ---
-- name: Create the account of the receiver
+- name: Create the receiver's system account
   ansible.builtin.user:
     name: "{{ __logs_receiver }}"
     group: adm

@@ -22,4 +22,4 @@
       - "{{ logs_certificate }}"
       - "{{ logs_authority }}"
     check: "{{ __logs_check }} {{ __logs_sender_config }}"
-    canary: true # nodes may restart in parallel, because logs wait on disk meanwhile
+    canary: true # nodes may restart in parallel, because logs stay on disk until they are sent

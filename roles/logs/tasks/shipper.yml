@@ -1,5 +1,5 @@
 ---
-# If `ship` is removed from the topology, these files are removed. The shipper then stops by itself.
+# If `ship` is removed from the topology, these files are removed. The shipper then exits by itself.
 - name: Write the program, the settings and the unit of the shipper
   cluster.core.managed_files:
     files: "{{ __logs_shipper_files + __logs_shipper_modules + __logs_shipper_authorities }}"
@@ -40,7 +40,7 @@
       - "{{ __logs_shipper_unit }}"
       - "{{ __logs_shipper_program }}"
     reload: false
-    canary: true # nodes may restart in parallel, because received logs are stored meanwhile
+    canary: true # nodes may restart in parallel, because the receiver keeps storing logs during the restart
     healthy: test -s /run/{{ __logs_shipper }}/status.json
     timeout: 60
   when: logs_ship | length > 0

@@ -25,13 +25,13 @@ __logs_check_authority: python3 -c 'import ssl, sys; ssl.create_default_context(
 __logs_folder: /var/log/cluster/logs
 __logs_security_folder: /var/log/cluster/security
 
-# Files with security logs: records of auditd, and installed packages. Journal records with facility auth or authpriv are
-# security logs as well.
+# Files that count as security logs: the audit log, and the log of package installations. Journal records with facility auth or
+# authpriv are security logs as well.
 __logs_security_files:
   - {service: auditd, path: /var/log/audit/audit.log}
   - {service: dpkg, path: /var/log/dpkg.log}
-# Checks a configuration. rsyslogd requires that all directories in it exist, but systemd creates some only when the unit
-# starts. So the check substitutes directories that always exist.
+# Command that validates a configuration. rsyslogd requires every directory in the configuration to exist, but systemd creates
+# some of them only when the unit starts. The command therefore substitutes directories that always exist.
 __logs_check: >-
   sh -ec 'sed "s#/run/cluster-log-[a-z]*/#{{ logs_certificate }}/#; s#/var/lib/cluster-log-[a-z]*#/var/spool/rsyslog#"
   "$0" | rsyslogd -N1 -f /dev/stdin'
@@ -39,7 +39,7 @@ __logs_streams:
   - {name: security, size: 64m}
   - {name: logs, size: "{{ logs_queue_size }}"}
 
-# Restrictions for all units of this role.
+# systemd sandbox settings for all units of this role.
 __logs_sandbox: |-
   CapabilityBoundingSet=
   NoNewPrivileges=yes

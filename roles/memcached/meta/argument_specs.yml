@@ -5,7 +5,7 @@ argument_specs:
     options:
       memcached_cache:
         type: str
-        description: Name of the cache. It is a label of the metrics.
+        description: Name of the cache. It appears as a label in the metrics.
       memcached_address:
         type: str
         description: Address to listen on.
@@ -14,7 +14,7 @@ argument_specs:
         description: Port to listen on.
       memcached_memory_megabytes:
         type: int
-        description: Maximum size of the data, in MiB. The least recently used keys are deleted first.
+        description: Maximum size of the data, in MiB. The least recently used keys are evicted first.
       memcached_accounts:
         type: list
         elements: dict
@@ -27,7 +27,7 @@ argument_specs:
         description: Directory with cert.pem and key.pem; empty for no TLS.
       memcached_authority:
         type: str
-        description: File with the root certificate.
+        description: File with the root CA certificate.
       memcached_metrics_seconds:
         type: int
         description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.

@@ -15,7 +15,7 @@ __memcached_reporter: cluster-memcached-metrics
 __memcached_reporter_unit: /etc/systemd/system/cluster-memcached-metrics.service
 __memcached_reporter_program: /usr/local/lib/cluster/memcached-reporter
 
-# Restrictions for the units of memcached and its reporter. Both run as the package's account, and write only to /run.
+# systemd sandbox settings for memcached and its metrics reporter. Both run under the package's account, and write only to /run.
 __memcached_sandbox: |-
   User=memcache
   Group=memcache

@@ -29,7 +29,7 @@ argument_specs:
           id:
             type: int
             required: true
-            description: Id of a VLAN. 0 for other kinds.
+            description: ID of a VLAN. 0 for other kinds.
           link:
             type: str
             required: true
@@ -55,7 +55,7 @@ argument_specs:
           mtu:
             type: int
             required: true
-            description: MTU in bytes. 0 to keep the current one.
+            description: MTU in bytes. 0 keeps the current MTU.
           routes:
             type: list
             elements: dict

@@ -8,7 +8,7 @@ __network_interfaces: >-
   {%- endfor -%}
   {{ rows }}
 
-# The files of systemd-networkd by name.
+# Contents of the systemd-networkd files, by file name.
 __network_files: >-
   {%- set files = {} -%}
   {%- for row in network_interfaces -%}

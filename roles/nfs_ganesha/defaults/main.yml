@@ -2,7 +2,7 @@
 nfs_ganesha_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 # Names of the shares that clients can mount.
 nfs_ganesha_shares: []
-# The shares that need a Kerberos ticket, each with its weakest protection: krb5, krb5i or krb5p.
+# Maps each share that requires a Kerberos ticket to its minimum security flavor: krb5, krb5i or krb5p.
 nfs_ganesha_security: {}
 nfs_ganesha_realm: ""
 nfs_ganesha_keytab_secret: ""

@@ -12,10 +12,10 @@ argument_specs:
         description: Names of the shares that clients can mount.
       nfs_ganesha_security:
         type: dict
-        description: The shares that need a Kerberos ticket, each with its weakest protection (krb5, krb5i or krb5p).
+        description: Maps each share that requires a Kerberos ticket to its minimum security flavor (krb5, krb5i or krb5p).
       nfs_ganesha_realm:
         type: str
-        description: Kerberos realm. Its users get the rights of the node's accounts with the same names.
+        description: Kerberos realm. Each user of the realm gets the permissions of the node's account with the same name.
       nfs_ganesha_keytab_secret:
         type: str
         description: Name of the secret with the server's keytab file, in base64.

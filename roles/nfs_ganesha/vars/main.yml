@@ -5,10 +5,10 @@ __nfs_ganesha_folder: /etc/systemd/system
 __nfs_ganesha_config: /etc/cluster/ganesha.conf
 __nfs_ganesha_keytab: /etc/cluster/nfs.keytab
 __nfs_ganesha_idmap: /etc/cluster/nfs-idmapd.conf
-# For each value of nfs_ganesha_security, the protections that clients can choose from, the strongest first.
+# For each value of nfs_ganesha_security, the security flavors that clients can choose from, strongest first.
 __nfs_ganesha_flavors: {sys: sys, krb5: "krb5p, krb5i, krb5", krb5i: "krb5p, krb5i", krb5p: krb5p}
 
-# A change of these files needs a restart.
+# The server must be restarted if one of these files changes.
 __nfs_ganesha_read_at_start: >-
   {{ [__nfs_ganesha_config, __nfs_ganesha_folder ~ '/' ~ __nfs_ganesha_unit ~ '.service']
      + ([__nfs_ganesha_keytab, __nfs_ganesha_idmap] if nfs_ganesha_security else []) }}

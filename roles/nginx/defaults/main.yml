@@ -5,16 +5,16 @@ nginx_frontends: []
 # Backends: the pools of servers that get the traffic. meta/argument_specs.yml describes their fields.
 nginx_backends: []
 
-# Address of the counters (/status) and the health of the load balancer itself (/healthz).
+# Address at which the load balancer serves its counters (/status) and its own health check (/healthz).
 nginx_stats:
   address: 127.0.0.1
   port: 8404
   allow: [127.0.0.0/8]
 
-# Maximum number of concurrent connections of a worker process. Each needs two open files.
+# Maximum number of concurrent connections of a worker process. Each connection needs two open files.
 nginx_maxconn: 4000
 
-# Timeout of inactive clients in milliseconds.
+# Idle timeout for clients in milliseconds.
 nginx_client_timeout_ms: 30000
 
 # Additional lines for the http block of nginx.conf.

@@ -44,7 +44,7 @@ argument_specs:
                 type: list
                 elements: dict
                 required: true
-                description: The backend for each path prefix, longest prefix first. In mode tcp, only / is possible.
+                description: The backend for each path prefix, longest prefix first. In tcp mode, only / is allowed.
                 options:
                   path:
                     type: str
@@ -85,11 +85,11 @@ argument_specs:
               certificate:
                 type: str
                 required: true
-                description: Directory with the certificate that role certificates creates.
+                description: Directory with the certificate that the role `certificates` creates.
               certificates:
                 type: list
                 elements: str
-                description: Directories of additional certificates. The host name that a client requests decides which one is used.
+                description: Directories of additional certificates. nginx selects one by the host name that the client requests.
               minimum:
                 type: str
                 required: true
@@ -98,7 +98,7 @@ argument_specs:
               hsts:
                 type: bool
                 required: true
-                description: Whether browsers must always use TLS from now on (RFC 6797).
+                description: Whether to tell browsers to always use TLS for this site (HSTS, RFC 6797).
       nginx_backends:
         type: list
         elements: dict
@@ -132,7 +132,7 @@ argument_specs:
               authority:
                 type: str
                 required: true
-                description: Path on the control machine of the CA certificate. Empty for the CAs that the system trusts.
+                description: Path of the CA certificate on the control machine. If empty, the system's CAs are used.
           balance:
             type: str
             required: true
@@ -142,8 +142,8 @@ argument_specs:
             type: dict
             required: true
             description: >-
-              Health check of the servers. nginx sends no checks of its own and only watches client requests, so it ignores the
-              fields path, host and expect.
+              Health check of the servers. nginx has no active health checks and only observes client requests, so it ignores
+              the fields path, host and expect.
             options:
               type:
                 type: str
@@ -164,16 +164,16 @@ argument_specs:
                 description: Milliseconds between checks.
               fast_interval_ms:
                 type: int
-                description: Milliseconds between checks while the state of a server changes.
+                description: Milliseconds between checks while a server is going down or coming up.
               timeout_ms:
                 type: int
                 description: Timeout of a check in milliseconds.
               fall:
                 type: int
-                description: Failed checks after which a server is down.
+                description: Number of failed checks after which a server is considered down.
               rise:
                 type: int
-                description: Successful checks after which a server is up again.
+                description: Number of successful checks after which a server is considered up again.
           sticky:
             type: str
             required: true
@@ -188,11 +188,11 @@ argument_specs:
             description: How many times a failed connection or a failed safe request (GET, HEAD, OPTIONS) is retried.
           retry_timeouts:
             type: bool
-            description: Whether a safe request is also sent again after timeout_server_ms. The default is true.
+            description: Whether a safe request is also retried when timeout_server_ms expires. The default is true.
           timeout_connect_ms:
             type: int
             required: true
-            description: Timeout of connections to a server in milliseconds.
+            description: Timeout for connecting to a server, in milliseconds.
           timeout_server_ms:
             type: int
             required: true
@@ -206,7 +206,7 @@ argument_specs:
             description: Version of the PROXY protocol for connections to the servers.
           error_page:
             type: str
-            description: Path on the control machine of an HTML page that clients get while no server is up.
+            description: Path of an HTML page on the control machine. Clients get this page while no server is up.
           config:
             type: str
             description: Additional lines for the location blocks that use this backend.
@@ -259,7 +259,7 @@ argument_specs:
         description: Maximum number of concurrent connections of a worker process.
       nginx_client_timeout_ms:
         type: int
-        description: Timeout of inactive clients in milliseconds.
+        description: Idle timeout for clients in milliseconds.
       nginx_extra_config:
         type: str
         description: Additional lines for the http block of nginx.conf.

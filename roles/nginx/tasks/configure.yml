@@ -1,10 +1,10 @@
 ---
-- name: Write the configuration, and the files to which it refers
+- name: Write the configuration and the files that it references
   cluster.core.managed_files:
     files: "{{ __nginx_helper_files + __nginx_config_files }}"
   vars:
     __nginx_config_files:
-      - path: "{{ __nginx_status_users[0] }}" # nginx reads this file at each request, so it needs no reload
+      - path: "{{ __nginx_status_users[0] }}" # nginx reads this file for each request, so a change needs no reload
         content: "stats:{{ __nginx_status_passwords[0] | cluster.core.ssha }}\n"
         group: www-data
         mode: "0640"

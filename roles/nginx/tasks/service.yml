@@ -3,7 +3,7 @@
   cluster.core.service_config:
     service: nginx
     config: >-
-      {{ ['/etc/nginx/nginx.conf', '/etc/systemd/system/nginx.service.d/50-restart.conf', __nginx_authorities]
+      {{ ['/etc/nginx/nginx.conf', '/etc/systemd/system/nginx.service.d/50-restart.conf', __nginx_ca_directory]
          + __nginx_certificates }}
     restart_config: ["{{ __nginx_sandbox }}"]
     restart_existing: false

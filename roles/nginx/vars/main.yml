@@ -3,14 +3,14 @@ __nginx_packages: [ca-certificates, nginx-light, libnginx-mod-stream]
 
 __nginx_config: "{{ lookup('cluster.core.template', 'nginx.conf.j2') }}"
 
-# Identifies this configuration. The running process returns it at /healthz, so the role notices a failed reload.
+# Identifies this configuration. The running process returns it at /healthz, so that the role can detect a failed reload.
 __nginx_mark: "{{ __nginx_config | hash('sha256') | truncate(12, true, '') }}"
 
 # Whether nginx has the directive `http2`. From 1.25.1 on, the older parameter `listen ... http2` causes a warning.
 __nginx_has_http2: >-
   {{ (__nginx_packages_result['versions'] | default({}))['nginx-light'] | default('0') is version('1.25.1', '>=') }}
 
-# Addresses on which the statistics listen. They always include the loopback address, where the role requests /healthz.
+# Addresses on which nginx serves statistics. They always include the loopback address, where the role requests /healthz.
 __nginx_stats_binds: >-
   {{ [nginx_stats['address']] if nginx_stats['address'] in ['*', '0.0.0.0', '127.0.0.1']
      else [nginx_stats['address'], '127.0.0.1'] }}
@@ -20,11 +20,11 @@ __nginx_open_files: "{{ nginx_maxconn * 2 + 200 }}"
 
 __nginx_check: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') | quote }}"
 
-# Pages for clients while no server of a backend is up.
+# Directory of the error pages that clients get while no server of a backend is up.
 __nginx_pages: /etc/nginx/pages
 
 # CA certificates for verifying backend servers that use TLS.
-__nginx_authorities: /etc/nginx/authorities
+__nginx_ca_directory: /etc/nginx/authorities
 __nginx_system_authorities: /etc/ssl/certs/ca-certificates.crt
 
 # The files to which nginx.conf refers.
@@ -35,18 +35,18 @@ __nginx_helper_files: >-
                               'content': lookup('ansible.builtin.file', backend['error_page'], rstrip=false)}) -%}
   {%- endfor -%}
   {%- for backend in nginx_backends if (backend['tls'] | default({}))['authority'] | default('') -%}
-  {%-   set _ = files.append({'path': __nginx_authorities ~ '/' ~ backend['name'] ~ '.pem',
+  {%-   set _ = files.append({'path': __nginx_ca_directory ~ '/' ~ backend['name'] ~ '.pem',
                               'content': lookup('ansible.builtin.file', backend['tls']['authority'], rstrip=false)}) -%}
   {%- endfor -%}
   {{ files }}
 
 __nginx_sandbox: /etc/systemd/system/nginx.service.d/40-sandbox.conf
 
-# Succeeds if a process with this configuration answers.
+# Succeeds if a process with this configuration responds.
 __nginx_healthy: >-
   bash -c 'exec 3<>/dev/tcp/127.0.0.1/{{ nginx_stats["port"] }} &&
   printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && timeout 2 grep -q "^ok {{ __nginx_mark }}" <&3' ||
-  { echo "no process with the new configuration answers on port {{ nginx_stats['port'] }}" >&2; exit 1; }
+  { echo "no process with the new configuration responds on port {{ nginx_stats['port'] }}" >&2; exit 1; }
 
 # Succeeds if the node holds a virtual IP.
 __nginx_in_use: grep -qsx MASTER /run/keepalived-states/*
@@ -70,7 +70,7 @@ __nginx_ciphers:
 __nginx_curves: [X25519, prime256v1, secp384r1]
 __nginx_hsts_seconds: 15768000 # half a year
 
-# Directories of certificates. A renewed certificate causes a reload.
+# Directories of the certificates. nginx is reloaded when a certificate is renewed.
 __nginx_certificates: >-
   {{ nginx_frontends | selectattr('tls', 'defined') | map(attribute='tls.certificate') | list
      + nginx_frontends | selectattr('tls', 'defined') | selectattr('tls.certificates', 'defined')

@@ -1,7 +1,7 @@
 ---
 node_exporter_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 node_exporter_port: 9100
-# Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
+# Directory with the node's certificate and key, and the CA certificate. The role `certificates` creates both.
 node_exporter_certificate: /etc/cluster/certificates/monitoring
 node_exporter_authority: /etc/cluster/certificates/ca.pem
 # Seconds between two checks of the node's services.
@@ -16,13 +16,13 @@ node_exporter_certificates: ''
 node_exporter_certificate_names: []
 # Virtual IPs to watch. The node reports whether it holds each one.
 node_exporter_virtual_ips: []
-# Backend servers to check, because nginx has no health checks of its own. meta/argument_specs.yml describes the fields.
+# Backend servers to check on behalf of nginx, which has no active health checks. meta/argument_specs.yml describes the fields.
 node_exporter_backends: []
 # haproxy backends that use one server at a time: {name, servers}.
 node_exporter_one_at_a_time: []
-# Databases whose health check (role doorbell) is queried: {name, address, port}.
+# Databases whose health check endpoint (served by the role `doorbell`) is queried: {name, address, port}.
 node_exporter_databases: []
-# File in which control machines record the last runs of `cluster`; empty for none.
+# File in which control machines record the latest runs of `cluster`; empty for none.
 node_exporter_runs: ''
 # Files with metrics of other programs on the node.
 node_exporter_textfiles: []

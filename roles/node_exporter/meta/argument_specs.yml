@@ -48,7 +48,7 @@ argument_specs:
       node_exporter_backends:
         type: list
         elements: dict
-        description: Backend servers to check, because nginx has no health checks of its own.
+        description: Backend servers to check on behalf of nginx, which has no active health checks.
         options:
           backend:
             type: str
@@ -69,7 +69,7 @@ argument_specs:
           check:
             type: str
             required: true
-            description: Kind of the check, http or tcp.
+            description: Type of the check, http or tcp.
           path:
             type: str
             required: true
@@ -108,14 +108,14 @@ argument_specs:
           address:
             type: str
             required: true
-            description: Address of the database's health check (role doorbell).
+            description: Address of the database's health check endpoint, which the role `doorbell` serves.
           port:
             type: int
             required: true
-            description: Port of the database's health check.
+            description: Port of the database's health check endpoint.
       node_exporter_runs:
         type: str
-        description: File in which control machines record the last runs of `cluster`. Empty for none.
+        description: File in which control machines record the latest runs of `cluster`. Empty for none.
       node_exporter_textfiles:
         type: list
         elements: path

@@ -11,7 +11,7 @@ __node_exporter_program_unit: /etc/systemd/system/cluster-metrics.service
 __node_exporter_settings: /etc/cluster/metrics.json
 __node_exporter_digests: /var/lib/cluster/files.json # digests of all files that cluster.core.managed_files has written
 
-# Mount points that are not disks of the node: those of containers on the node, and those that the container engine adds if the
+# Mount points that are not disks of the node. They belong to containers on the node, or the container engine adds them if the
 # node itself is a container.
 __node_exporter_excluded_mount_points: ^/(dev|proc|run|sys|etc/.+|var/lib/docker/.+|var/lib/containers/storage/.+)($|/)
 __node_exporter_excluded_file_systems: >-

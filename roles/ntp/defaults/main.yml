@@ -1,5 +1,5 @@
 ---
-# A `server` is a time source for the cluster, even if its upstreams do not answer. A `client` uses the cluster's servers.
+# A `server` is a time source for the cluster, even if its upstream servers do not respond. A `client` uses the cluster's servers.
 ntp_role: client
 # Only for a server: the address from which it replies, even if the node also has virtual IPs. Empty for any address.
 ntp_address: ""
@@ -9,7 +9,7 @@ ntp_servers: []
 ntp_peers: []
 # Only for a server: its upstream time sources, as addresses or names of pools.
 ntp_upstream: []
-# Only for a server: the networks whose clients it answers.
+# Only for a server: the networks whose clients it serves.
 ntp_allow: []
 # Shortest and longest polling interval within the cluster, as powers of 2 in seconds.
 ntp_minpoll: 0

@@ -35,10 +35,10 @@ argument_specs:
       ntp_allow:
         type: list
         elements: str
-        description: Only for a server. The networks whose clients it answers, in CIDR form.
+        description: Only for a server. The networks whose clients it serves, in CIDR notation.
       ntp_minpoll:
         type: int
         description: Shortest polling interval within the cluster, as a power of 2 in seconds.
       ntp_maxpoll:
         type: int
-        description: Longest polling interval within the cluster, as a power of 2 in seconds. For peers, at most 3.
+        description: Longest polling interval within the cluster, as a power of 2 in seconds. For peers, it is capped at 3.

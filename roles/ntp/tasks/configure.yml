@@ -7,7 +7,7 @@
   when: ntp_role == 'server' and not ntp_upstream
   check_mode: false
   changed_when: false # the command only reads
-  failed_when: false # the exit code is the answer
+  failed_when: false # a non-zero exit code only means that the option is not supported
 
 - name: Write the configuration of chrony
   cluster.core.managed_files:
@@ -31,7 +31,7 @@
       - path: /etc/systemd/system/chrony.service.d/40-sandbox.conf
         content: "{{ lookup('cluster.core.template', 'sandbox.conf.j2') }}"
       - path: /etc/systemd/system/chrony.service.d/10-cluster.conf
-        # Debian's unit requires the capability to set the clock. Some containers do not have it, and -x does not need it.
+        # Debian's unit requires the capability to set the clock. Some containers lack it, and chronyd -x does not need it.
         content: |
           # Managed by cluster (role ntp).
           {% if __ntp_in_container %}

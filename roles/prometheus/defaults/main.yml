@@ -8,7 +8,7 @@ prometheus_authority: /etc/cluster/certificates/ca.pem
 prometheus_cluster: cluster
 prometheus_interval_seconds: 15
 prometheus_retention_seconds: 1296000
-# Maximum size of all metrics. The oldest are removed first; 0 for no limit.
+# Maximum size of all metrics. The oldest samples are removed first. 0 for no limit.
 prometheus_retention_gigabytes: 0
 # Scrape jobs with their targets. meta/argument_specs.yml describes their fields.
 prometheus_jobs: []

@@ -20,13 +20,13 @@ argument_specs:
         description: Name of the cluster. It is added to all alerts as a label.
       prometheus_interval_seconds:
         type: int
-        description: Seconds between two queries of each target.
+        description: Seconds between two scrapes of each target.
       prometheus_retention_seconds:
         type: int
         description: Seconds for which metrics are kept.
       prometheus_retention_gigabytes:
         type: int
-        description: Maximum size of all metrics. The oldest are removed first. 0 for no limit.
+        description: Maximum size of all metrics. The oldest samples are removed first. 0 for no limit.
       prometheus_jobs:
         type: list
         elements: dict

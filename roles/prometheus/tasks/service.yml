@@ -6,4 +6,4 @@
     restart_config: ["{{ __prometheus_arguments }}", "{{ __prometheus_sandbox }}", "{{ __prometheus_web }}"]
     check: promtool check config {{ __prometheus_config }}
     healthy: "{{ __prometheus_healthy }}"
-    timeout: 120 # the start can be slow, because Prometheus replays its write-ahead log
+    timeout: 120 # startup can be slow, because Prometheus replays its write-ahead log

@@ -4,7 +4,7 @@ __prometheus_service: prometheus
 __prometheus_arguments: /etc/default/prometheus
 __prometheus_config: /etc/prometheus/prometheus.yml
 __prometheus_rules: /etc/prometheus/cluster-rules.yml
-# The configuration names the rules file by a pattern, because promtool fails if an exactly named file is missing.
+# The configuration refers to the rules file by a glob pattern, because promtool fails if a literal path does not exist.
 __prometheus_rules_glob: /etc/prometheus/cluster-rules*.yml
 __prometheus_web: /etc/prometheus/web.yml
 __prometheus_consoles: /etc/prometheus/consoles

@@ -3,10 +3,10 @@ redis_cache: cache
 redis_engine: redis
 redis_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 redis_port: 6379
-# Nodes with a server, and nodes with Sentinel. Both have the form [{name: c1, address: 10.0.0.11}].
+# Nodes that run a server, and nodes that run Sentinel. Both lists have the form [{name: c1, address: 10.0.0.11}].
 redis_servers: []
 redis_sentinels: []
-# If the cache has two sites, the addresses of the servers at the site of this node.
+# If the cache has two sites, the addresses of the servers at this node's site.
 redis_site: []
 redis_memory_megabytes: 1024
 redis_eviction: noeviction

@@ -19,7 +19,7 @@ argument_specs:
       redis_servers:
         type: list
         elements: dict
-        description: Nodes with a server.
+        description: Nodes that run a server.
         options: &node
           name:
             type: str
@@ -32,12 +32,12 @@ argument_specs:
       redis_sentinels:
         type: list
         elements: dict
-        description: Nodes with Sentinel, at least three.
+        description: Nodes that run Sentinel. At least three are required.
         options: *node
       redis_site:
         type: list
         elements: str
-        description: If the cache has two sites, the addresses of the servers at the site of this node.
+        description: If the cache has two sites, the addresses of the servers at this node's site.
       redis_memory_megabytes:
         type: int
         description: Maximum size of the data, in MiB.
@@ -52,11 +52,11 @@ argument_specs:
           - volatile-lfu
           - volatile-random
           - volatile-ttl
-        description: Which keys are deleted when the memory is full (maxmemory-policy).
+        description: Policy for evicting keys when the memory limit is reached (maxmemory-policy).
       redis_persistence:
         type: str
         choices: ['off', snapshots, log]
-        description: Whether the data is written to the disk, as snapshots or as a log of all writes.
+        description: How the data is saved to disk (not at all, as snapshots, or as a log of all writes).
       redis_min_replicas:
         type: int
         description: Minimum number of connected replicas. With fewer, the primary refuses writes.

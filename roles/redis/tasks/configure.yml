@@ -8,7 +8,7 @@
          + lookup('cluster.core.program', 'redis.reporter', path=__redis_reporter_program) }}
 
 # The server and Sentinel rewrite their own configuration files after a failover, so the role writes them only for a new node.
-- name: Let a new node follow the current primary
+- name: Configure a new node to follow the current primary
   cluster.core.redis:
     name: "{{ redis_cache }}"
     servers: "{{ redis_servers | items2dict(key_name='name', value_name='address') }}"

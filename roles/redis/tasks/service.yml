@@ -29,7 +29,7 @@
     timeout: 60 # Sentinels find each other within seconds
   when: __redis_votes
 
-- name: Run the guard that disconnects a replica from a silent primary
+- name: Run the service that disconnects a replica from an unresponsive primary
   cluster.core.service_config:
     service: "{{ __redis_replica_guard }}"
     restart_config:
@@ -39,7 +39,7 @@
     reload: false
   when: __redis_serves
 
-- name: Run the guard that allows writes at only one site
+- name: Run the service that allows writes at only one site
   cluster.core.service_config:
     service: "{{ __redis_site_guard }}"
     restart_config:

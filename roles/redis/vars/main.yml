@@ -21,7 +21,7 @@ __redis_serves: "{{ redis_address in redis_servers | map(attribute='address') }}
 __redis_votes: "{{ redis_address in redis_sentinels | map(attribute='address') }}"
 
 __redis_sentinel_port: 26379
-# After this time without an answer, the Sentinels replace the primary. The replicas disconnect from it earlier
+# The Sentinels replace a primary that does not respond for this long. The replicas disconnect from that primary earlier
 # (cluster_node/redis/replica_guard.py).
 __redis_down_after_ms: 3000
 # If the Sentinels do not agree on a leader, they try again after twice this time.
@@ -30,7 +30,7 @@ __redis_failover_timeout_ms: 5000
 __redis_max_lag_seconds: 3
 
 # Size of the replication backlog: a tenth of the memory limit, but at least 64 MiB. The backlog counts towards that
-# limit, so it never gets more than a quarter of it.
+# limit, so its size is capped at a quarter of the limit.
 __redis_backlog_bytes: >-
   {{ [[64, redis_memory_megabytes // 10] | max * 1048576, redis_memory_megabytes * 1048576 // 4] | min }}
 
@@ -80,7 +80,7 @@ __redis_files: >-
   {%- endfor -%}
   {{ found }}
 
-# Restrictions of all units.
+# systemd sandbox settings for all units of this role.
 __redis_sandbox: |-
   CapabilityBoundingSet=
   NoNewPrivileges=yes

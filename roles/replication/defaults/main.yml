@@ -6,15 +6,15 @@ replication_engine: mariadb
 replication_node: "{{ inventory_hostname }}"
 replication_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 replication_port: 3306
-# Names of the nodes with data, in the same order on every node, and their addresses by name.
+# Names of the nodes that hold data, and their addresses by name. The list must have the same order on every node.
 replication_nodes: ["{{ inventory_hostname }}"]
 replication_addresses: "{{ {inventory_hostname: replication_address} }}"
-# Addresses of standbys and of the other site's nodes. They replicate the database but acknowledge no writes.
+# Addresses of standbys and of the other site's nodes. They replicate the database but do not acknowledge writes.
 replication_followers: []
 replication_server_id: 1
 # MariaDB's GTID domain.
 replication_domain_id: 1
-# Directory with the node's certificate and key, and the CA certificate. Role certificates creates both.
+# Directory with the node's certificate and key, and the CA certificate. The role `certificates` creates both.
 replication_certificate: /etc/cluster/certificates/database
 replication_authority: /etc/cluster/certificates/ca.pem
 # Name of the secret with the password for replication.
@@ -33,5 +33,5 @@ replication_my_cnf: ''
 replication_time_zone: ''
 # Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
 replication_memory_percent: 40
-# Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
+# Name of this site, if the database has two sites. If set, only the role `sites` makes the primary writable.
 replication_site: ''

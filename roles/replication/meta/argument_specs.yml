@@ -22,7 +22,7 @@ argument_specs:
       replication_nodes:
         type: list
         elements: str
-        description: Names of the nodes with data. The list must have the same order on every node.
+        description: Names of the nodes that hold data. The list must have the same order on every node.
       replication_addresses:
         type: dict
         description: Address of each node in replication_nodes, by node name.
@@ -30,14 +30,14 @@ argument_specs:
         type: list
         elements: str
         description: >-
-          Addresses of standbys and of the other site's nodes. They replicate the database but acknowledge no writes.
+          Addresses of standbys and of the other site's nodes. They replicate the database but do not acknowledge writes.
       replication_site:
         type: str
         description: >-
-          Name of this site, if the database has two. If set, only the role `sites` makes the primary writable.
+          Name of this site, if the database has two sites. If set, only the role `sites` makes the primary writable.
       replication_server_id:
         type: int
-        description: Server ID, unique in the database.
+        description: Server ID, unique among the nodes of the database.
       replication_domain_id:
         type: int
         description: GTID domain of a MariaDB database, the same on all nodes.

@@ -30,11 +30,11 @@
     restart_config: ["{{ __replication_config_file }}", "{{ __replication_pending_file }}", "{{ __replication_drop_in }}"]
     healthy: "{{ __replication_healthy }}"
     timeout: 600
-    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has already tested the new settings
     keep_running_if: "{{ __replication_is_primary }}"
   register: __replication_restart
 
-- name: Make a replica the primary if the current one needs a restart
+- name: Switch over to a replica if the primary needs a restart
   cluster.core.replication:
     name: "{{ replication_name }}"
     members: "{{ replication_nodes }}"
@@ -48,5 +48,5 @@
     restart_config: ["{{ __replication_config_file }}", "{{ __replication_pending_file }}", "{{ __replication_drop_in }}"]
     healthy: "{{ __replication_healthy }}"
     timeout: 600
-    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has already tested the new settings
   when: __replication_restart['restart_omitted'] | default(false)

@@ -6,7 +6,7 @@ __replication_packages:
 # False only in check mode before the first run.
 __replication_installed: "{{ not ansible_check_mode or __replication_packages_result['missing'] | length == 0 }}"
 
-# Differences between the engines. Each also has its own templates.
+# Values that differ between the engines. Each engine also has its own templates.
 __replication_engines:
   mariadb:
     unit: mariadb
@@ -21,7 +21,7 @@ __replication_engines:
     unit: mysql
     section: mysqld
     client: [mysql, --no-defaults]
-    # MySQL reads the files of this directory in the order of their names. The prefix zz- puts these two after mysqld.cnf.
+    # MySQL reads the files of this directory in the order of their names. The prefix zz- sorts both files after mysqld.cnf.
     folder: /etc/mysql/mysql.conf.d
     files: [zz-cluster.cnf, zz-settings.cnf]
     check: mysqld --defaults-file=%s --user=mysql --validate-config
@@ -46,7 +46,7 @@ __replication_authorities: /run/mysqld/authorities.pem
 __replication_write_authorities: >-
   cat {{ replication_authority }} {{ replication_certificate }}/cert.pem >{{ __replication_authorities }}
 
-# Succeeds if the server answers. A replica must also have applied the changes that it received, unless it is a delayed replica.
+# Succeeds if the server responds. A replica must also have applied the changes that it received, unless it is a delayed replica.
 __replication_healthy: python3 {{ __replication_program }} healthy
 __replication_is_primary: >-
   {{ __replication_engine.client | join(' ') }} -BNe 'SELECT @@read_only' | grep -qx 0

@@ -6,7 +6,7 @@ argument_specs:
       share_mounts_list:
         type: list
         elements: dict
-        description: Shares to mount. Shares that the role mounted earlier and that are no longer listed are unmounted.
+        description: Shares to mount. If you remove a share from the list, the role unmounts it.
         options:
           name:
             type: str
@@ -15,7 +15,7 @@ argument_specs:
           path:
             type: path
             required: true
-            description: Mount point, which must be empty or missing.
+            description: Mount point. The directory must be empty or must not exist.
           servers:
             type: list
             elements: str

@@ -2,12 +2,12 @@
 sites_node: "{{ inventory_hostname }}"
 sites_address: 127.0.0.1
 sites_port: 9203
-# Port at which database nodes provide copies (role backup_source).
+# Port on which database nodes serve copies of their data (role backup_source).
 sites_source_port: 9201
 # Directory with the certificate and key that identify this node, and the CA certificate.
 sites_certificate: /etc/cluster/certificates/sites
 sites_authority: /etc/cluster/certificates/ca.pem
 # The databases for which this node is a data node or the witness. meta/argument_specs.yml describes their fields.
 sites_pairs: []
-# The same for shares.
+# The shares for which this node holds a copy or is the witness.
 sites_shares: []

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Let one site of a database or share take the writes, and the other follow it
+    short_description: Allow writes at one site of a database or share, and replicate them to the other site
     options:
       sites_node:
         type: str
@@ -14,7 +14,7 @@ argument_specs:
         description: Port on which all nodes exchange their state.
       sites_source_port:
         type: int
-        description: Port at which database nodes provide copies (role backup_source).
+        description: Port on which database nodes serve copies of their data (role backup_source).
       sites_certificate:
         type: str
         description: Directory with the certificate and key that identify this node.
@@ -38,7 +38,7 @@ argument_specs:
             type: str
             required: true
             choices: [mariadb, mysql]
-            description: The database server.
+            description: Database server software.
           mode:
             type: str
             required: true
@@ -53,7 +53,7 @@ argument_specs:
             type: int
             required: true
             description: >-
-              Seconds for which the active site keeps accepting writes after it loses contact with the others.
+              Seconds for which the active site keeps accepting writes after it loses contact with the other site and the witness.
               0 for no limit.
           max_lag:
             type: int
@@ -74,7 +74,7 @@ argument_specs:
       sites_shares:
         type: list
         elements: dict
-        description: The shares of which this node has a copy, or is the witness.
+        description: The shares for which this node holds a copy or is the witness.
         options:
           name:
             type: str
@@ -96,7 +96,7 @@ argument_specs:
           interval:
             type: int
             required: true
-            description: Seconds between two copies of the files.
+            description: Interval in seconds at which the files are copied to the other site.
           folder:
             type: str
             required: true

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Lets one site of a database or share take the writes, and the other follow it
+  description: Allows writes at one site of a database or share, and replicates them to the other site
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -7,7 +7,7 @@
     state: directory
     mode: '0700'
 
-- name: Create the directory for the server ID of Galera
+- name: Create the directory for Galera's server ID
   ansible.builtin.file:
     path: "{{ __sites_galera_folder }}"
     state: directory

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Stop database servers on a node that can replace another one
+    short_description: Stop database servers on a spare node, which can replace a database node
     options:
       spare_databases:
         type: list

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: the cluster maintainers
-  description: Stops database servers on a node that can replace another one
+  description: Stops database servers on a spare node, which can replace a database node
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -1,7 +1,7 @@
 ---
 # Account for passwordless SSH between nodes. It logs in with certificates that only this cluster signs.
 ssh_trust_user: admin
-# Principal in these certificates.
+# Principal in the certificates of ssh_trust_user.
 ssh_trust_principal: cluster-nodes
 # Names and addresses of this node (for its host certificate), and of all nodes (whose host certificates are trusted).
 ssh_trust_principals: ["{{ inventory_hostname }}"]
@@ -18,7 +18,7 @@ ssh_trust_key_id: "{{ ssh_trust_user }} of {{ inventory_hostname }}"
 ssh_trust_node_addresses: []
 # Whether operators can log in (group cluster-operators of role access).
 ssh_trust_operators: false
-# Ids of revoked certificates, and fingerprints (SHA256:...) of revoked keys.
+# IDs of revoked certificates, and fingerprints (SHA256:...) of revoked keys.
 ssh_trust_revoked: []
 # Settings of the SSH server. A jump host needs TCP forwarding: 'local' or 'yes'.
 ssh_trust_allow_tcp_forwarding: "no"

@@ -16,7 +16,7 @@ argument_specs:
       ssh_trust_host_patterns:
         type: list
         elements: str
-        description: Names, addresses or patterns that match all nodes. This node trusts host certificates for these.
+        description: Names, addresses or patterns that match all nodes. This node trusts host certificates for these hosts.
       ssh_trust_destinations:
         type: list
         elements: dict
@@ -42,7 +42,7 @@ argument_specs:
           Addresses or networks from which this node's user certificate is valid. If the list is empty, it is valid from anywhere.
       ssh_trust_certificate_days:
         type: int
-        description: Validity of the certificates in days. A run renews them in the last third of this time.
+        description: Validity period of the certificates in days. The role renews them in the last third of this period.
       ssh_trust_key_id:
         type: str
         description: ID of this node's user certificate. If the previous ID is revoked, the node creates a new key.
@@ -58,7 +58,7 @@ argument_specs:
       ssh_trust_revoked:
         type: list
         elements: str
-        description: Ids of revoked certificates, and fingerprints (SHA256:...) of revoked keys.
+        description: IDs of revoked certificates, and fingerprints (SHA256:...) of revoked keys.
       ssh_trust_allow_tcp_forwarding:
         type: str
         choices: ["no", "yes", local, remote]

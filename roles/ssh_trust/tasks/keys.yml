@@ -1,5 +1,5 @@
 ---
-- name: Create missing keys of the node
+- name: Create the node's missing keys
   ansible.builtin.command:
     argv: [python3, "-", "{{ __ssh_trust_request | to_json }}"]
     stdin: "{{ lookup('cluster.core.program', 'ssh_trust.keys') }}"

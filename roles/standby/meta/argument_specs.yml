@@ -60,10 +60,10 @@ argument_specs:
           settings:
             type: dict
             required: true
-            description: Server variables of the database, except those that this role sets.
+            description: Server variables of the database, except the variables that this role sets.
           my_cnf:
             type: str
-            description: Additional lines of the database's configuration.
+            description: Additional lines for the database's configuration.
           time_zone:
             type: str
             description: Time zone of the database.

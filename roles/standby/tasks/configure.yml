@@ -1,5 +1,5 @@
 ---
-- name: Read the size of the memory
+- name: Read the node's memory size
   ansible.builtin.command: awk '/^MemTotal/ {print int($2 / 1024)}' /proc/meminfo
   register: __standby_memory
   check_mode: false

@@ -4,7 +4,7 @@
     name: "{{ __standby_packages }}"
   register: __standby_packages_result
 
-- name: Mask the server that the package sets up
+- name: Mask the package's default server
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     masked: true

@@ -21,7 +21,7 @@
   loop_control:
     label: "{{ item['name'] }}"
 
-- name: Run replication
+- name: Run the service that controls replication
   cluster.core.service_config:
     service: cluster-standby@{{ item['name'] }}
     restart_config: ["{{ __standby_settings }}", "{{ __standby_program }}", "{{ __standby_units }}/cluster-standby@.service"]

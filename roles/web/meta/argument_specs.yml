@@ -31,7 +31,7 @@ argument_specs:
           upstream:
             type: str
             required: true
-            description: URL of an application that receives all requests except those for the health page, or ''.
+            description: URL of an application that receives all requests except health checks. Empty for none.
           config:
             type: str
             description: Additional lines for the server block of nginx, or the VirtualHost of apache.

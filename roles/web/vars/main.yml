@@ -7,7 +7,7 @@ __web_program: "{{ {'nginx': 'nginx', 'apache': 'apache2'}[web_engine] }}"
 __web_engine_check: "{{ {'nginx': 'nginx -t -q -c', 'apache': 'apache2 -t -f'}[web_engine] }}"
 __web_check_config: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') | quote }}"
 
-# Sites that serve files instead of forwarding to an application. Those without a `site` directory get a default page.
+# Sites that serve files instead of forwarding to an application. Sites without a `site` directory get a default page.
 __web_local_sites: "{{ web_sites | rejectattr('upstream') | list }}"
 __web_sites_with_pages: "{{ __web_local_sites | selectattr('site') | list }}"
 __web_sites_without_pages: "{{ __web_local_sites | rejectattr('site') | list }}"
@@ -22,18 +22,18 @@ __web_pages: >-
   {%- endfor -%}
   {{ files }}
 
-# Whether a port without TLS accepts both HTTP/1.1 and HTTP/2. This needs nginx 1.25.1.
+# Whether a port without TLS accepts both HTTP/1.1 and HTTP/2. This needs nginx 1.25.1 or later.
 __web_has_http2: >-
   {{ (__web_packages_result['versions'] | default({}))['nginx-light'] | default('0') is version('1.25.1', '>=') }}
 
 __web_health_text: "{{ {'status': 'ok', 'node': web_node_name} | to_json }}"
 
-# Succeeds if the health page of every site answers. Sites for gRPC are not checked, because they may accept only HTTP/2.
+# Succeeds if the health page of every site responds. gRPC sites are not checked, because they may accept only HTTP/2.
 __web_healthy: >-
   {% for site in web_sites if not site['upstream'].startswith('grpc://') %}
   bash -c 'exec 3<>/dev/tcp/127.0.0.1/{{ site["port"] }} &&
   printf "GET {{ site["health_path"] }} HTTP/1.0\r\nHost: health\r\n\r\n" >&3 &&
   timeout 2 head -n 1 <&3 | grep -q " 200 "' ||
-  { echo "site {{ site['name'] }} does not answer on port {{ site['port'] }}" >&2; exit 1; };
+  { echo "site {{ site['name'] }} does not respond on port {{ site['port'] }}" >&2; exit 1; };
   {% endfor %}
   true

@@ -1,8 +1,9 @@
 ---
 # Name of the service in the topology.
 zookeeper_service: zookeeper
-# Name of this node, and all members, for example [{name: n1, address: 10.0.0.11}].
+# Name of this node.
 zookeeper_node: "{{ inventory_hostname }}"
+# All members of the ensemble, for example [{name: n1, address: 10.0.0.11}].
 zookeeper_members:
   - {name: "{{ inventory_hostname }}", address: "{{ ansible_facts['default_ipv4']['address'] }}"}
 # Directory with this node's certificate and key (combined.pem), and the CA certificate.
@@ -12,7 +13,7 @@ zookeeper_authority: /etc/cluster/certificates/ca.pem
 zookeeper_memory_megabytes: 512
 # Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
 zookeeper_metrics_seconds: 0
-# Name of the secret with the password of root.
+# Name of the secret with the password of the ZooKeeper account `root`.
 zookeeper_root_secret: zookeeper_root
 # Accounts of applications, for example [{name: shop, secret: shop_password, prefixes: [/shop/]}].
 zookeeper_accounts: []

@@ -37,7 +37,7 @@ argument_specs:
         description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
       zookeeper_root_secret:
         type: str
-        description: Name of the secret with the password of the account C(root), which has all rights.
+        description: Name of the secret with the password of the account C(root), which has all permissions.
       zookeeper_accounts:
         type: list
         elements: dict
@@ -56,5 +56,5 @@ argument_specs:
             elements: str
             required: true
             description: >-
-              Keys on which the account gets all rights. The application itself sets the rights on keys that it creates below
-              them.
+              Paths of the znodes on which the account gets all permissions. The application itself sets the ACLs of the znodes
+              that it creates below these paths.

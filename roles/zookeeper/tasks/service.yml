@@ -1,5 +1,5 @@
 ---
-- name: Make the node a voting member of its ensemble, and create the keys of the accounts
+- name: Make the node a voting member of its ensemble, and create the accounts' znodes
   cluster.core.coordination:
     engine: zookeeper
     name: "{{ zookeeper_service }}"

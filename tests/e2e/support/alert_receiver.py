@@ -11,12 +11,19 @@ from pathlib import Path
 
 from cluster_cli.security.secrets.store import Secrets
 
-from ..conftest import Stack, place, running
+from ..conftest import Stack, lab_folder, running_lab
 from .command import cluster, wait_for
 
 TOKEN = "a-token-for-this-test"
-ABOUT = ("instance", "address", "proxy", "database", "cache", "share")  # the first one names the subject
-PATIENCE = 60  # seconds; an alert needs about five, but the machine may be busy
+SUBJECT_LABELS = (
+    "instance",
+    "address",
+    "proxy",
+    "database",
+    "cache",
+    "share",
+)  # the first that is set names the subject
+ALERT_TIMEOUT = 60  # seconds; an alert needs about five, but the machine may be busy
 
 
 @dataclass
@@ -29,24 +36,24 @@ class Receiver:
     refused: int = 0
     failing: bool = False  # whether the receiver responds with status 500
 
-    def take(self, document: dict[str, list[dict[str, dict[str, str]]]]) -> None:
+    def store_alerts(self, document: dict[str, list[dict[str, dict[str, str]]]]) -> None:
         """Store the alerts of a request from Alertmanager."""
         for alert in document["alerts"]:
             labels = alert["labels"]
-            about = next((labels[each] for each in ABOUT if labels.get(each)), "")
-            self.state[labels["alertname"], about] = str(alert["status"])
+            subject = next((labels[label] for label in SUBJECT_LABELS if labels.get(label)), "")
+            self.state[labels["alertname"], subject] = str(alert["status"])
             self.summaries.append(alert["annotations"]["summary"])
 
-    def waited(self, wanted: set[tuple[str, str]], status: str, seconds: float) -> float:
-        """Wait until all `wanted` alerts have `status`, and return the seconds waited. Raises AssertionError."""
+    def wait_for_status(self, alerts: set[tuple[str, str]], status: str, seconds: float) -> float:
+        """Wait until all `alerts` alerts have `status`, and return the seconds waited. Raises AssertionError."""
 
-        def lacking() -> set[tuple[str, str]]:
-            return {each for each in wanted if self.state.get(each) != status}
+        def pending() -> set[tuple[str, str]]:
+            return {alert for alert in alerts if self.state.get(alert) != status}
 
         try:
-            return wait_for(f"the alerts {wanted} to be {status}", lambda: not lacking(), seconds)
+            return wait_for(f"the alerts {alerts} to be {status}", lambda: not pending(), seconds)
         except AssertionError as error:
-            raise AssertionError(f"{error}; lacking: {lacking()}") from None
+            raise AssertionError(f"{error}; lacking: {pending()}") from None
 
     @contextmanager
     def listening(self) -> Iterator[None]:
@@ -56,11 +63,11 @@ class Receiver:
         class Hook(BaseHTTPRequestHandler):
             def do_POST(self) -> None:
                 body = self.rfile.read(int(self.headers["Content-Length"]))
-                known = self.headers["Authorization"] == f"Bearer {TOKEN}"
-                receiver.refused += not known
-                if known and not receiver.failing:
-                    receiver.take(json.loads(body))
-                self.send_response((500 if receiver.failing else 200) if known else 401)
+                authorized = self.headers["Authorization"] == f"Bearer {TOKEN}"
+                receiver.refused += not authorized
+                if authorized and not receiver.failing:
+                    receiver.store_alerts(json.loads(body))
+                self.send_response((500 if receiver.failing else 200) if authorized else 401)
                 self.end_headers()
 
             def log_message(self, *_: object) -> None:
@@ -76,38 +83,38 @@ class Receiver:
 
 
 @contextmanager
-def stand(receiver: Receiver, folder: Path, text: str) -> Iterator[Stack]:
+def alerting_lab(receiver: Receiver, folder: Path, text: str) -> Iterator[Stack]:
     """Run a lab that sends its alerts to a receiver, with a token from its secrets."""
     name = re.findall(r"^name: (\S+)", text, re.MULTILINE)[0]
-    Secrets.open(place(folder) / "secrets.yml", name).ensure("hook_token", lambda: TOKEN)
-    with running(folder, text.replace("PORT", str(receiver.port))) as found:
-        yield found
+    Secrets.open(lab_folder(folder) / "secrets.yml", name).ensure("hook_token", lambda: TOKEN)
+    with running_lab(folder, text.replace("PORT", str(receiver.port))) as stack:
+        yield stack
 
 
-def firing(stack: Stack) -> dict[tuple[str, str], str]:
+def firing_alerts(stack: Stack) -> dict[tuple[str, str], str]:
     """Return the severity of all alerts that fire according to `cluster alerts`."""
-    done = cluster("alerts", "-C", stack.folder, "-o", "json")
-    assert done.code in (0, 1), done
-    rows = [row for row in done.json["alerts"] if row["state"] == "firing"]
-    assert (done.code == 1) == bool(rows)
+    result = cluster("alerts", "-C", stack.folder, "-o", "json")
+    assert result.code in (0, 1), result
+    rows = [row for row in result.json["alerts"] if row["state"] == "firing"]
+    assert (result.code == 1) == bool(rows)
     return {(row["name"], row["labels"].get("instance", "")): row["severity"] for row in rows}
 
 
-def provoke(
+def trigger_alerts(
     stack: Stack,
     receiver: Receiver,
     faults: Mapping[str, str],
-    wanted: set[tuple[str, str]],
-    seconds: float = PATIENCE,
+    expected: set[tuple[str, str]],
+    seconds: float = ALERT_TIMEOUT,
 ) -> None:
-    """Run `faults`, which maps nodes to commands, and wait until the `wanted` alerts fire."""
+    """Run `faults`, which maps nodes to commands, and wait until the `expected` alerts fire."""
     for node, command in faults.items():
         stack.on(node, command)
-    took = receiver.waited(wanted, "firing", seconds)
-    print(f"received {len(wanted)} alerts {took:.1f} s after the faults")
+    elapsed = receiver.wait_for_status(expected, "firing", seconds)
+    print(f"received {len(expected)} alerts {elapsed:.1f} s after the faults")
 
 
-def over(receiver: Receiver, wanted: set[tuple[str, str]]) -> None:
-    """Wait until the receiver is told that the `wanted` alerts are resolved."""
-    took = receiver.waited(wanted, "resolved", PATIENCE)
-    print(f"received their end {took:.1f} s after the faults were gone")
+def wait_until_resolved(receiver: Receiver, expected: set[tuple[str, str]]) -> None:
+    """Wait until the receiver is notified that the `expected` alerts are resolved."""
+    elapsed = receiver.wait_for_status(expected, "resolved", ALERT_TIMEOUT)
+    print(f"received their end {elapsed:.1f} s after the faults were gone")

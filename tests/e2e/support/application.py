@@ -18,39 +18,39 @@ EVENTS, PAUSE = 2, 4  # number of events, and seconds between them (longer than 
 HEADERS, DATA, SETTINGS, END_STREAM, END_HEADERS, ACK = 1, 0, 4, 1, 4, 1
 
 
-class Http(BaseHTTPRequestHandler):
+class HttpHandler(BaseHTTPRequestHandler):
     """Pages of the application."""
 
     protocol_version = "HTTP/1.1"
-    slow = 0  # number of requests for /slow
+    slow_requests = 0  # number of requests for /slow
 
     def log_message(self, *_: object) -> None:
         """Log nothing."""
 
     def do_GET(self) -> None:
-        """Answer a request."""
+        """Respond to a request."""
         if self.headers.get("Upgrade") == "websocket":
             self.upgrade()
         elif self.path == "/events":
-            self.events()
+            self.send_events()
         elif self.path == "/slow":
-            Http.slow += 1
+            HttpHandler.slow_requests += 1
             time.sleep(PAUSE)
-            self.answer("late")
+            self.respond("late")
         elif self.path == "/slow-requests":
-            self.answer(str(Http.slow))
+            self.respond(str(HttpHandler.slow_requests))
         else:
-            self.answer(f"{sys.argv[1]} {self.headers.get('X-Forwarded-For', '')}")
+            self.respond(f"{sys.argv[1]} {self.headers.get('X-Forwarded-For', '')}")
 
     def do_POST(self) -> None:
         """Count the bytes of an upload."""
-        left = length = int(self.headers["Content-Length"])
-        while left:
-            left -= len(self.rfile.read(min(left, 1 << 20)))
-        self.answer(str(length))
+        remaining = length = int(self.headers["Content-Length"])
+        while remaining:
+            remaining -= len(self.rfile.read(min(remaining, 1 << 20)))
+        self.respond(str(length))
 
-    def answer(self, text: str) -> None:
-        """Send a short text."""
+    def respond(self, text: str) -> None:
+        """Send a response with `text` as its body."""
         self.send_response(200)
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
@@ -61,12 +61,12 @@ class Http(BaseHTTPRequestHandler):
         self.send_response(101)
         self.send_header("Upgrade", "websocket")
         self.send_header("Connection", "Upgrade")
-        self.send_header("Sec-WebSocket-Accept", accept(self.headers["Sec-WebSocket-Key"]))
+        self.send_header("Sec-WebSocket-Accept", websocket_accept(self.headers["Sec-WebSocket-Key"]))
         self.end_headers()
         echo(self.connection)
         self.close_connection = True
 
-    def events(self) -> None:
+    def send_events(self) -> None:
         """Send events with pauses between them."""
         self.send_response(200)
         self.send_header("Content-Type", "text/event-stream")
@@ -79,7 +79,7 @@ class Http(BaseHTTPRequestHandler):
         self.wfile.write(b"0\r\n\r\n")
 
 
-class Tcp(BaseRequestHandler):
+class TcpHandler(BaseRequestHandler):
     """A service that echoes what it receives, including the header of the PROXY protocol."""
 
     def handle(self) -> None:
@@ -87,8 +87,8 @@ class Tcp(BaseRequestHandler):
         echo(self.request)
 
 
-class Http2(BaseRequestHandler):
-    """A server that answers each request with a message and trailers, as gRPC servers do."""
+class Http2Handler(BaseRequestHandler):
+    """A server that responds to each request with a message and trailers, as gRPC servers do."""
 
     def handle(self) -> None:
         """Serve a connection. Return at once if the client sends nothing, as health checks do."""
@@ -111,8 +111,8 @@ class Http2(BaseRequestHandler):
                 )
 
 
-def accept(key: str) -> str:
-    """Return the answer to the key of a WebSocket (RFC 6455 section 4.2.2)."""
+def websocket_accept(key: str) -> str:
+    """Return the Sec-WebSocket-Accept value for a client's key (RFC 6455 section 4.2.2)."""
     return b64encode(sha1(f"{key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11".encode()).digest()).decode()
 
 
@@ -129,11 +129,11 @@ def echo(connection: object) -> None:
 
 def serve(port: int, handler: type) -> None:
     """Serve a port on all addresses."""
-    kind = ThreadingHTTPServer if handler is Http else ThreadingTCPServer
-    kind.allow_reuse_address, kind.daemon_threads = True, True
-    kind(("", port), handler).serve_forever()
+    server_class = ThreadingHTTPServer if handler is HttpHandler else ThreadingTCPServer
+    server_class.allow_reuse_address, server_class.daemon_threads = True, True
+    server_class(("", port), handler).serve_forever()
 
 
 if __name__ == "__main__":
-    for port, handler in zip(sys.argv[2:], (Http, Tcp, Http2), strict=False):
+    for port, handler in zip(sys.argv[2:], (HttpHandler, TcpHandler, Http2Handler), strict=False):
         Thread(target=serve, args=(int(port), handler)).start()

@@ -5,55 +5,55 @@ from cluster_node.drill.verdict import OK
 from .backup_lab import Backups
 from .backup_shop import Shop
 
-ROWS, PATIENCE = 200, 240
+ROWS, TIMEOUT = 200, 240
 UNDO = ("restore", "main", "--undo", "--yes")
 
 
 def check_killed_restore(
-    shop: Shop, backups: Backups, stage: str, after: float, way: str, *, undo_killed: float | None = None
+    shop: Shop, backups: Backups, stage: str, after: float, recovery: str, *, kill_undo_after: float | None = None
 ) -> None:
     """Kill a restore, finish or undo it, and check the rows on every node and the next backup.
 
     Args:
         stage: The stage in which the restore is killed.
         after: Seconds between the start of that stage and the kill.
-        way: `again` repeats the restore, `undo` undoes it.
-        undo_killed: If set, the undo is also killed after this number of seconds, and then repeated.
+        recovery: `again` repeats the restore, `undo` undoes it.
+        kill_undo_after: If set, the undo is also killed after this number of seconds, and then repeated.
     """
-    table = f"killed_{stage}_{after:g}_{way}".replace(".", "_")
-    shop.say(f"CREATE TABLE {table} (id INT PRIMARY KEY)")
-    shop.say(f"INSERT INTO {table} VALUES (1)")
-    position, _ = shop.marker(table)
-    shop.say(f"INSERT INTO {table} VALUES (2)")
-    words = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
-    backups.killed(stage, *words, after=after)
-    if way == "undo" and undo_killed is not None:
-        backups.killed("start", *UNDO, after=undo_killed)
-    backups.verb(*(words if way == "again" else UNDO))
-    expected = {1} if way == "again" else {1, 2}
-    assert shop.everywhere(table) == [expected] * len(shop.nodes)
-    shop.say(f"INSERT INTO {table} VALUES (3)")
+    table = f"killed_{stage}_{after:g}_{recovery}".replace(".", "_")
+    shop.execute(f"CREATE TABLE {table} (id INT PRIMARY KEY)")
+    shop.execute(f"INSERT INTO {table} VALUES (1)")
+    position, _ = shop.snapshot(table)
+    shop.execute(f"INSERT INTO {table} VALUES (2)")
+    args = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
+    backups.run_and_kill(stage, *args, after=after)
+    if recovery == "undo" and kill_undo_after is not None:
+        backups.run_and_kill("start", *UNDO, after=kill_undo_after)
+    backups.cli(*(args if recovery == "again" else UNDO))
+    expected = {1} if recovery == "again" else {1, 2}
+    assert shop.ids_per_node(table) == [expected] * len(shop.nodes)
+    shop.execute(f"INSERT INTO {table} VALUES (3)")
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.verb("restore", "main", "--confirm", "--yes")
+        backups.cli("restore", "main", "--confirm", "--yes")
     backups.run("--full")
-    backups.verb("backup", "verify", "main")
+    backups.cli("backup", "verify", "main")
 
 
 def check_killed_node_restore(
-    shop: Shop, backups: Backups, stage: str, after: float, way: str, node: str = "db3"
+    shop: Shop, backups: Backups, stage: str, after: float, recovery: str, node: str = "db3"
 ) -> None:
     """Kill the restore of one node, finish or undo it, and check that no node lacks a row."""
-    table = f"alone_{stage}_{after:g}_{way}".replace(".", "_")
-    words = ("restore", "main", "--node", node)
+    table = f"alone_{stage}_{after:g}_{recovery}".replace(".", "_")
+    args = ("restore", "main", "--node", node)
     with shop.ledger(table) as ledger:
-        ledger.wait_for(ROWS, PATIENCE)
-        backups.killed(stage, *words, "--yes", after=after)
-        if way == "again" or backups.stack.status()["databases"]["main"]["restore"]:
-            backups.verb(*words, *([] if way == "again" else ["--undo"]), "--yes")
-        ledger.wait_for(ROWS, PATIENCE)
+        ledger.wait_for(ROWS, TIMEOUT)
+        backups.run_and_kill(stage, *args, "--yes", after=after)
+        if recovery == "again" or backups.stack.status()["databases"]["main"]["restore"]:
+            backups.cli(*args, *([] if recovery == "again" else ["--undo"]), "--yes")
+        ledger.wait_for(ROWS, TIMEOUT)
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.verb(*words, "--confirm", "--yes")
-    backups.stack.settle(PATIENCE)
-    there = shop.everywhere(table)
-    assert there == [there[0]] * len(shop.nodes)
-    assert {each.number for each in ledger.records() if each.kind == OK} <= there[0]
+        backups.cli(*args, "--confirm", "--yes")
+    backups.stack.settle(TIMEOUT)
+    ids_per_node = shop.ids_per_node(table)
+    assert ids_per_node == [ids_per_node[0]] * len(shop.nodes)
+    assert {record.number for record in ledger.records() if record.kind == OK} <= ids_per_node[0]

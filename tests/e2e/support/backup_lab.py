@@ -13,21 +13,23 @@ from pathlib import Path
 from typing import Any
 
 from ..conftest import Stack
-from .command import Done, cluster, kill_in, wait_for
-from .faults import injected
+from .command import Done, cluster, kill_during_stage, wait_for
+from .faults import injected_fault
 
-# The CPU quota period in microseconds, the cores left for clients, and a number of cores that acts as "no limit".
-PERIOD, SPARE_CORES, MANY = 100_000, 0.4, 64
-SETTLED = "until ! systemctl list-units --no-legend 'cluster-backup@*' | grep -q activating; do sleep 0.2; done"
+# The CPU quota period in microseconds, the cores reserved for clients, and a core count that acts as "no limit".
+PERIOD, SPARE_CORES, UNLIMITED_CORES = 100_000, 0.4, 64
+WAIT_UNTIL_IDLE = (
+    "until ! systemctl list-units --no-legend 'cluster-backup@*' | grep -q activating; do sleep 0.2; done"
+)
 SOCKET = "/var/lib/cluster-backup/scratch/main-look/0.sock"
-FIND = """
+FIND_SNAPSHOT = """
 import base64, json, sys
 for row in json.load(sys.stdin):
     for tag in row.get("tags") or []:
         if tag.startswith("meta:") and json.loads(base64.urlsafe_b64decode(tag[5:]))["id"] == sys.argv[1]:
             print(row["id"])
 """
-FLIP = """
+FLIP_BIT = """
 import sys
 with open(sys.argv[1], "r+b") as file:
     file.seek(1000)
@@ -39,19 +41,21 @@ SMALL_DISK = """cp -a {0} {0}.big && mount -t tmpfs -o size=2g none {0} && cp -a
 chown mysql: {0} && chmod 700 {0} && mount -o remount,size=$(( $(du -sm {0} | cut -f1) + 32 ))m {0}"""
 LARGE_DISK = "mount -o remount,size=2g {0}"
 DIGESTS = "sha256sum /srv/site/deep/page; tar -C / --sort=name --numeric-owner -c srv/site | sha256sum"
-SITE = f"""mkdir -p /srv/site/deep && head -c 300000 /dev/urandom > /srv/site/deep/page
+CREATE_SITE = f"""mkdir -p /srv/site/deep && head -c 300000 /dev/urandom > /srv/site/deep/page
 chown mysql /srv/site/deep/page && chmod 604 /srv/site/deep/page && ln -sf deep/page /srv/site/link && {DIGESTS}"""
 CHANGE_SITE = "echo spoiled > /srv/site/deep/page; rm /srv/site/link; echo new > /srv/site/other; "
 # Overwrites data of a running server, and kills the server.
-ROT = """cd /var/lib/mysql && for name in ibdata1 shop/*.ibd; do
+CORRUPT_DATA = """cd /var/lib/mysql && for name in ibdata1 shop/*.ibd; do
 dd if=/dev/urandom of=$name bs=16k seek=3 count=60 conv=notrunc status=none; done
 systemctl kill -s KILL {}"""
 PURGE = """{0} -e 'FLUSH BINARY LOGS'
 here() {{ {0} -BNe 'SHOW BINARY LOGS'; }}
 until [ "$(here | wc -l)" = 1 ]; do
 {0} -e "PURGE BINARY LOGS TO '$(here | tail -n 1 | cut -f1)'"; sleep 0.5; done"""
-OWN = "python3 -I /usr/local/lib/cluster/exchanger look | grep -q '\"own\": true'"  # the data is from the backup
-LARGEST = "$(find {0}/data -type f -printf '%s %p\\n' | sort -n | tail -1 | cut -d' ' -f2)"
+CHECK_FROM_BACKUP = (
+    "python3 -I /usr/local/lib/cluster/exchanger look | grep -q '\"own\": true'"  # the data is from the backup
+)
+LARGEST_FILE = "$(find {0}/data -type f -printf '%s %p\\n' | sort -n | tail -1 | cut -d' ' -f2)"
 
 
 @dataclass(frozen=True)
@@ -64,36 +68,36 @@ class Backups:
     store: str = "/srv/cluster-backup"
     client: str = "mariadb --no-defaults --skip-ssl"
 
-    def verb(self, *words: str, code: int | None = 0) -> Done:
+    def cli(self, *args: str, code: int | None = 0) -> Done:
         """Run `cluster WORDS -C ...`, and check that it exits with `code`. If `code` is None, skip the check."""
-        done = cluster(*words, "-C", self.stack.folder, timeout=600)
-        assert code in (None, done.code), done
-        return done
+        process = cluster(*args, "-C", self.stack.folder, timeout=600)
+        assert code in (None, process.code), process
+        return process
 
-    def killed(self, stage: str, *words: str, after: float = 0.0) -> None:
+    def run_and_kill(self, stage: str, *args: str, after: float = 0.0) -> None:
         """Run `cluster WORDS -C ...`, and kill all its processes `after` seconds into a stage."""
-        assert kill_in(stage, (*words, "-C", self.stack.folder), after), (
+        assert kill_during_stage(stage, (*args, "-C", self.stack.folder), after), (
             f"the stage {stage} ended before the command was killed"
         )
 
-    def run(self, *words: str) -> dict[str, Any]:
+    def run(self, *args: str) -> dict[str, Any]:
         """Wait for scheduled backups to finish, make a backup, and return the backup node's result."""
-        self.stack.on(self.node, SETTLED, 300)
-        done = self.verb("backup", "run", self.database, *words, "-o", "json")
-        result: dict[str, Any] = done.json["runs"][0]["result"]
+        self.stack.on(self.node, WAIT_UNTIL_IDLE, 300)
+        process = self.cli("backup", "run", self.database, *args, "-o", "json")
+        result: dict[str, Any] = process.json["runs"][0]["result"]
         return result
 
     def all(self) -> list[dict[str, Any]]:
         """Return all complete backups."""
-        found = self.verb("backups", self.database, "-o", "json").json["nodes"][self.node]
-        rows: list[dict[str, Any]] = found["databases"][self.database]["backups"]
+        node_report = self.cli("backups", self.database, "-o", "json").json["nodes"][self.node]
+        rows: list[dict[str, Any]] = node_report["databases"][self.database]["backups"]
         return rows
 
     def ids(self, *kinds: str) -> list[str]:
         """Return the ids of the backups of these kinds."""
-        return [each["id"] for each in self.all() if not kinds or each["kind"] in kinds]
+        return [backup["id"] for backup in self.all() if not kinds or backup["kind"] in kinds]
 
-    def restored(self, sql: str) -> str:
+    def query_scratch(self, sql: str) -> str:
         """Run SQL on the scratch server, which has the restored data, and return the output."""
         client = f"{self.client} -BN --socket={SOCKET}"
         return self.stack.on(self.node, f"echo {shlex.quote(sql)} | {client}")
@@ -101,21 +105,21 @@ class Backups:
     def state(self) -> dict[str, Any]:
         """Return the state file of the backup node."""
         text = self.stack.on(self.node, "cat /var/lib/cluster-backup/state.json")
-        found: dict[str, Any] = json.loads(text)["databases"][self.database]
-        return found
+        database_state: dict[str, Any] = json.loads(text)["databases"][self.database]
+        return database_state
 
-    def fetched_beyond(self, moment: float, seconds: float = 180) -> None:
-        """Wait until a scheduled run has fetched all binary logs up to `moment`, a Unix time."""
-        wait_for("a scheduled run to fetch the binary logs", lambda: self.last_fetch() > moment, seconds)
+    def wait_for_binlogs(self, timestamp: float, seconds: float = 180) -> None:
+        """Wait until a scheduled run has fetched all binary logs up to `timestamp`, a Unix time."""
+        wait_for("a scheduled run to fetch the binary logs", lambda: self.last_fetch() > timestamp, seconds)
 
     def last_fetch(self) -> float:
         """Return the Unix time of the last successful fetch of binary logs, even if it found nothing new."""
         return float((self.state().get("binlogs", {}).get("good") or {}).get("at", 0))
 
     @contextmanager
-    def quiet(self) -> Iterator[None]:
+    def timers_stopped(self) -> Iterator[None]:
         """Stop the backup timers for the duration of the block."""
-        self.stack.on(self.node, f"systemctl stop cluster-backup.target; {SETTLED}", 300)
+        self.stack.on(self.node, f"systemctl stop cluster-backup.target; {WAIT_UNTIL_IDLE}", 300)
         try:
             yield
         finally:
@@ -126,21 +130,23 @@ class Backups:
         """Limit each node to its share of this machine's cores, and remove the limits at the end."""
         engine, lab = self.stack.lab.engine, self.stack.lab.name
         names = [f"{lab}-{node}" for node in self.stack.workspace.topology.nodes]
-        part = PERIOD * (len(os.sched_getaffinity(0)) - SPARE_CORES) / len(names)
+        quota = PERIOD * (len(os.sched_getaffinity(0)) - SPARE_CORES) / len(names)
         for name in names:
-            engine.run("update", "--cpu-period", str(PERIOD), "--cpu-quota", f"{part:.0f}", name)
+            engine.run("update", "--cpu-period", str(PERIOD), "--cpu-quota", f"{quota:.0f}", name)
         try:
             yield
         finally:
             for name in names:
-                engine.run("update", "--cpu-quota", str(MANY * PERIOD), name)  # podman 4 cannot remove a limit
+                engine.run(
+                    "update", "--cpu-quota", str(UNLIMITED_CORES * PERIOD), name
+                )  # podman 4 cannot remove a limit
 
     @contextmanager
-    def bounded(self, megabytes: int) -> Iterator[None]:
-        """Limit the rate of reading as `megabytes_per_second` does, and remove the limit at the end."""
+    def rate_limited(self, megabytes: int) -> Iterator[None]:
+        """Limit the read rate as `megabytes_per_second` does, and remove the limit at the end."""
         settings = "/etc/cluster/backup.json"
-        known = json.loads(self.stack.on(self.node, f"cp -p {settings} /root/unbounded && cat {settings}"))
-        text = shlex.quote(json.dumps(known | {"megabytes_per_second": megabytes}))
+        current = json.loads(self.stack.on(self.node, f"cp -p {settings} /root/unbounded && cat {settings}"))
+        text = shlex.quote(json.dumps(current | {"megabytes_per_second": megabytes}))
         self.stack.on(self.node, f"printf %s {text} > {settings}")
         try:
             yield
@@ -150,10 +156,10 @@ class Backups:
     @contextmanager
     def small(self) -> Iterator[None]:
         """Fill the disk of the repository for the duration of the block."""
-        with self.quiet():
+        with self.timers_stopped():
             self.stack.on(self.node, SMALL_DISK.format(self.store), 120)
         try:
-            with injected(self.stack, "backup/main/disk-full", self.node):
+            with injected_fault(self.stack, "backup/main/disk-full", self.node):
                 yield
         finally:
             self.stack.on(self.node, LARGE_DISK.format(self.store))
@@ -161,18 +167,18 @@ class Backups:
     @contextmanager
     def away(self) -> Iterator[None]:
         """Hide the repository for the duration of the block, as if its disk were unmounted."""
-        with self.quiet():
+        with self.timers_stopped():
             self.stack.on(self.node, f"cd {self.store} && mv config away && mv data data.away")
         try:
             yield
         finally:
-            with self.quiet():
+            with self.timers_stopped():
                 self.stack.on(self.node, f"cd {self.store} && mv away config && mv data.away data")
 
     @contextmanager
     def damaged(self, command: str) -> Iterator[None]:
         """Damage the repository with a command, and restore it at the end."""
-        with self.quiet():
+        with self.timers_stopped():
             self.stack.on(
                 self.node, f"cp -a {self.store} {self.store}.good; cp -a /etc/cluster/backup.key /root/key"
             )
@@ -191,16 +197,16 @@ class Backups:
         """Return the systemd unit of the database server."""
         return "mysql" if self.client.startswith("mysql") else "mariadb"
 
-    def rot(self, node: str) -> None:
+    def corrupt_data(self, node: str) -> None:
         """Overwrite the data of a node, and kill its server."""
-        self.stack.on(node, ROT.format(self.server))
+        self.stack.on(node, CORRUPT_DATA.format(self.server))
 
-    def purge(self, node: str) -> None:
-        """Delete all binary logs of a node except the current one."""
+    def purge_binlogs(self, node: str) -> None:
+        """Delete all binary logs of a node except the current file."""
         self.stack.on(node, PURGE.format(self.client))
 
     @contextmanager
-    def nothing_fetched(self, nodes: Sequence[str]) -> Iterator[None]:
+    def sources_stopped(self, nodes: Sequence[str]) -> Iterator[None]:
         """Stop the backup source service on `nodes` during the block, so that nothing can be fetched."""
         for node in nodes:
             self.stack.on(node, "systemctl stop cluster-backup-source")
@@ -210,38 +216,38 @@ class Backups:
             for node in nodes:
                 self.stack.on(node, "systemctl start cluster-backup-source")
 
-    def outlives(self, folder: Path) -> str:
+    def surviving_repository(self, folder: Path) -> str:
         """Return a repository that survives the loss of all nodes: the bucket, or a new copy in `folder`."""
         if self.store.startswith("s3:"):
             return self.store
-        with self.quiet():
+        with self.timers_stopped():
             packed = self.stack.on(self.node, f"tar -c -C {self.store} . | base64 -w 0", 300)
         folder.mkdir()
         with tarfile.open(fileobj=io.BytesIO(base64.b64decode(packed))) as tar:
             tar.extractall(folder, filter="data")
         return str(folder)
 
-    def restic(self, words: str) -> str:
-        """Return a shell command that runs `words` with the node's restic environment."""
+    def restic(self, command: str) -> str:
+        """Return a shell command that runs `command` with the node's restic environment."""
         home = "/var/lib/cluster-backup"
-        names = f"RESTIC_REPOSITORY={self.store} RESTIC_PASSWORD_FILE=/etc/cluster/backup.key HOME={home}"
-        return f"runuser -u mysql -- env {names} RESTIC_CACHE_DIR={home}/cache sh -c {shlex.quote(words)}"
+        variables = f"RESTIC_REPOSITORY={self.store} RESTIC_PASSWORD_FILE=/etc/cluster/backup.key HOME={home}"
+        return f"runuser -u mysql -- env {variables} RESTIC_CACHE_DIR={home}/cache sh -c {shlex.quote(command)}"
 
-    def without(self, identity: str) -> str:
+    def forget_command(self, backup_id: str) -> str:
         """Return the command that removes one backup from the repository."""
-        find = f"restic snapshots --json | python3 -c {shlex.quote(FIND)} {identity}"
+        find = f"restic snapshots --json | python3 -c {shlex.quote(FIND_SNAPSHOT)} {backup_id}"
         return self.restic(f"{find} | xargs restic forget")
 
-    def bit_flip(self) -> str:
+    def bit_flip_command(self) -> str:
         """Return the command that changes one bit of the repository's largest file."""
-        place = LARGEST.format(self.store)
-        return f"chmod u+w {place}; python3 -c {shlex.quote(FLIP)} {place}"
+        path = LARGEST_FILE.format(self.store)
+        return f"chmod u+w {path}; python3 -c {shlex.quote(FLIP_BIT)} {path}"
 
-    def truncation(self) -> str:
+    def truncate_command(self) -> str:
         """Return the command that truncates the repository's largest file."""
-        return f"chmod u+w {LARGEST.format(self.store)}; truncate -s -1000 {LARGEST.format(self.store)}"
+        return f"chmod u+w {LARGEST_FILE.format(self.store)}; truncate -s -1000 {LARGEST_FILE.format(self.store)}"
 
-    def compressions(self) -> str:
+    def compression_report(self) -> str:
         """Return a report of the duration and size of a full backup at each compression level of restic."""
         script = f"""restic snapshots --json --tag kind:full | python3 -c '
 import json, sys

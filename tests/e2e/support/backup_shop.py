@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pymysql
 
-from cluster_node.drill.database import connect, prepare, trusting
+from cluster_node.drill.database import connect, create_table, tls_context
 from cluster_node.drill.ledger import Ledger
 
 from ..conftest import Stack
@@ -36,28 +36,28 @@ class Shop:
 
     def connect(self) -> pymysql.Connection:
         """Return a connection with autocommit."""
-        return connect(self.address, 3306, "shop", self.password, "shop", trusting(self.ca), 60.0)
+        return connect(self.address, 3306, "shop", self.password, "shop", tls_context(self.ca), 60.0)
 
-    def say(self, sql: str) -> None:
+    def execute(self, sql: str) -> None:
         """Run a statement."""
         with closing(self.connect()) as connection, connection.cursor() as cursor:
             cursor.execute(sql)
 
-    def everywhere(self, table: str) -> list[set[int]]:
+    def ids_per_node(self, table: str) -> list[set[int]]:
         """Return the ids of a table's rows on each node."""
-        asked = f"{self.client} -e 'SELECT id FROM shop.{table}'"
-        return [set(map(int, self.stack.on(node, asked).split())) for node in self.nodes]
+        command = f"{self.client} -e 'SELECT id FROM shop.{table}'"
+        return [set(map(int, self.stack.on(node, command).split())) for node in self.nodes]
 
     def ledger(self, table: str) -> Ledger:
         """Create a table, and return a ledger for it: a group of writers that record their results."""
         with closing(self.connect()) as connection:
-            prepare(connection, table)
+            create_table(connection, table)
         return Ledger(
             self.address, 3306, "shop", self.password, "shop", self.ca, self.folder / table, WRITERS, SEED,
             table=table, pause=0.01 if DRILL else 0.1,
         )  # fmt: skip
 
-    def marker(self, table: str, row: str = "id") -> tuple[str, set[int]]:
+    def snapshot(self, table: str, row: str = "id") -> tuple[str, set[int]]:
         """Return a GTID position and the rows of a table at this position.
 
         Args:
@@ -69,16 +69,16 @@ class Shop:
             "SHOW STATUS LIKE 'binlog_snapshot_%'; "
             f'SELECT {row} FROM shop.{table}"',
         ).splitlines()
-        place = dict(line.split("\t") for line in lines[:2])
-        file, offset = place["Binlog_snapshot_file"], place["Binlog_snapshot_position"]
+        status = dict(line.split("\t") for line in lines[:2])
+        file, offset = status["Binlog_snapshot_file"], status["Binlog_snapshot_position"]
         position = self.stack.on(
             self.app_node,
             f"mariadb --no-defaults --skip-ssl -BN -e \"SELECT BINLOG_GTID_POS('{file}', {offset})\"",
         ).strip()
         sql = "SELECT IF(@@wsrep_on, @@wsrep_gtid_domain_id, @@gtid_domain_id)"
         domain = self.stack.on(self.app_node, f"mariadb --no-defaults --skip-ssl -BN -e '{sql}'").strip()
-        shared = next(each for each in position.split(",") if each.startswith(f"{domain}-"))
-        return shared, {int(line) for line in lines[2:]}
+        shared_gtid = next(gtid for gtid in position.split(",") if gtid.startswith(f"{domain}-"))
+        return shared_gtid, {int(line) for line in lines[2:]}
 
 
 @dataclass
@@ -87,7 +87,7 @@ class MysqlShop(Shop):
 
     client: str = "mysql --no-defaults -BN"
 
-    def marker(self, table: str, row: str = "id") -> tuple[str, set[int]]:
+    def snapshot(self, table: str, row: str = "id") -> tuple[str, set[int]]:
         """Return the set of all GTIDs and the rows of a table at this position."""
         sql = (
             "FLUSH TABLES WITH READ LOCK; START TRANSACTION WITH CONSISTENT SNAPSHOT; "

@@ -15,7 +15,7 @@ class Batch:
     """Writes large transactions until the end of the block. After a failure, it reconnects."""
 
     def __init__(self, connect: Callable[[], pymysql.Connection]) -> None:
-        self._connect, self._over = connect, threading.Event()
+        self._connect, self._stopped = connect, threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
 
     def __enter__(self) -> "Batch":
@@ -23,13 +23,13 @@ class Batch:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._over.set()
+        self._stopped.set()
         self._thread.join(30)
 
     def _run(self) -> None:
-        while not self._over.is_set():
+        while not self._stopped.is_set():
             with suppress(pymysql.MySQLError, OSError), closing(self._connect()) as connection:
-                while not self._over.wait(PAUSE):
+                while not self._stopped.wait(PAUSE):
                     with connection.cursor() as cursor:
                         cursor.execute(STATEMENT)
-            self._over.wait(PAUSE)
+            self._stopped.wait(PAUSE)

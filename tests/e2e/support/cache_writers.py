@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from pathlib import Path
 
-from cluster_node.drill.caches import SECONDS, CacheWriters, find, key
+from cluster_node.drill.caches import TIMEOUT, CacheWriters, find_existing, make_key
 from cluster_node.drill.verdict import OK
 from cluster_node.redis.connection import Connection, Login
 
@@ -20,9 +20,9 @@ class Writers:
     """Sixteen clients that write through one address. Their keys remain after the block, until they expire.
 
     Attributes:
-        replicas: Number of replicas that must confirm a write. With 0, the primary's answer is enough.
+        replicas: Number of replicas that must confirm a write. With 0, the primary's reply is enough.
         pause: Seconds between two writes of a writer.
-        others: More addresses to try, for clients that use no load balancer.
+        other_addresses: More addresses to try, for clients that use no load balancer.
         acknowledged: Time and number of each acknowledged write.
     """
 
@@ -31,13 +31,13 @@ class Writers:
     login: Login
     replicas: int = 1
     pause: float = PAUSE
-    others: tuple[str, ...] = ()
+    other_addresses: tuple[str, ...] = ()
     acknowledged: list[tuple[float, int]] = field(default_factory=list)
 
     def __enter__(self) -> "Writers":
         cache = {
             "name": "cache",
-            "addresses": [self.address, *self.others],
+            "addresses": [self.address, *self.other_addresses],
             "port": self.port,
             "user": self.login.user,
             "passwords": self.login.passwords,
@@ -45,8 +45,8 @@ class Writers:
             "replicas": self.replicas,
             "expiry": 24 * 3600,  # longer than any test
         }
-        self._clients = CacheWriters([cache], self._note, WRITERS, self.pause).__enter__()
-        self.go_on(200)
+        self._clients = CacheWriters([cache], self._record, WRITERS, self.pause).__enter__()
+        self.wait_for_writes(200)
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -55,11 +55,11 @@ class Writers:
 
     def connect(self) -> Connection:
         """Return a new connection."""
-        return Connection(self.login, self.address, self.port, SECONDS)
+        return Connection(self.login, self.address, self.port, TIMEOUT)
 
-    def go_on(self, number: int = 200, seconds: float = 60) -> None:
-        """Wait until `number` more writes are acknowledged."""
-        goal = len(self.acknowledged) + number
+    def wait_for_writes(self, count: int = 200, seconds: float = 60) -> None:
+        """Wait until `count` more writes are acknowledged."""
+        goal = len(self.acknowledged) + count
         wait_for("writes to be acknowledged", lambda: len(self.acknowledged) >= goal, seconds)
 
     @property
@@ -70,10 +70,10 @@ class Writers:
 
     def lost(self) -> list[str]:
         """Return the acknowledged keys that the cache does not have."""
-        numbers, run = {number for _, number in self.acknowledged}, self._clients.run
+        numbers, run = {number for _, number in self.acknowledged}, self._clients.run_id
         with self.connect() as connection:
-            return [key(number, run) for number in sorted(numbers - find(connection, run, numbers))]
+            return [make_key(number, run) for number in sorted(numbers - find_existing(connection, run, numbers))]
 
-    def _note(self, _client: str, kind: str, number: int, _reason: str) -> None:
+    def _record(self, _client: str, kind: str, number: int, _reason: str) -> None:
         if kind == OK:
             self.acknowledged.append((time.monotonic(), number))

@@ -13,36 +13,36 @@ import pytest
 
 # This policy selects the certificate without a dialogue.
 POLICY = Path("/etc/chromium/policies/managed/cluster-e2e.json")
-SECONDS = 120
+TIMEOUT = 120
 
 
 @dataclass(frozen=True)
 class Chromium:
-    """A browser with its own home directory, and thus with its own certificates."""
+    """A browser with its own home directory, and therefore its own certificates."""
 
     home: Path
 
-    def run(self, *words: str) -> str:
+    def run(self, *args: str) -> str:
         """Run Chromium and return its output. Raises CalledProcessError."""
         flags = ("--headless", "--no-sandbox", "--disable-gpu", "--no-proxy-server", "--timeout=30000")
-        done = subprocess.run(
-            ["chromium", *flags, f"--user-data-dir={self.home}/profile", *words],
+        result = subprocess.run(
+            ["chromium", *flags, f"--user-data-dir={self.home}/profile", *args],
             env={**os.environ, "HOME": str(self.home)},
             capture_output=True,
             text=True,
-            timeout=SECONDS,
+            timeout=TIMEOUT,
             check=True,
         )
-        return done.stdout
+        return result.stdout
 
     def dom(self, address: str) -> str:
         """Return the HTML of a page after its scripts have run."""
         return self.run("--dump-dom", address)
 
-    def drawn(self, address: str, place: Path) -> bytes:
+    def screenshot(self, address: str, path: Path) -> bytes:
         """Return a screenshot of the page as PNG."""
-        self.run("--window-size=1280,1800", f"--screenshot={place}", address)
-        return place.read_bytes()
+        self.run("--window-size=1280,1800", f"--screenshot={path}", address)
+        return path.read_bytes()
 
 
 @contextmanager
@@ -57,20 +57,20 @@ def chromium(home: Path, bundle: Path, passphrase: str, root: str, addresses: li
     """
     if missing := [name for name in ("chromium", "certutil", "pk12util") if not shutil.which(name)]:
         pytest.fail(f"this machine has no {', '.join(missing)}: scripts/setup browser")
-    store, authority, words = home / ".pki/nssdb", home / "root.pem", home / "passphrase"
+    store, authority, passphrase_file = home / ".pki/nssdb", home / "root.pem", home / "passphrase"
     store.mkdir(parents=True)
     authority.write_text(root)
-    words.write_text(passphrase)
-    where = ("-d", f"sql:{store}")
+    passphrase_file.write_text(passphrase)
+    database_option = ("-d", f"sql:{store}")
     for command in (
-        ("certutil", "-N", *where, "--empty-password"),
-        ("certutil", "-A", *where, "-n", "root", "-t", "C,,", "-i", str(authority)),
-        ("pk12util", *where, "-i", str(bundle), "-w", str(words)),
+        ("certutil", "-N", *database_option, "--empty-password"),
+        ("certutil", "-A", *database_option, "-n", "root", "-t", "C,,", "-i", str(authority)),
+        ("pk12util", *database_option, "-i", str(bundle), "-w", str(passphrase_file)),
     ):
-        subprocess.run(command, capture_output=True, text=True, timeout=SECONDS, check=True)
-    choose = [json.dumps({"pattern": address, "filter": {}}) for address in addresses]
+        subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, check=True)
+    rules = [json.dumps({"pattern": address, "filter": {}}) for address in addresses]
     POLICY.parent.mkdir(parents=True, exist_ok=True)
-    POLICY.write_text(json.dumps({"AutoSelectCertificateForUrls": choose}))
+    POLICY.write_text(json.dumps({"AutoSelectCertificateForUrls": rules}))
     try:
         yield Chromium(home)
     finally:

@@ -9,25 +9,25 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from cluster_node.drill.verdict import OK
-from cluster_node.drill.web import Answer, WebClients
+from cluster_node.drill.web import Response, WebClients
 
 POLL_SECONDS = 0.010
 
 
-def get(address: str, path: str = "/", timeout: float = 3.0) -> Answer:
-    """Send a request over a new connection, and return its status and the node that answered."""
+def get(address: str, path: str = "/", timeout: float = 3.0) -> Response:
+    """Send a request over a new connection, and return its status and the node that responded."""
     connection = http.client.HTTPConnection(address, 80, timeout=timeout)
     try:
         connection.request("GET", path, headers={"Connection": "close"})
-        answer = connection.getresponse()
-        answer.read()
-        return answer.status, answer.headers.get("X-Served-By", "")
+        response = connection.getresponse()
+        response.read()
+        return response.status, response.headers.get("X-Served-By", "")
     finally:
         connection.close()
 
 
 @dataclass(frozen=True)
-class Secure:
+class TlsSettings:
     """TLS on port 443, with a certificate that must be valid for `name`."""
 
     root_certificate: str
@@ -41,8 +41,8 @@ class Load:
     Attributes:
         pause: Seconds between the requests of a client. Without a pause, the clients use a whole processor and
             slow down the rest of the test.
-        patience: Seconds after which a request has failed.
-        get: A function that sends an unusual request instead. It takes the address and a timeout.
+        patience: Seconds after which a request counts as failed.
+        get: A function that replaces the default request. It takes the address and a timeout.
         good: Number of successful responses from each node.
         moments: The value of time.monotonic() at each successful response.
         bad: The reason of each failed request.
@@ -52,8 +52,8 @@ class Load:
     clients: int = 8
     pause: float = 0.0
     patience: float = 10.0
-    tls: Secure | None = None
-    get: Callable[..., Answer] | None = None
+    tls: TlsSettings | None = None
+    get: Callable[..., Response] | None = None
     good: Counter[str] = field(default_factory=Counter)
     moments: list[float] = field(default_factory=list)
     bad: list[str] = field(default_factory=list)
@@ -64,18 +64,18 @@ class Load:
         if tls := self.tls:
             client |= {"scheme": "https", "port": 443, "host": tls.name, "root_certificate": tls.root_certificate}
         self._clients = WebClients(
-            [client] * self.clients, self._note, self._ask if self.get else None
+            [client] * self.clients, self._record, self._send_request if self.get else None
         ).__enter__()
         return self
 
     def __exit__(self, *_: object) -> None:
         self._clients.__exit__(None, None, None)
 
-    async def _ask(self, *_: object) -> Answer:
+    async def _send_request(self, *_: object) -> Response:
         assert self.get
         return await asyncio.to_thread(self.get, self.address, timeout=self.patience)
 
-    def _note(self, _client: str, kind: str, status: int, text: str) -> None:
+    def _record(self, _client: str, kind: str, status: int, text: str) -> None:
         if (kind, status) == (OK, 200):
             self.good[text] += 1
             self.moments.append(time.monotonic())
@@ -88,5 +88,5 @@ class Load:
 
     def gap(self, since: float) -> float:
         """Return the longest time between two successful responses after `since`, in seconds."""
-        moments = [since, *(moment for moment in self.moments if moment > since)]
-        return max((later - sooner for sooner, later in pairwise(moments)), default=0.0)
+        times = [since, *(timestamp for timestamp in self.moments if timestamp > since)]
+        return max((later - earlier for earlier, later in pairwise(times)), default=0.0)

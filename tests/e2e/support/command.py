@@ -1,4 +1,4 @@
-"""Runs of the `cluster` command as a separate process."""
+"""Helpers that run the `cluster` command as a separate process."""
 
 import json
 import os
@@ -21,7 +21,7 @@ CHECKOUT = Path(__file__).resolve().parents[3]
 
 @dataclass(frozen=True)
 class Done:
-    """A finished command."""
+    """The result of a finished command."""
 
     code: int
     out: str
@@ -31,35 +31,35 @@ class Done:
     @property
     def json(self) -> dict[str, Any]:
         """Return the parsed JSON output."""
-        found: dict[str, Any] = json.loads(self.out)
-        return found
+        document: dict[str, Any] = json.loads(self.out)
+        return document
 
     def __str__(self) -> str:
         return f"exit {self.code} after {self.seconds:.1f} s\n{self.out[-4000:]}\n{self.err[-4000:]}"
 
 
 def cluster(
-    *words: str | Path, env: Mapping[str, str] | None = None, timeout: float = 600, program: Path | None = None
+    *args: str | Path, env: Mapping[str, str] | None = None, timeout: float = 600, program: Path | None = None
 ) -> Done:
     """Run `cluster WORDS...` outside of the checkout.
 
     In `make test`, the command starts from a fork server, unless `program` names an executable.
     """
-    began, variables = time.monotonic(), {**os.environ, **(env or {})}
+    start_time, variables = time.monotonic(), {**os.environ, **(env or {})}
     if program or DRILL:
-        argv = [str(program or CLUSTER), *map(str, words)]
-        done = subprocess.run(
+        argv = [str(program or CLUSTER), *map(str, args)]
+        result = subprocess.run(
             argv, capture_output=True, text=True, timeout=timeout, env=variables, cwd="/", check=False
         )
     else:
-        done = fork_server.run(words, variables, timeout)
-    return Done(done.returncode, done.stdout, done.stderr, time.monotonic() - began)
+        result = fork_server.run(args, variables, timeout)
+    return Done(result.returncode, result.stdout, result.stderr, time.monotonic() - start_time)
 
 
-def start(*words: str | Path) -> "subprocess.Popen[str]":
+def start(*args: str | Path) -> "subprocess.Popen[str]":
     """Start `cluster WORDS...` in a new process group."""
     return subprocess.Popen(
-        [str(CLUSTER), *map(str, words)],
+        [str(CLUSTER), *map(str, args)],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,
@@ -68,31 +68,31 @@ def start(*words: str | Path) -> "subprocess.Popen[str]":
     )
 
 
-def kill_in(stage: str, words: Sequence[str | Path], after: float) -> bool:
+def kill_during_stage(stage: str, args: Sequence[str | Path], after: float) -> bool:
     """Run `cluster WORDS...`, kill it `after` seconds into a stage, and return whether it was still running.
 
-    Fails the test if the command ends before this stage.
+    Fails the test if the command exits before this stage.
     """
-    process = start(*words)
+    process = start(*args)
     _read_until(process, stage)
     time.sleep(after)
-    at_work = process.poll() is None
+    was_running = process.poll() is None
     with suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGKILL)
     process.communicate(timeout=10)
-    return at_work
+    return was_running
 
 
-def act_in(stage: str, words: Sequence[str | Path], act: Callable[[], object], timeout: float) -> Done:
-    """Run `cluster WORDS...` to its end, and call a function when a stage starts.
+def call_at_stage(stage: str, args: Sequence[str | Path], action: Callable[[], object], timeout: float) -> Done:
+    """Run `cluster WORDS...` to completion, and call a function when a stage starts.
 
-    Fails the test if the command ends before this stage.
+    Fails the test if the command exits before this stage.
     """
-    began, process = time.monotonic(), start(*words)
+    start_time, process = time.monotonic(), start(*args)
     output = _read_until(process, stage)
-    act()
+    action()
     out, err = process.communicate(timeout=timeout)
-    return Done(process.returncode, out, output + err, time.monotonic() - began)
+    return Done(process.returncode, out, output + err, time.monotonic() - start_time)
 
 
 def _read_until(process: "subprocess.Popen[str]", stage: str) -> str:
@@ -101,14 +101,14 @@ def _read_until(process: "subprocess.Popen[str]", stage: str) -> str:
     output: list[str] = []
     while f"s  {stage}  " not in "".join(output[-1:]):
         line = process.stderr.readline()
-        assert line, f"the command ended before the stage {stage} began: {output}"
+        assert line, f"the command exited before the stage {stage} began: {output}"
         output.append(line)
     return "".join(output)
 
 
-def interrupt(seconds: float, *words: str | Path) -> None:
+def interrupt(seconds: float, *args: str | Path) -> None:
     """Start a command, kill it after some seconds, and print how far it got."""
-    process, name = start(*words), " ".join(map(str, words[:3]))
+    process, name = start(*args), " ".join(map(str, args[:3]))
     try:
         process.communicate(timeout=seconds)
         print(f"`{name}` ended before {seconds:.1f} s")
@@ -118,10 +118,12 @@ def interrupt(seconds: float, *words: str | Path) -> None:
         print(f"`{name}` killed after {seconds:.1f} s, at: {lines[-1].strip() if lines else 'its start'}")
 
 
-def wait_for(what: str, true: Callable[[], object], seconds: float, every: float = 0.1) -> float:
+def wait_for(description: str, condition: Callable[[], object], seconds: float, every: float = 0.1) -> float:
     """Wait until a condition is true, and return the seconds waited. Fails the test after `seconds`."""
-    began = time.monotonic()
-    while not true():
-        assert time.monotonic() - began < seconds, f"timed out after {seconds:g} s while waiting for: {what}"
+    start_time = time.monotonic()
+    while not condition():
+        assert time.monotonic() - start_time < seconds, (
+            f"timed out after {seconds:g} s while waiting for: {description}"
+        )
         time.sleep(every)
-    return time.monotonic() - began
+    return time.monotonic() - start_time

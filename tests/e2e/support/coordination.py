@@ -41,13 +41,13 @@ class Service:
         return list(self.stack.workspace.topology.coordination[self.name].nodes)
 
     def leader(self) -> str:
-        """Return the node that leads; empty if there is none."""
+        """Return the leader node, or "" if there is no leader."""
         return str(self.stack.status()["coordination"][self.name]["leader"] or "")
 
     def run(
         self, verb: str, nodes: list[str], prefix: str, seconds: int = 0, pause: float = PAUSE
     ) -> list[list[str]]:
-        """Run the client on its node, and return the words of each line."""
+        """Run the client on its node, and return the fields of each output line."""
         workspace = self.stack.workspace
         settings = {
             "engine": self.engine,
@@ -63,28 +63,35 @@ class Service:
         password = secrets.get(f"coordination_{self.name}.{self.account}")
         client = "".join((Path(__file__).parent / name).read_text() for name in CLIENTS[self.engine])
         argv = ["python3", "-c", client, verb, json.dumps(settings)]
-        done = self.stack.lab.exec(self.client, argv, stdin=password, timeout=seconds + 60)
-        assert done.returncode == 0, done.stderr[-2000:]
-        return [line.split() for line in done.stdout.splitlines() if line]
+        result = self.stack.lab.exec(self.client, argv, stdin=password, timeout=seconds + 60)
+        assert result.returncode == 0, result.stderr[-2000:]
+        return [line.split() for line in result.stdout.splitlines() if line]
 
 
-def under(services: Sequence[Service], fault: Callable[[], object], pause: float = PAUSE) -> list[Verdict]:
+def write_during_fault(
+    services: Sequence[Service], fault: Callable[[], object], pause: float = PAUSE
+) -> list[Verdict]:
     """Cause a fault, keep writing until the cluster has recovered, and return each service's verdict."""
     prefix, stack = f"/shop/{next(PREFIXES)}/", services[0].stack
     with ThreadPoolExecutor(len(services)) as pool:
-        written = [pool.submit(each.run, "write", each.nodes, prefix, MAX_SECONDS, pause) for each in services]
+        futures = [
+            pool.submit(service.run, "write", service.nodes, prefix, MAX_SECONDS, pause) for service in services
+        ]
         try:
-            for each in services:
-                first_writes = partial(each.run, "read", each.nodes[:1], prefix)
+            for service in services:
+                first_writes = partial(service.run, "read", service.nodes[:1], prefix)
                 wait_for("the first writes to be readable", first_writes, START_SECONDS, every=0.5)
             fault()
             stack.settle(SETTLE_SECONDS)
         finally:
             stack.on(services[0].client, f"touch {stop_file(prefix)}")
-    return [judged(each, prefix, lines.result()) for each, lines in zip(services, written, strict=True)]
+    return [
+        compute_verdict(service, prefix, future.result())
+        for service, future in zip(services, futures, strict=True)
+    ]
 
 
-def judged(service: Service, prefix: str, lines: list[list[str]]) -> Verdict:
+def compute_verdict(service: Service, prefix: str, lines: list[list[str]]) -> Verdict:
     """Compare the output of the writers with the keys on each member, and return the verdict."""
     records = [Record(kind, int(number), float(at)) for kind, number, at in lines]
     rows = {node: [Row(*map(int, row)) for row in service.run("read", [node], prefix)] for node in service.nodes}

@@ -1,11 +1,11 @@
-"""An etcd or ZooKeeper client that runs on a node: it writes with many threads, or reads what one member has.
+"""An etcd or ZooKeeper client that runs on a node. It writes with many threads, or reads one member's keys.
 
     write   print a line for each write: ok, unknown or refused; its number; and the monotonic time
     read    print a line for each key: number, writer, sequence
 
 The arguments are the verb and the settings as JSON: addresses, certificate (a directory), account, prefix,
-seconds, pause (between two writes) and stop (a file that ends the writes earlier). The password is the standard
-input.
+seconds, pause (between two writes) and stop (a file whose existence stops the writes early). The password is read
+from standard input.
 """
 
 import base64
@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 
 WRITERS, ATTEMPTS = 16, 6
-ANSWER_SECONDS, LOGIN_SECONDS = 1.0, 10.0  # a login gets more time, because checking a password is slow
+RESPONSE_SECONDS, LOGIN_SECONDS = 1.0, 10.0  # a login gets more time, because checking a password is slow
 SPAN = 10**12  # as in verdict.py
 AUTHORITY = "/etc/cluster/certificates/ca.pem"
 
@@ -43,48 +43,48 @@ class Etcd:
                 return
         sys.exit("no member accepts the login")
 
-    def connect(self, address: str, seconds: float = ANSWER_SECONDS) -> http.client.HTTPSConnection:
+    def connect(self, address: str, seconds: float = RESPONSE_SECONDS) -> http.client.HTTPSConnection:
         """Return a connection to a member."""
         connection = http.client.HTTPSConnection(address, 2379, timeout=seconds, context=self.context)
         connection.connect()
         return connection
 
     def call(self, connection: http.client.HTTPSConnection, path: str, fields: dict[str, Any]) -> dict[str, Any]:
-        """Return the answer to a request."""
+        """Send a request, and return the parsed response."""
         headers = {"Authorization": self.token} if self.token else {}
         connection.request("POST", f"/v3/{path}", json.dumps(fields), headers)
-        answer = connection.getresponse()
-        document: dict[str, Any] = json.loads(answer.read())
-        if answer.status != http.HTTPStatus.OK:
+        response = connection.getresponse()
+        document: dict[str, Any] = json.loads(response.read())
+        if response.status != http.HTTPStatus.OK:
             raise OSError(document.get("error"))
         return document
 
     def write(self, connection: http.client.HTTPSConnection, number: int, value: str) -> None:
         """Write a key."""
-        row = {"key": encoded(f"{self.settings['prefix']}{number}"), "value": encoded(value)}
+        row = {"key": encode_base64(f"{self.settings['prefix']}{number}"), "value": encode_base64(value)}
         self.call(connection, "kv/put", row)
 
     def rows(self) -> Iterator[str]:
         """Yield the keys that the first member has locally, without asking the other members."""
         prefix = self.settings["prefix"]
         end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
-        fields = {"key": encoded(prefix), "range_end": encoded(end), "serializable": True}
+        fields = {"key": encode_base64(prefix), "range_end": encode_base64(end), "serializable": True}
         connection = self.connect(self.settings["addresses"][0], LOGIN_SECONDS)
         for pair in self.call(connection, "kv/range", fields).get("kvs", ()):
             key, value = (base64.b64decode(pair[name]).decode() for name in ("key", "value"))
             yield f"{key.removeprefix(prefix)} {value}"
 
 
-def encoded(text: str) -> str:
+def encode_base64(text: str) -> str:
     """Return a key or value as etcd's gateway expects it."""
     return base64.b64encode(text.encode()).decode()
 
 
-def write(client: Etcd, writer: int, over: float, lines: list[str]) -> None:
+def write(client: Etcd, writer: int, deadline: float, lines: list[str]) -> None:
     """Write keys one after the other. After a failure, continue with the next member."""
     member, sequence, connection = writer, 0, None
     addresses = client.settings["addresses"]
-    while time.monotonic() < over and not Path(client.settings["stop"]).exists():
+    while time.monotonic() < deadline and not Path(client.settings["stop"]).exists():
         sequence += 1
         number, kind = (writer + 1) * SPAN + sequence, "refused"
         try:
@@ -109,8 +109,8 @@ def main() -> None:
         print(*client.rows(), sep="\n")
         return
     lines: list[str] = []
-    over = time.monotonic() + settings["seconds"]
-    threads = [threading.Thread(target=write, args=(client, n, over, lines)) for n in range(WRITERS)]
+    deadline = time.monotonic() + settings["seconds"]
+    threads = [threading.Thread(target=write, args=(client, n, deadline, lines)) for n in range(WRITERS)]
     for thread in threads:
         thread.start()
     for thread in threads:

@@ -8,16 +8,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from cluster_cli.services.monitoring.dashboards import DASHBOARDS, dashboards
-from cluster_cli.services.monitoring.dashboards.grafana_json import alerts
+from cluster_cli.services.monitoring.dashboards.grafana_json import alert_annotations
 from cluster_cli.services.monitoring.dashboards.panel import Dashboard
-from cluster_cli.services.monitoring.dashboards.parts import parts
+from cluster_cli.services.monitoring.dashboards.parts import optional_parts
 from cluster_cli.topology.model import Topology
 
 from ..conftest import Stack
 
-WINDOW, SHOWN = "30s", "5m"  # a lab has new values every second or two, and a short history
+RATE_INTERVAL, TIME_RANGE = "30s", "5m"  # a lab has new samples every second or two, and a short history
 # Runs on the node, which has a certificate for Prometheus. Prints the number of rows or the error of each query.
-ASK = """
+QUERY_PROGRAM = """
 import base64, json, ssl, sys, urllib.error, urllib.parse, urllib.request, zlib
 folder = "/etc/cluster/certificates"
 context = ssl.create_default_context(cafile=folder + "/ca.pem")
@@ -39,80 +39,85 @@ print(json.dumps(rows))
 
 
 @dataclass(frozen=True)
-class Asked:
+class QueryResult:
     """A query of a panel or variable, with its result.
 
     Attributes:
-        where: The dashboard and its panel or variable.
-        what: The PromQL expression or the metric.
-        came: The number of rows that Prometheus returned, or its error.
+        location: The dashboard and its panel or variable.
+        expression: The PromQL expression or the metric.
+        rows: The number of rows that Prometheus returned, or its error.
         may_be_empty: Whether an empty result is acceptable.
     """
 
-    where: str
-    what: str
-    came: int | str
+    location: str
+    expression: str
+    rows: int | str
     may_be_empty: bool
 
     @property
-    def well(self) -> bool:
+    def is_expected(self) -> bool:
         """Return whether the result is as expected."""
-        return isinstance(self.came, int) and (self.came > 0 or self.may_be_empty)
+        return isinstance(self.rows, int) and (self.rows > 0 or self.may_be_empty)
 
 
-def filled(expr: str) -> str:
+def expand_variables(expr: str) -> str:
     """Return a query as Grafana sends it with the default selection of all variables."""
-    known = expr.replace("$__rate_interval", WINDOW).replace("$__range", SHOWN)
-    return re.sub(r"\$[a-z_]+", ".*", known)
+    expanded = expr.replace("$__rate_interval", RATE_INTERVAL).replace("$__range", TIME_RANGE)
+    return re.sub(r"\$[a-z_]+", ".*", expanded)
 
 
-def ask_all(stack: Stack, node: str) -> list[Asked]:
+def run_all_queries(stack: Stack, node: str) -> list[QueryResult]:
     """Return the results of all queries of all dashboards, even of dashboards that this cluster does not need."""
     topology = stack.workspace.topology
-    panels = list(questions(topology))
-    labels = [(each, variable) for each in DASHBOARDS for variable in each.variables]
-    came = counted(
+    panels = list(all_queries(topology))
+    labels = [(dashboard, variable) for dashboard in DASHBOARDS for variable in dashboard.variables]
+    counts = count_rows(
         stack,
         node,
-        [filled(expr) for _, expr, _ in panels],
+        [expand_variables(expr) for _, expr, _ in panels],
         [(variable.metric, variable.label) for _, variable in labels],
     )
-    found = [Asked(where, expr, rows, empty) for (where, expr, empty), rows in zip(panels, came, strict=False)]
-    there = dashboards(topology)
-    return found + [
-        Asked(f"{each.name}: ${variable.name}", variable.metric, rows, each not in there)
-        for (each, variable), rows in zip(labels, came[len(panels) :], strict=True)
+    results = [
+        QueryResult(location, expr, rows, may_be_empty)
+        for (location, expr, may_be_empty), rows in zip(panels, counts, strict=False)
+    ]
+    installed = dashboards(topology)
+    return results + [
+        QueryResult(f"{dashboard.name}: ${variable.name}", variable.metric, rows, dashboard not in installed)
+        for (dashboard, variable), rows in zip(labels, counts[len(panels) :], strict=True)
     ]
 
 
-def counted(
+def count_rows(
     stack: Stack, node: str, queries: Sequence[str], labels: Sequence[tuple[str, str]] = ()
 ) -> list[int | str]:
     """Return the row count of each query, then the series count of each (metric, label). Errors are strings."""
-    known = {"queries": queries, "labels": labels}
-    words = base64.b64encode(zlib.compress(json.dumps(known).encode(), 9)).decode()
+    request = {"queries": queries, "labels": labels}
+    payload = base64.b64encode(zlib.compress(json.dumps(request).encode(), 9)).decode()
     variables = stack.workspace.inventory.host(node).vars
     url = f"https://{variables['prometheus_address']}:{variables['prometheus_port']}"
-    came: list[int | str] = json.loads(stack.on(node, f"python3 -I -c '{quoted(ASK)}' {url} {words}", 120))
-    return came
+    counts: list[int | str] = json.loads(
+        stack.on(node, f"python3 -I -c '{escape_quotes(QUERY_PROGRAM)}' {url} {payload}", 120)
+    )
+    return counts
 
 
-def questions(topology: Topology) -> Iterator[tuple[str, str, bool]]:
-    """Yield the panel, PromQL expression and whether the result may be empty, for every query."""
-    yield "all: critical alerts", alerts()["target"]["expr"], True
-    for each in DASHBOARDS:
-        yield from of(each, topology)
+def all_queries(topology: Topology) -> Iterator[tuple[str, str, bool]]:
+    """Yield (panel, PromQL expression, whether the result may be empty) for every query."""
+    yield "all: critical alerts", alert_annotations()["target"]["expr"], True
+    for dashboard in DASHBOARDS:
+        yield from dashboard_queries(dashboard, topology)
 
 
-def of(dashboard: Dashboard, topology: Topology) -> Iterator[tuple[str, str, bool]]:
+def dashboard_queries(dashboard: Dashboard, topology: Topology) -> Iterator[tuple[str, str, bool]]:
     """Yield the queries of one dashboard. The result may be empty if the cluster lacks the service of a panel."""
-    there = parts(topology)
+    available = optional_parts(topology)
     for panel in dashboard.panels():
-        lacking = {need for need in (dashboard.needs, panel.needs) if need} - there
+        missing = {need for need in (dashboard.required_part, panel.required_part) if need} - available
         for query in panel.queries:
-            yield f"{dashboard.name}: {panel.title}", query.expr, bool(panel.may_be_empty or lacking)
+            yield f"{dashboard.name}: {panel.title}", query.expr, bool(panel.empty_reason or missing)
 
 
-def quoted(program: str) -> str:
+def escape_quotes(program: str) -> str:
     """Quote a program for the single quotes of a shell."""
     return program.replace("'", "'\\''")

@@ -13,40 +13,40 @@ import pymysql
 import pytest
 
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.operations.drills.undo import STOP
-from cluster_cli.operations.drills.writers import Writers
-from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
+from cluster_cli.operations.drills.writers import WriterSampler
+from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
 
 from ..conftest import Stack
 from .batch import Batch
 from .command import Done, cluster, wait_for
 from .lean import DRILL
-from .peek import Peek
+from .peek import NodeExecutor
 
 SEED = int(os.environ.get("CLUSTER_SEED", "1"))
 WRITERS = 16
-PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)  # seconds between rows of a writer; rows around a fault
+PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)  # seconds between a writer's rows; rows around a fault
 SETTLE_SECONDS = 180
-SAMPLED = "shop.sampler"  # the table for the writes that show whether a node accepts writes
-TABLES = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
-TABLE: list[tuple[str, ...]] = []  # (mode, fault, acknowledged, longest gap, verdict) of all faults of a session
+SAMPLER_TABLE = "shop.sampler"  # the table for the writes that show whether a node accepts writes
+TABLE_NUMBERS = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
+RESULTS: list[tuple[str, ...]] = []  # (mode, fault, acknowledged, longest gap, verdict) of all faults of a session
 
 only_in_drills = pytest.mark.skipif(not DRILL, reason="make drill runs it")
 
 
 @dataclass(frozen=True)
 class Mode:
-    """Differences between the modes of databases.
+    """The properties that differ between database modes.
 
     Attributes:
         name: Name of the mode in the test output.
         database: Name of the database in the topology.
         unit: The systemd unit of the server.
         client: The command line of its SQL client.
-        same: A query whose result is equal on all nodes once writes have stopped.
-        elects: Whether another node takes over automatically.
-        begins: Whether nodes that lost their majority form a group again automatically.
+        position_query: A query whose result is equal on all nodes once writes have stopped.
+        auto_failover: Whether another node takes over automatically.
+        auto_recovery: Whether nodes that lost their majority form a group again automatically.
         gap_seconds: Upper limit for the median interruption of writes.
     """
 
@@ -56,9 +56,9 @@ class Mode:
     port: int
     unit: str
     client: str
-    same: str
-    elects: bool
-    begins: bool
+    position_query: str
+    auto_failover: bool
+    auto_recovery: bool
     gap_seconds: float
 
 
@@ -69,10 +69,10 @@ GALERA = Mode(
     port=3306,
     unit="mariadb",
     client="mariadb --no-defaults --skip-ssl -BN",
-    same="SHOW STATUS WHERE variable_name IN "
+    position_query="SHOW STATUS WHERE variable_name IN "
     "('wsrep_cluster_conf_id', 'wsrep_cluster_state_uuid', 'wsrep_last_committed')",
-    elects=True,
-    begins=True,
+    auto_failover=True,
+    auto_recovery=True,
     gap_seconds=5.0,
 )
 REPLICATION = Mode(
@@ -82,9 +82,9 @@ REPLICATION = Mode(
     port=3316,
     unit="mariadb",
     client="mariadb --no-defaults --skip-ssl -BN",
-    same="SELECT @@gtid_binlog_pos",
-    elects=False,
-    begins=False,
+    position_query="SELECT @@gtid_binlog_pos",
+    auto_failover=False,
+    auto_recovery=False,
     gap_seconds=30.0,  # with an operator who acts at once
 )
 GROUP_REPLICATION = Mode(
@@ -94,9 +94,9 @@ GROUP_REPLICATION = Mode(
     port=3326,
     unit="mysql",
     client="mysql --no-defaults -BN",
-    same="SELECT @@gtid_executed",
-    elects=True,
-    begins=False,
+    position_query="SELECT @@gtid_executed",
+    auto_failover=True,
+    auto_recovery=False,
     gap_seconds=9.0,
 )
 MODES = (GALERA, REPLICATION, GROUP_REPLICATION) if DRILL else (GALERA,)  # eleven nodes take too long in CI
@@ -107,9 +107,9 @@ MYSQL_REPLICATION = Mode(  # has its own lab: test_databases_mysql.py
     port=3306,
     unit="mysql",
     client="mysql --no-defaults -BN",
-    same="SELECT @@gtid_executed",
-    elects=False,
-    begins=False,
+    position_query="SELECT @@gtid_executed",
+    auto_failover=False,
+    auto_recovery=False,
     gap_seconds=30.0,  # with an operator who acts at once
 )
 
@@ -131,12 +131,12 @@ class Database:
     def __post_init__(self) -> None:
         """Read the addresses, the password and the certificate authority."""
         workspace = self.stack.workspace  # load it only once, because that takes a second of processor time
-        self.peek = Peek(self.stack.lab)
+        self.peek = NodeExecutor(self.stack.lab)
         self.addresses = {node: workspace.inventory.host(node).address for node in self.nodes}
-        self.live = Live(self.mode.database, workspace.topology.databases[self.mode.database], workspace)
-        self.learn()
+        self.live = LiveDatabase(self.mode.database, workspace.topology.databases[self.mode.database], workspace)
+        self.read_credentials()
 
-    def learn(self) -> None:
+    def read_credentials(self) -> None:
         """Read the password and the certificate authority."""
         secret = f"database_{self.mode.database}.shop"
         self.password = cluster("secrets", "show", secret, "-C", self.stack.folder).out.strip()
@@ -153,13 +153,13 @@ class Database:
         """Return the port for writes on the load balancers."""
         return self.mode.port
 
-    def verb(self, *words: str) -> Done:
+    def cli(self, *args: str) -> Done:
         """Run `cluster VERB DATABASE ...`, which must succeed. A verb such as `db fence` has two words."""
-        head = 2 if words[0] == "db" else 1
-        named = (*words[:head], self.mode.database, *words[head:])
-        done = cluster(*named, "-C", self.stack.folder, timeout=600)
-        assert done.code == 0, done
-        return done
+        command_length = 2 if args[0] == "db" else 1
+        full_args = (*args[:command_length], self.mode.database, *args[command_length:])
+        result = cluster(*full_args, "-C", self.stack.folder, timeout=600)
+        assert result.code == 0, result
+        return result
 
     def writer(self) -> str:
         """Return the node that a client reaches for writes."""
@@ -171,120 +171,122 @@ class Database:
         """Return all other nodes."""
         return tuple(name for name in self.nodes if name != node)
 
-    def fit(self, node: str, path: str = "/read") -> bool:
+    def is_ready(self, node: str, path: str = "/read") -> bool:
         """Return whether a node's health check (doorbell) reports that it accepts reads or writes."""
-        return self.peek.run(node, ["bash", "-c", self._ring(node, path)]).returncode == 0
+        return self.peek.run(node, ["bash", "-c", self._health_check_command(node, path)]).returncode == 0
 
-    def _ring(self, node: str, path: str) -> str:
-        """Return a shell command that succeeds if the doorbell of a node answers with 200."""
+    def _health_check_command(self, node: str, path: str) -> str:
+        """Return a shell command that succeeds if the doorbell of a node responds with 200."""
         address = self.addresses[node]
-        asks = f"printf 'GET {path} HTTP/1.0\\r\\n\\r\\n' >&3; read -t 3 -r line <&3; [[ $line == *' 200 '* ]]"
-        return f"exec 3<>/dev/tcp/{address}/9200 && {{ {asks}; }}"
+        request = f"printf 'GET {path} HTTP/1.0\\r\\n\\r\\n' >&3; read -t 3 -r line <&3; [[ $line == *' 200 '* ]]"
+        return f"exec 3<>/dev/tcp/{address}/9200 && {{ {request}; }}"
 
     def asked(self, node: str, sql: str) -> str:
-        """Run SQL on a node and return the output, which is empty if the server does not answer."""
+        """Run SQL on a node and return the output, which is empty if the server does not respond."""
         return self.peek.run(node, [*self.mode.client.split(), "-e", sql]).stdout
 
-    def agreed(self) -> bool:
+    def nodes_in_sync(self) -> bool:
         """Return whether all nodes accept reads and have the same position."""
         with ThreadPoolExecutor() as pool:
-            seen = set(pool.map(self._stands, self.nodes))
-        return len(seen) == 1 and "" not in seen
+            positions = set(pool.map(self._position, self.nodes))
+        return len(positions) == 1 and "" not in positions
 
-    def _stands(self, node: str) -> str:
-        """Return the position of a node, empty if it accepts no reads."""
-        return self.asked(node, self.mode.same) if self.fit(node) else ""
+    def _position(self, node: str) -> str:
+        """Return the position of a node, or "" if it accepts no reads."""
+        return self.asked(node, self.mode.position_query) if self.is_ready(node) else ""
 
     def settle(self) -> None:
         """Wait until all nodes have the same position and the status is healthy."""
-        wait_for("all database nodes to have the same position", self.agreed, SETTLE_SECONDS, every=1)
+        wait_for("all database nodes to have the same position", self.nodes_in_sync, SETTLE_SECONDS, every=1)
         self.stack.settle(SETTLE_SECONDS)
 
-    def insist(self, *words: object, seconds: float = 180) -> None:
+    def retry_command(self, *args: object, seconds: float = 180) -> None:
         """Repeat `cluster WORDS` until it succeeds, because a node may be booting."""
-        began = time.monotonic()
-        while (done := cluster(*words, timeout=600)).code != 0:
-            assert time.monotonic() - began < seconds, done
+        start_time = time.monotonic()
+        while (result := cluster(*args, timeout=600)).code != 0:
+            assert time.monotonic() - start_time < seconds, result
             time.sleep(1)
 
-    def ready(self) -> None:
+    def ensure_healthy(self) -> None:
         """Wait until the database is healthy, and repair it if an earlier fault broke it."""
         try:
             self.settle()
         except AssertionError:
-            print(f"{self.mode.name} is not healthy, and is repaired")
-            self.mend()
+            print(f"{self.mode.name} is not healthy; repairing it")
+            self.repair()
             self.settle()
 
-    def mend(self) -> None:
+    def repair(self) -> None:
         """Start all nodes, remove all faults, and repair the database."""
         lab, folder = self.stack.lab, self.stack.folder
         for node in self.nodes:
             if lab.exec(node, ["true"]).returncode != 0:
                 lab.start(node)
-            lab.link(node, up=True)
+            lab.set_link(node, up=True)
             self.stack.on(node, f"{STOP}; pkill -CONT 'mariadbd|mysqld'; true")
-        self.insist("up", folder, "--only", "database")
-        for node in self.nodes if not self.mode.elects else ():
-            if not self.fit(node):
-                self.insist("rejoin", node, "--yes", "-C", folder)
+        self.retry_command("up", folder, "--only", "database")
+        for node in self.nodes if not self.mode.auto_failover else ():
+            if not self.is_ready(node):
+                self.retry_command("rejoin", node, "--yes", "-C", folder)
 
     def rows(self, table: str) -> dict[str, list[Row]]:
         """Return the rows of every node, read on the node itself."""
-        found = {}
+        rows_by_node = {}
         for node in self.nodes:
             sql = f"SELECT id, writer, sequence FROM shop.{table}"
             text = self.stack.on(node, f"{self.mode.client} -e '{sql}'")
-            found[node] = [Row(*map(int, line.split())) for line in text.splitlines()]
-        return found
+            rows_by_node[node] = [Row(*map(int, line.split())) for line in text.splitlines()]
+        return rows_by_node
 
     @contextmanager
     def ledger(self, pause: float = PAUSE) -> Iterator[tuple[Ledger, str]]:
         """Run a ledger with its own table. Each writer waits `pause` seconds between rows."""
-        table = f"ledger_{next(TABLES)}"
+        table = f"ledger_{next(TABLE_NUMBERS)}"
         with closing(self.connect()) as connection:
-            prepare(connection, table)
-        found = Ledger(
+            create_table(connection, table)
+        new_ledger = Ledger(
             self.address, self.port, "shop", self.password, "shop", self.ca, self.folder / table, WRITERS, SEED,
             table=table, pause=pause,
         )  # fmt: skip
-        with found:
-            found.wait_for(min(ROWS, int(100 / pause)), 30)
-            yield found, table
+        with new_ledger:
+            new_ledger.wait_for(min(ROWS, int(100 / pause)), 30)
+            yield new_ledger, table
 
-    def under(self, what: str, fault: Callable[[Ledger], object], *, lagging: bool = False) -> Verdict:
+    def write_during_fault(
+        self, description: str, fault: Callable[[Ledger], object], *, lagging: bool = False
+    ) -> Verdict:
         """Cause a fault while the ledger writes, wait for all nodes, and return the verdict.
 
         Args:
             lagging: Whether large transactions run at the same time, so that nodes lag.
         """
-        self.ready()
+        self.ensure_healthy()
         with closing(self.connect()) as connection, connection.cursor() as cursor:
-            cursor.execute(f"CREATE TABLE IF NOT EXISTS {SAMPLED} (id INT PRIMARY KEY, moment DATETIME(6))")
+            cursor.execute(f"CREATE TABLE IF NOT EXISTS {SAMPLER_TABLE} (id INT PRIMARY KEY, moment DATETIME(6))")
         with ExitStack() as stack:
-            sampler = stack.enter_context(Writers(self.live, SAMPLED, self.in_container))
+            sampler = stack.enter_context(WriterSampler(self.live, SAMPLER_TABLE, self.in_container))
             if lagging:
                 stack.enter_context(self.batch())
             ledger, table = stack.enter_context(self.ledger())
             fault(ledger)
             ledger.wait_for(ROWS, 90)
         self.settle()
-        found = verdict(ledger.records(), self.rows(table), ledger.ended)
-        label = what + (", under lag" if lagging else "")
+        result = verdict(ledger.records(), self.rows(table), ledger.ended)
+        label = description + (", under lag" if lagging else "")
         problems = list(sampler.problems())
-        summary = ", ".join([found.summary, *problems])
-        TABLE.append((self.mode.name, label, str(found.acknowledged), f"{found.gap:.2f}", summary))
+        summary = ", ".join([result.summary, *problems])
+        RESULTS.append((self.mode.name, label, str(result.acknowledged), f"{result.gap:.2f}", summary))
         print(
-            f"{self.mode.name}, {label}: {found.acknowledged} acknowledged, {found.unknown} unknown, longest gap "
-            f"{found.gap:.2f} s, {summary} (seed {SEED})"
+            f"{self.mode.name}, {label}: {result.acknowledged} acknowledged, {result.unknown} unknown, "
+            f"longest gap {result.gap:.2f} s, {summary} (seed {SEED})"
         )
         assert not problems, summary
-        return found
+        return result
 
-    def in_container(self, host: Host, words: Sequence[str]) -> Sequence[str]:
+    def in_container(self, host: Host, args: Sequence[str]) -> Sequence[str]:
         """Return the command that runs a program on a node, even if the node has no network."""
         lab = self.stack.lab
-        return lab.engine.argv("exec", "-i", f"{lab.name}-{host.name}", *words)
+        return lab.engine.argv("exec", "-i", f"{lab.name}-{host.name}", *args)
 
     @contextmanager
     def batch(self) -> Iterator[None]:
@@ -296,13 +298,13 @@ class Database:
             yield
 
     def connect(self, reads: bool = False) -> pymysql.Connection:
-        """Return a connection of an application, for writes or for reads only."""
-        return connect(self.address, self.port + reads, "shop", self.password, "shop", trusting(self.ca))
+        """Return an application's connection to the write port, or to the read port if `reads` is true."""
+        return connect(self.address, self.port + reads, "shop", self.password, "shop", tls_context(self.ca))
 
 
-def print_table() -> None:
+def print_results() -> None:
     """Print a table of all faults so far."""
-    rows = [("mode", "fault", "acknowledged", "gap, s", "verdict"), *TABLE]
+    rows = [("mode", "fault", "acknowledged", "gap, s", "verdict"), *RESULTS]
     widths = [max(len(row[i]) for row in rows) for i in range(5)]
     print(
         *("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)) for row in rows), sep="\n"

@@ -1,6 +1,6 @@
 """Faults of databases while clients write. Each fault cleans up after itself, and works in all modes.
 
-The writer is the database node that takes the writes.
+The writer is the database node that accepts writes.
 """
 
 import random
@@ -13,16 +13,16 @@ from cluster_node.drill.ledger import Ledger
 
 from .command import cluster, wait_for
 from .data_tier import SEED, Database
-from .faults import injected
+from .faults import injected_fault
 
-AWAY_SECONDS = 20  # how long a fault lasts
-BACK_SECONDS = 60
+FAULT_SECONDS = 20  # how long a fault lasts
+RESTART_SECONDS = 60
 CATCH_UP_SECONDS = 180  # time limit for a node that returns during writes, possibly with large transactions
-GOES_ON_SECONDS = 60  # time limit for writes to resume
-AT_ONCE, DRAWN = "at once", "in an order drawn from the seed"
-WRITERS_TURN = ("the writer first", "the writer last")
-ORDERS = (AT_ONCE, *WRITERS_TURN, DRAWN)
-BETWEEN_SECONDS = 8  # between the starts of two nodes
+RESUME_SECONDS = 60  # time limit for writes to resume
+AT_ONCE, RANDOM_ORDER = "at once", "in an order drawn from the seed"
+WRITER_ORDERS = ("the writer first", "the writer last")
+ORDERS = (AT_ONCE, *WRITER_ORDERS, RANDOM_ORDER)
+START_INTERVAL = 8  # between the starts of two nodes
 # Moves the data to a small tmpfs by copying, because the directory may be a mount point. lost+found imitates ext4.
 MOVE = (
     "systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.big; "
@@ -41,57 +41,60 @@ RESTART_UNITS = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # s
 Fault = Callable[[Ledger], object]
 
 
-def having(database: Database, fault: str, node: str) -> AbstractContextManager[None]:
-    """Give a node a fault of `cluster drill`, such as "process-frozen", until the end of the block."""
-    return injected(database.stack, f"database/{database.mode.database}/{fault}", node)
+def database_fault(database: Database, fault: str, node: str) -> AbstractContextManager[None]:
+    """Inject a fault of `cluster drill`, such as "process-frozen", into a node until the end of the block."""
+    return injected_fault(database.stack, f"database/{database.mode.database}/{fault}", node)
 
 
-def goes_on(database: Database, ledger: Ledger) -> None:
-    """Wait until new writes are acknowledged. Some modes need a failover by an operator.
+def wait_for_writes(database: Database, ledger: Ledger) -> None:
+    """Wait until new writes are acknowledged. In modes without elections, run `cluster failover` first.
 
     The failover is repeated until the cluster notices that the primary has failed.
     """
-    if not database.mode.elects:
+    if not database.mode.auto_failover:
         folder, name = database.stack.folder, database.mode.database
-        database.insist("failover", name, "--yes", "-C", folder, seconds=GOES_ON_SECONDS)
-    ledger.wait_for(200, GOES_ON_SECONDS)
+        database.retry_command("failover", name, "--yes", "-C", folder, seconds=RESUME_SECONDS)
+    ledger.wait_for(200, RESUME_SECONDS)
 
 
-def comes_back(database: Database, node: str) -> float:
+def wait_for_recovery(database: Database, node: str) -> float:
     """Wait until a node serves reads again, and return the seconds waited. Some modes need `cluster rejoin`."""
-    began = time.monotonic()
-    if not database.mode.elects:
+    start_time = time.monotonic()
+    if not database.mode.auto_failover:
         wait_for(
-            f"`cluster rejoin` to succeed for {node}", lambda: rejoined(database, node), CATCH_UP_SECONDS, every=1
+            f"`cluster rejoin` to succeed for {node}",
+            lambda: try_rejoin(database, node),
+            CATCH_UP_SECONDS,
+            every=1,
         )
-    wait_for(f"{node} to serve reads again", lambda: database.fit(node), CATCH_UP_SECONDS, every=0.5)
-    return time.monotonic() - began
+    wait_for(f"{node} to serve reads again", lambda: database.is_ready(node), CATCH_UP_SECONDS, every=0.5)
+    return time.monotonic() - start_time
 
 
-def rejoined(database: Database, node: str) -> bool:
+def try_rejoin(database: Database, node: str) -> bool:
     """Run `cluster rejoin` for a node that a failover has stopped, and return whether it replicates.
 
     The command is needed even if the node accepts reads, because a former primary also accepts them.
     """
-    done = cluster("rejoin", node, "--yes", "-C", database.stack.folder, timeout=600)
-    return done.code == 0 or "already" in done.err
+    result = cluster("rejoin", node, "--yes", "-C", database.stack.folder, timeout=600)
+    return result.code == 0 or "already" in result.err
 
 
-def node_killed(database: Database, back: list[float]) -> Fault:
+def node_killed(database: Database, recovery_times: list[float]) -> Fault:
     """Return a fault that cuts the writer's power until another node has taken over.
 
     Args:
-        back: A list to which the fault appends the seconds that the old writer needed to return.
+        recovery_times: A list to which the fault appends the seconds that the old writer needed to return.
     """
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
         database.stack.lab.kill(writer)
-        goes_on(database, ledger)
+        wait_for_writes(database, ledger)
         [successor] = {database.writer() for _ in database.nodes}  # all connections go to one node
         assert successor != writer
         database.stack.lab.start(writer)
-        back.append(comes_back(database, writer))
+        recovery_times.append(wait_for_recovery(database, writer))
         assert database.writer() == successor
 
     return fault
@@ -102,22 +105,22 @@ def server_killed(database: Database) -> Fault:
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        with having(database, "process-killed", writer):
+        with database_fault(database, "process-killed", writer):
             wait_for(
-                "the killed database server to answer again",
+                "the killed database server to respond again",
                 lambda: database.asked(writer, "SELECT 1"),
-                BACK_SECONDS,
+                RESTART_SECONDS,
                 every=0.5,
             )
-        if not database.mode.elects:
-            done = cluster("up", database.stack.folder, "--only", "database", timeout=600)
-            assert done.code == 0, done
-        ledger.wait_for(200, GOES_ON_SECONDS)
+        if not database.mode.auto_failover:
+            result = cluster("up", database.stack.folder, "--only", "database", timeout=600)
+            assert result.code == 0, result
+        ledger.wait_for(200, RESUME_SECONDS)
 
     return fault
 
 
-def powered_on(database: Database, order: str, writer: str, lost: str) -> None:
+def power_on(database: Database, order: str, writer: str, lost: str) -> None:
     """After all nodes have failed, start every node except `lost`. `order` is one of ORDERS."""
     nodes = [node for node in database.nodes if node != lost]
     if order == AT_ONCE:
@@ -125,44 +128,44 @@ def powered_on(database: Database, order: str, writer: str, lost: str) -> None:
             list(pool.map(database.stack.lab.start, reversed(nodes)))
         return
     random.Random(f"{SEED} {database.mode.name} {lost}").shuffle(nodes)
-    if order in WRITERS_TURN:
-        nodes.sort(key=lambda node: (node == writer) != (order == WRITERS_TURN[0]))
+    if order in WRITER_ORDERS:
+        nodes.sort(key=lambda node: (node == writer) != (order == WRITER_ORDERS[0]))
     print(f"back one after the other: {', '.join(nodes)}")
     for node in nodes:
         database.stack.lab.start(node)
-        time.sleep(BETWEEN_SECONDS)
+        time.sleep(START_INTERVAL)
 
 
-def away(database: Database, name: str) -> Fault:
-    """Give the writer a fault of `cluster drill` until AWAY_SECONDS after another node has taken over."""
+def writer_fault(database: Database, name: str) -> Fault:
+    """Inject a fault of `cluster drill` into the writer until FAULT_SECONDS after another node has taken over."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        with having(database, name, writer):
-            goes_on(database, ledger)
-            ledger.run(AWAY_SECONDS)
-        comes_back(database, writer)
+        with database_fault(database, name, writer):
+            wait_for_writes(database, ledger)
+            ledger.run(FAULT_SECONDS)
+        wait_for_recovery(database, writer)
 
     return fault
 
 
-def cut_off(database: Database) -> Fault:
+def writer_disconnected(database: Database) -> Fault:
     """Disconnect the writer for a while. Unlike in a drill, the control machine cannot reach it either."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        database.stack.lab.link(writer, up=False)
+        database.stack.lab.set_link(writer, up=False)
         try:
-            goes_on(database, ledger)
-            ledger.run(AWAY_SECONDS)
+            wait_for_writes(database, ledger)
+            ledger.run(FAULT_SECONDS)
         finally:
-            database.stack.lab.link(writer, up=True)
-        comes_back(database, writer)
+            database.stack.lab.set_link(writer, up=True)
+        wait_for_recovery(database, writer)
 
     return fault
 
 
-def two_in_a_row(database: Database) -> Fault:
+def two_writers_killed(database: Database) -> Fault:
     """Kill the writer, and then the node that took over.
 
     In modes with elections, the first node is still down when the second is killed.
@@ -171,22 +174,22 @@ def two_in_a_row(database: Database) -> Fault:
     def fault(ledger: Ledger) -> None:
         first = database.writer()
         database.stack.lab.kill(first)
-        goes_on(database, ledger)
-        if not database.mode.elects:
+        wait_for_writes(database, ledger)
+        if not database.mode.auto_failover:
             database.stack.lab.start(first)
-            comes_back(database, first)
+            wait_for_recovery(database, first)
         second = database.writer()
         database.stack.lab.kill(second)
-        if database.mode.elects:
+        if database.mode.auto_failover:
             ledger.run(5)
             database.stack.lab.start(first)
         else:
-            goes_on(database, ledger)
+            wait_for_writes(database, ledger)
         database.stack.lab.start(second)
-        if database.mode.elects and not database.mode.begins:
-            database.insist("recover", database.mode.database, "-C", database.stack.folder)
-        ledger.wait_for(200, 2 * GOES_ON_SECONDS)
-        comes_back(database, second)
+        if database.mode.auto_failover and not database.mode.auto_recovery:
+            database.retry_command("recover", database.mode.database, "-C", database.stack.folder)
+        ledger.wait_for(200, 2 * RESUME_SECONDS)
+        wait_for_recovery(database, second)
 
     return fault
 
@@ -195,29 +198,29 @@ def two_in_a_row(database: Database) -> Fault:
 def small_disk(database: Database) -> Iterator[str]:
     """Move the data of a node to a small disk, and make that node the writer."""
     database.settle()
-    before = database.writer()
-    node, unit = database.others(before)[0], database.mode.unit
+    old_writer = database.writer()
+    node, unit = database.others(old_writer)[0], database.mode.unit
     try:
         database.stack.on(node, MOVE.format(unit=unit, look=RESTART_UNITS), 120)
         database.settle()
-        database.verb("switchover", "--to", node)
+        database.cli("switchover", "--to", node)
         yield node
-        if not database.mode.elects and database.writer() == node:
-            database.verb("switchover", "--to", before)  # otherwise no node accepts writes after the restart
+        if not database.mode.auto_failover and database.writer() == node:
+            database.cli("switchover", "--to", old_writer)  # otherwise no node accepts writes after the restart
     finally:
         database.stack.on(node, MOVE_BACK.format(unit=unit, look=RESTART_UNITS), 120)
-    comes_back(database, node)
+    wait_for_recovery(database, node)
 
 
 def disk_full(database: Database, node: str) -> Fault:
-    """Fill the small disk of the writer, and empty it later."""
+    """Fill the small disk of the writer, and free the space later."""
 
     def fault(ledger: Ledger) -> None:
         assert database.writer() == node
-        with having(database, "disk-full", node):
-            if database.mode.elects:
-                goes_on(database, ledger)
-            ledger.run(AWAY_SECONDS)
+        with database_fault(database, "disk-full", node):
+            if database.mode.auto_failover:
+                wait_for_writes(database, ledger)
+            ledger.run(FAULT_SECONDS)
 
     return fault
 
@@ -227,15 +230,17 @@ def old_data(database: Database) -> Fault:
 
     def fault(ledger: Ledger) -> None:
         node, unit = database.others(database.writer())[0], database.mode.unit
-        keep = f"systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.old; systemctl start {unit}"
-        database.stack.on(node, keep, 120)
-        wait_for(f"{node} to serve reads again", lambda: database.fit(node), BACK_SECONDS, every=0.5)
-        ledger.wait_for(2000, GOES_ON_SECONDS)
-        back = "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.old/. /var/lib/mysql/"
-        done = "rm -rf /var/lib/mysql.old"
-        database.stack.on(node, f"systemctl kill -s KILL {unit}; systemctl stop {unit}; {back}; {done}", 120)
+        save_copy = f"systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.old; systemctl start {unit}"
+        database.stack.on(node, save_copy, 120)
+        wait_for(f"{node} to serve reads again", lambda: database.is_ready(node), RESTART_SECONDS, every=0.5)
+        ledger.wait_for(2000, RESUME_SECONDS)
+        restore_copy = "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.old/. /var/lib/mysql/"
+        cleanup = "rm -rf /var/lib/mysql.old"
+        database.stack.on(
+            node, f"systemctl kill -s KILL {unit}; systemctl stop {unit}; {restore_copy}; {cleanup}", 120
+        )
         database.stack.on(node, f"systemctl reset-failed {unit}; systemctl start --no-block {unit}")
-        comes_back(database, node)
-        ledger.wait_for(200, GOES_ON_SECONDS)
+        wait_for_recovery(database, node)
+        ledger.wait_for(200, RESUME_SECONDS)
 
     return fault

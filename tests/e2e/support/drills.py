@@ -1,4 +1,4 @@
-"""Runs of `cluster drill`, and what a killed one leaves on the nodes."""
+"""Helpers that run `cluster drill`, and check that a killed drill leaves nothing on the nodes."""
 
 import os
 import signal
@@ -9,56 +9,60 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.operations.drills import catalogue
-from cluster_cli.operations.drills.series import LOG
+from cluster_cli.operations.drills.series import GUARD_LOG
 from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
 from cluster_cli.render.load import parse
-from cluster_node.drill.delay import DETOUR
-from cluster_node.drill.fault import FOLDER
+from cluster_node.drill.delay import VETH_PREFIX
+from cluster_node.drill.fault import DRILL_DIR
 from cluster_node.drill.packets import TABLE
 
 from ..conftest import Stack
 from .command import Done, cluster, start, wait_for
 
 PRIMARY_LOST = "database/main/primary-lost"
-LEFT_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
+CLEANUP_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
 HEALTHY_SECONDS = 300  # as in a drill; a database node must also rejoin its group
-# Prints what is left of a fault: its unit, packet rules, interfaces, files, mounts and frozen processes.
-FAULT = (
+# Prints the leftovers of a fault: its unit, packet rules, interfaces, files, mounts and frozen processes.
+FAULT_LEFTOVERS = (
     f"systemctl is-active cluster-drill | grep -v inactive; nft list tables | grep {TABLE}; "
-    f"ip -o link | grep -e {DETOUR} -e netem; ls -d {FOLDER} 2>/dev/null; grep cluster-drill /proc/1/mountinfo; "
-    "ps -e -o state=,comm= | grep ^T; true"
+    f"ip -o link | grep -e {VETH_PREFIX} -e netem; ls -d {DRILL_DIR} 2>/dev/null; "
+    "grep cluster-drill /proc/1/mountinfo; ps -e -o state=,comm= | grep ^T; true"
 )
-# Prints what is left of the test clients on a database node.
-ROWS = (
+# Prints the leftovers of the test clients on a database node.
+CLIENT_LEFTOVERS = (
     f"systemctl is-active {TIMER}.timer | grep -x active; mariadb -BN -e \"SHOW DATABASES LIKE '{SCHEMA}'; "
     f"SELECT user FROM mysql.user WHERE user = '{ACCOUNT}'\" 2>&1; true"
 )
 
 
 def targets(topology: str) -> list[str]:
-    """Return the services of a topology that have drills which need no --force."""
-    return list(dict.fromkeys(each.target.name for each in catalogue.drills(parse(topology)) if each.usual))
+    """Return the services of a topology that have drills that run without --force."""
+    return list(
+        dict.fromkeys(
+            entry.target.name for entry in catalogue.list_drills(parse(topology)) if entry.runs_by_default
+        )
+    )
 
 
-def drill(stack: Stack, *words: str, seconds: float = 1800) -> Done:
-    """Run drills, and print what clients noticed."""
-    done = cluster("drill", *words, "-C", stack.folder, "-o", "json", timeout=seconds)
-    assert done.out, done
-    assert "drills" in done.json, done
-    for row in done.json["drills"]:
+def drill(stack: Stack, *args: str, seconds: float = 1800) -> Done:
+    """Run drills, and print the verdict and the longest outage of each."""
+    result = cluster("drill", *args, "-C", stack.folder, "-o", "json", timeout=seconds)
+    assert result.out, result
+    assert "drills" in result.json, result
+    for row in result.json["drills"]:
         worst = max((client["outage"] for client in row["clients"]), default=0)
         print(f"{row['drill']}: {row['verdict']}, longest outage {worst:g} s {row['reasons']}")
-    return done
+    return result
 
 
-def meet_the_objectives(done: Done) -> None:
+def assert_drills_passed(result: Done) -> None:
     """Fail unless all drills have passed."""
-    rows = done.json["drills"]
+    rows = result.json["drills"]
     assert [(row["drill"], row["verdict"], row["reasons"]) for row in rows if row["verdict"] != "passed"] == []
-    assert done.code == 0, done
+    assert result.code == 0, result
 
 
-def end_and_lose_nothing(stack: Stack, name: str, *allowed: str, options: Sequence[str] = ()) -> dict[str, Any]:
+def run_forced_drill(stack: Stack, name: str, *allowed: str, options: Sequence[str] = ()) -> dict[str, Any]:
     """Force a drill, and return its result. It may fail only for an outage, or a reason with an `allowed` text."""
     stack.settle()
     [row] = drill(stack, name, "--force", *options).json["drills"]
@@ -74,35 +78,40 @@ def replicas(stack: Stack) -> list[str]:
     return list(stack.status()["databases"]["main"]["replicas"])
 
 
-def replace_the_primary(stack: Stack) -> None:
+def check_primary_replaced(stack: Stack) -> None:
     """Run the drill `primary-lost`, and check that the old primary is a replica afterwards."""
-    [old] = end_and_lose_nothing(stack, PRIMARY_LOST)["nodes"]
+    [old] = run_forced_drill(stack, PRIMARY_LOST)["nodes"]
     assert old in replicas(stack)
 
 
 def kill_drill(
-    stack: Stack, name: str, since: str, moment: float, *options: str, sent: int = signal.SIGKILL
+    stack: Stack, name: str, since: str, delay: float, *options: str, signum: int = signal.SIGKILL
 ) -> None:
-    """Kill a drill `moment` seconds after its "start", its "fault" or a message, and wait for the undo."""
+    """Kill a drill `delay` seconds after its "start", its "fault" or a message, and wait for the undo."""
     nodes, databases = stack.workspace.topology.nodes, stack.workspace.topology.databases.values()
     process = start("drill", name, "-C", stack.folder, "--plain", *options)
     assert process.stderr
     lines = (line for line in process.stderr if name in line)  # lines say "a node" until one is chosen
     reached = {"start": lambda _: True, "fault": lambda line: "a node" not in line}
-    assert any(map(reached.get(since, lambda line: since in line), lines)), f"{name} ended before its {since}"
-    time.sleep(moment)
-    assert process.poll() is None, f"{name} had ended after {moment:.1f} s"
-    os.killpg(process.pid, sent)
-    killed, active = time.monotonic(), [node for node in nodes if remains(stack, node, FAULT)]
-    checks = [*((node, FAULT) for node in nodes), *((node, ROWS) for each in databases for node in each.nodes)]
-    wait_for("nothing to be left", lambda: not any(remains(stack, *each) for each in checks), LEFT_SECONDS, 1)
-    clean = time.monotonic() - killed
+    assert any(map(reached.get(since, lambda line: since in line), lines)), f"{name} exited before its {since}"
+    time.sleep(delay)
+    assert process.poll() is None, f"{name} had already exited after {delay:.1f} s"
+    os.killpg(process.pid, signum)
+    killed_at, active = time.monotonic(), [node for node in nodes if leftovers(stack, node, FAULT_LEFTOVERS)]
+    checks = [
+        *((node, FAULT_LEFTOVERS) for node in nodes),
+        *((node, CLIENT_LEFTOVERS) for item in databases for node in item.nodes),
+    ]
+    wait_for("the cleanup", lambda: not any(leftovers(stack, *item) for item in checks), CLEANUP_SECONDS, 1)
+    cleanup_seconds = time.monotonic() - killed_at
     stack.settle(HEALTHY_SECONDS)
     process.communicate(timeout=10)
-    assert [text for log in stack.workspace.paths.state.glob(f"runs/*/{LOG}") if (text := log.read_text())] == []
+    assert [
+        text for log in stack.workspace.paths.state.glob(f"runs/*/{GUARD_LOG}") if (text := log.read_text())
+    ] == []
     print(
-        f"{name}, killed {moment:.1f} s after its {since}, with a fault on {', '.join(active) or 'no node'}: "
-        f"nothing left after {clean:.1f} s, healthy after {time.monotonic() - killed:.1f} s "
+        f"{name}, killed {delay:.1f} s after its {since}, with a fault on {', '.join(active) or 'no node'}: "
+        f"nothing left after {cleanup_seconds:.1f} s, healthy after {time.monotonic() - killed_at:.1f} s "
         f"(load {os.getloadavg()[0]:.0f})"
     )
 
@@ -110,20 +119,22 @@ def kill_drill(
 def lose_control_machine(stack: Stack, name: str, node: str) -> None:
     """Kill a drill and all its processes while a node has the fault, and wait for the fault to end."""
     process = start("drill", name, "-C", stack.folder, "--plain")
-    wait_for("the fault", lambda: remains(stack, node, f"ls {FOLDER}/begun 2>/dev/null; true"), 60, every=0.5)
+    wait_for("the fault", lambda: leftovers(stack, node, f"ls {DRILL_DIR}/begun 2>/dev/null; true"), 60, every=0.5)
     os.kill(process.pid, signal.SIGSTOP)
     tasks = Path(f"/proc/{process.pid}/task").iterdir()
-    for child in [int(each) for task in tasks for each in (task / "children").read_text().split()]:
+    for child in [int(pid) for task in tasks for pid in (task / "children").read_text().split()]:
         with suppress(ProcessLookupError):
             os.kill(child, signal.SIGKILL)
     os.killpg(process.pid, signal.SIGKILL)
-    seconds = wait_for("the fault to end", lambda: not remains(stack, node, FAULT), LEFT_SECONDS, every=1)
+    seconds = wait_for(
+        "the fault to end", lambda: not leftovers(stack, node, FAULT_LEFTOVERS), CLEANUP_SECONDS, every=1
+    )
     process.communicate(timeout=10)
     print(f"{name}, killed with its guard: {node} had ended the fault after {seconds:.1f} s")
     stack.settle(HEALTHY_SECONDS)
 
 
-def remains(stack: Stack, node: str, command: str) -> str:
+def leftovers(stack: Stack, node: str, command: str) -> str:
     """Return the output of a command on a node, or why it could not run, for example because the node is down."""
-    done = stack.peek.run(node, ["sh", "-c", command])
-    return done.stdout + (f"exit code {done.returncode}" if done.returncode else "")
+    result = stack.peek.run(node, ["sh", "-c", command])
+    return result.stdout + (f"exit code {result.returncode}" if result.returncode else "")

@@ -11,39 +11,39 @@ from cluster_node.drill.verdict import OK
 from cluster_node.drill.web import WebClients
 
 from ..conftest import Stack
-from .client import POLL_SECONDS, Load, Secure
+from .client import POLL_SECONDS, Load, TlsSettings
 from .command import wait_for
 from .lean import DRILL
 
 RELOADS = 4
 PAUSE = 0.0 if DRILL else 0.02  # seconds between the requests of a client
-LONGEST = 600  # seconds after which a fault ends by itself
+MAX_FAULT_SECONDS = 600  # seconds after which a fault ends by itself
 
 
 @contextmanager
-def injected(stack: Stack, drill: str, node: str, *units: str) -> Iterator[None]:
-    """Give a node the fault of a drill, such as "database/main/process-frozen", until the end of the block.
+def injected_fault(stack: Stack, drill: str, node: str, *units: str) -> Iterator[None]:
+    """Inject a drill's fault, such as "database/main/process-frozen", into a node until the end of the block.
 
     Args:
-        units: The systemd units that get the fault. By default, this is the unit of the service's server.
+        units: The systemd units that the fault affects. By default, this is the unit of the service's server.
     """
     workspace = stack.workspace
-    [found] = catalogue.named(catalogue.drills(workspace.topology), drill)
-    victim = Victim(found.target, workspace.host(node), workspace)
-    request = {**found.fault.request(victim), **({"units": list(units)} if units else {})}
+    [entry] = catalogue.drills_named(catalogue.list_drills(workspace.topology), drill)
+    victim = Victim(entry.target, workspace.host(node), workspace)
+    request = {**entry.fault.request(victim), **({"units": list(units)} if units else {})}
     try:
-        node_fault.start(victim, request, LONGEST)
+        node_fault.start_fault(victim, request, MAX_FAULT_SECONDS)
         yield
     finally:
-        undo.end(workspace, {"node": node})
+        undo.end_fault(workspace, {"node": node})
 
 
 @contextmanager
 def frozen_on(stack: Stack, service: str, nodes: Iterable[str], *units: str) -> Iterator[None]:
-    """Give several nodes the fault `process-frozen` of a service, until the end of the block."""
+    """Inject the fault `process-frozen` of a service into several nodes until the end of the block."""
     with ExitStack() as faults:
         for node in nodes:
-            faults.enter_context(injected(stack, f"{service}/process-frozen", node, *units))
+            faults.enter_context(injected_fault(stack, f"{service}/process-frozen", node, *units))
         yield
 
 
@@ -51,37 +51,39 @@ def kill_holder(stack: Stack, address: str) -> float:
     """Cut the power of the node that holds a virtual IP, and return the longest interruption in seconds."""
     stack.settle()
     holder = stack.holder(address)
-    gap = silence(address, lambda: stack.lab.kill(holder))
+    gap = measure_outage(address, lambda: stack.lab.kill(holder))
     assert stack.holder(address) != holder
     stack.lab.start(holder)
     return gap
 
 
-def silence(address: str, fault: Callable[[], object]) -> float:
+def measure_outage(address: str, fault: Callable[[], object]) -> float:
     """Return the longest interruption in seconds that a client sees after a fault."""
-    return silences((address,), fault)[0]
+    return measure_outages((address,), fault)[0]
 
 
-def silences(addresses: Sequence[str], fault: Callable[[], object]) -> list[float]:
+def measure_outages(addresses: Sequence[str], fault: Callable[[], object]) -> list[float]:
     """Return the longest interruption in seconds for each of several addresses after a fault."""
-    good: dict[str, list[float]] = {address: [] for address in addresses}
+    success_times: dict[str, list[float]] = {address: [] for address in addresses}
     page = {"scheme": "http", "port": 80, "every": POLL_SECONDS}
 
-    def note(address: str, kind: str, _number: int, _reason: str) -> None:
+    def record(address: str, kind: str, _number: int, _reason: str) -> None:
         if kind == OK:
-            good[address].append(time.monotonic())
+            success_times[address].append(time.monotonic())
 
-    with WebClients([{**page, "name": each, "address": each, "host": each} for each in addresses], note):
-        wait_for("first answers", lambda: all(good.values()), 5)
-        began = time.monotonic()
+    with WebClients([{**page, "name": item, "address": item, "host": item} for item in addresses], record):
+        wait_for("the first responses", lambda: all(success_times.values()), 5)
+        start_time = time.monotonic()
         fault()
-        names, later = " and ".join(addresses), time.monotonic() + 0.2
-        wait_for(f"{names} to answer again", lambda: all(each[-1] > later for each in good.values()), 10)
-    since = ([began, *(at for at in moments if at > began)] for moments in good.values())
-    return [max(after - before for before, after in pairwise(moments)) for moments in since]
+        names, threshold = " and ".join(addresses), time.monotonic() + 0.2
+        wait_for(
+            f"{names} to respond again", lambda: all(item[-1] > threshold for item in success_times.values()), 10
+        )
+    timelines = ([start_time, *(at for at in times if at > start_time)] for times in success_times.values())
+    return [max(after - before for before, after in pairwise(times)) for times in timelines]
 
 
-def kill_server(stack: Stack, address: str, name: str, tls: Secure | None = None) -> Load:
+def kill_server(stack: Stack, address: str, name: str, tls: TlsSettings | None = None) -> Load:
     """Cut the power of a web server under load, start it again, and return the results of the clients."""
     stack.settle()
     with Load(address, pause=PAUSE, tls=tls) as load:

@@ -1,4 +1,4 @@
-"""Clients that write small files to a share at both of its sites, and note each file that was acknowledged."""
+"""Clients that write small files to a share at both of its sites, and record each file that was acknowledged."""
 
 import shlex
 from collections.abc import Iterable
@@ -41,12 +41,12 @@ class Writers:
     name: str = field(default_factory=lambda: f"run-{next(RUNS)}")
 
     def start(self, active: str, sites: Iterable[str] = tuple(CLIENTS)) -> None:
-        """Start the clients. Those at the other site fail until that site takes the writes."""
+        """Start the clients. The clients at the inactive site fail until that site accepts writes."""
         folder = f"{MOUNT}/writes/{self.name}"
         self.stack.on(CLIENTS[active], f"rm -rf {MOUNT}/writes; mkdir -p {folder}")
         for site in sites:
-            words = ["python3", "-c", PROGRAM, folder, site, f"/var/tmp/{self.name}", str(WRITERS)]
-            start = f"systemd-run -q --collect --unit=writers {shlex.join(words)}"
+            argv = ["python3", "-c", PROGRAM, folder, site, f"/var/tmp/{self.name}", str(WRITERS)]
+            start = f"systemd-run -q --collect --unit=writers {shlex.join(argv)}"
             self.stack.on(CLIENTS[site], f"systemctl stop writers; : > /var/tmp/{self.name}; {start}")
         self.wait_for_more(active)
 
@@ -76,8 +76,8 @@ class Writers:
         times = sorted(at for site in CLIENTS for at in self.acknowledged(site).values())
         return max(later - earlier for earlier, later in pairwise(times))
 
-    def complete(self, site: str, below: str = MOUNT) -> set[str]:
-        """Return the files of this run that a site has with the right content."""
-        listing = f"cd {below}/writes/{self.name} && grep -r '' ."
+    def complete(self, site: str, root: str = MOUNT) -> set[str]:
+        """Return the files of this run that exist at a site with the correct content."""
+        listing = f"cd {root}/writes/{self.name} && grep -r '' ."
         rows = (line[2:].partition(":") for line in self.stack.on(CLIENTS[site], listing).splitlines())
         return {name for name, _, content in rows if name == content}

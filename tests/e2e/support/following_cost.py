@@ -1,7 +1,7 @@
 """How much throughput the active site loses because another site replicates from it.
 
 Lab nodes share the host's processors, which distorts the result. So the test measures under two CPU limits. With
-`equal_shares`, each node of the active site has a fixed share of a processor, like a slow machine of its own. With
+`equal_shares`, each node of the active site has a fixed share of a processor, like a separate slow machine. With
 `one_core`, the database servers of that site share one core, so sending changes takes CPU time from writes.
 
 The other site receives the changes without applying them, which makes no difference to the sender.
@@ -25,11 +25,11 @@ WORKLOAD = f"oltp_insert --tables=1 --table-size=1000 --threads={WRITERS}"  # on
 COUNT = "SELECT UNIX_TIMESTAMP(NOW(6)); SHOW GLOBAL STATUS LIKE 'Com_insert';"
 SENDERS = "SELECT state FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%' AND host LIKE '{}:%'"
 PIN = "for pid in $({processes}); do taskset -apc {cores} $pid; done"
-ALL, SERVERS = "ps -eo pid=", "pgrep -x 'mariadbd|mysqld'"
+ALL_PROCESSES, SERVER_PROCESSES = "ps -eo pid=", "pgrep -x 'mariadbd|mysqld'"
 
 
 def compare(sites: TwoSites) -> dict[str, float]:
-    """Return, for each CPU limit, the throughput of `east` with replication divided by that without."""
+    """Return, for each CPU limit, the ratio of the throughput of `east` with and without replication."""
     stack, state = sites.stack, sites.state()
     receiver = state["receiver"]
     primary = stack.status()["databases"]["main"]["primary"] or "east1"  # unknown in an idle Galera group
@@ -37,55 +37,55 @@ def compare(sites: TwoSites) -> dict[str, float]:
     address = stack.workspace.host(primary).address
     target = sysbench.Target(stack, client, client, "main", address, 3306, sites.password, WORKLOAD)
     sysbench.install(target)
-    print(f"{primary} takes the writes of {client}; {state['source']} sends them to {receiver}")
-    found = {}
+    print(f"{primary} accepts the writes of {client}; {state['source']} sends them to {receiver}")
+    ratios = {}
     with without_backups(sites), without_applying(sites, receiver), sysbench.running(target, 900):
         for limit in (equal_shares, one_core):
             with limit(sites):
                 time.sleep(3)
-                found[limit.__name__] = ratio(sites, primary, receiver, limit.__name__)
-    return found
+                ratios[limit.__name__] = measure_ratio(sites, primary, receiver, limit.__name__)
+    return ratios
 
 
-def ratio(sites: TwoSites, primary: str, receiver: str, name: str) -> float:
+def measure_ratio(sites: TwoSites, primary: str, receiver: str, name: str) -> float:
     """Print and return the median ratio of many rounds.
 
     Each round measures with replication on, off, off and on, which cancels a drift in the machine's speed.
     """
     rounds = []
-    follow(sites, receiver)
+    start_fetching(sites, receiver)
     for _ in range(ROUNDS):
-        first = rate(sites, primary)
-        sites.sql(receiver, statement(sites, "STOP", "IO_THREAD"))
-        time.sleep(0.3)  # the sender ends at its next write
-        alone = rate(sites, primary) + rate(sites, primary)
-        follow(sites, receiver)
-        rounds.append(((first + rate(sites, primary)) / 2, alone / 2))
-    ratios = sorted(followed / alone for followed, alone in rounds)
-    followed, alone = (median(each) for each in zip(*rounds, strict=True))
+        first = write_rate(sites, primary)
+        sites.sql(receiver, replication_statement(sites, "STOP", "IO_THREAD"))
+        time.sleep(0.3)  # the sender thread exits at its next write
+        baseline = write_rate(sites, primary) + write_rate(sites, primary)
+        start_fetching(sites, receiver)
+        rounds.append(((first + write_rate(sites, primary)) / 2, baseline / 2))
+    ratios = sorted(replicated / baseline for replicated, baseline in rounds)
+    replicated, baseline = (median(column) for column in zip(*rounds, strict=True))
     print(
-        f"cost of following, {name}: {followed:.0f} writes per second, {alone:.0f} alone; median ratio "
+        f"cost of following, {name}: {replicated:.0f} writes per second, {baseline:.0f} alone; median ratio "
         f"{median(ratios):.3f}, middle half {ratios[ROUNDS // 4]:.3f} to {ratios[-1 - ROUNDS // 4]:.3f}"
     )
     return median(ratios)
 
 
-def rate(sites: TwoSites, primary: str) -> float:
+def write_rate(sites: TwoSites, primary: str) -> float:
     """Return the writes per second that the primary executes now."""
-    began, _, before, ended, _, after = sites.sql(primary, f"{COUNT} DO SLEEP({SECONDS}); {COUNT}").split()
-    return (int(after) - int(before)) / (float(ended) - float(began))
+    start_time, _, before, end_time, _, after = sites.sql(primary, f"{COUNT} DO SLEEP({SECONDS}); {COUNT}").split()
+    return (int(after) - int(before)) / (float(end_time) - float(start_time))
 
 
-def statement(sites: TwoSites, verb: str, thread: str = "") -> str:
+def replication_statement(sites: TwoSites, verb: str, thread: str = "") -> str:
     """Return the statement that starts or stops the replication between the sites, or one of its threads."""
     if sites.engine == "mysql":
         return f"{verb} REPLICA {thread} FOR CHANNEL 'site'"
     return f"{verb} SLAVE 'site' {thread}"
 
 
-def follow(sites: TwoSites, receiver: str) -> None:
-    """Let the receiver fetch changes, and wait until the active site has sent all that it missed."""
-    sites.sql(receiver, statement(sites, "START", "IO_THREAD"))
+def start_fetching(sites: TwoSites, receiver: str) -> None:
+    """Let the receiver fetch changes, and wait until the active site has sent all missed changes."""
+    sites.sql(receiver, replication_statement(sites, "START", "IO_THREAD"))
     query = SENDERS.format(sites.stack.workspace.host(receiver).address)
 
     def has_caught_up() -> bool:
@@ -110,12 +110,12 @@ def without_applying(sites: TwoSites, receiver: str) -> Iterator[None]:
     for node in sites.data_nodes["west"]:
         sites.stack.on(node, "systemctl stop cluster-sites")
     try:
-        sites.sql(receiver, statement(sites, "STOP"))
+        sites.sql(receiver, replication_statement(sites, "STOP"))
         if sites.engine == "mariadb":  # it discards its relay log if both threads stop, so only delay the changes
             sites.sql(receiver, "CHANGE MASTER 'site' TO MASTER_DELAY = 3600; START SLAVE 'site'")
         yield
     finally:
-        sites.sql(receiver, statement(sites, "STOP"))
+        sites.sql(receiver, replication_statement(sites, "STOP"))
         for node in sites.data_nodes["west"]:
             sites.stack.on(node, "systemctl start cluster-sites")
 
@@ -142,7 +142,7 @@ def equal_shares(sites: TwoSites) -> Iterator[None]:
 @contextmanager
 def one_core(sites: TwoSites) -> Iterator[None]:
     """Give the database servers of `east` one core, and all other processes of the lab the other cores."""
-    own, *others = cores = os.sched_getaffinity(0)
+    server_core, *other_cores = cores = os.sched_getaffinity(0)
     nodes = sites.stack.workspace.topology.nodes
 
     def pin(node: str, processes: str, allowed: list[int]) -> None:
@@ -150,13 +150,13 @@ def one_core(sites: TwoSites) -> Iterator[None]:
         sites.stack.peek.run(node, ["sh", "-c", command])
 
     try:
-        os.sched_setaffinity(0, others)
+        os.sched_setaffinity(0, other_cores)
         for node in nodes:
-            pin(node, ALL, others)
+            pin(node, ALL_PROCESSES, other_cores)
         for node in sites.data_nodes["east"]:
-            pin(node, SERVERS, [own])
+            pin(node, SERVER_PROCESSES, [server_core])
         yield
     finally:
         os.sched_setaffinity(0, cores)
         for node in nodes:
-            pin(node, ALL, [own, *others])
+            pin(node, ALL_PROCESSES, [server_core, *other_cores])

@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.services.monitoring.health import ALL, NODE, rules
+from cluster_cli.services.monitoring.health import CLUSTER_STATE_METRIC, NODE_STATE_METRIC, rule_groups
 from cluster_cli.topology.model import Topology
 
-from .alert_cases import DISK, HELD, SHIPPED, UP, WRITES, always
+from .alert_cases import DISK, HELD, SHIPPED, UP, WRITES, constant
 
 Series = Mapping[str, float]
 SERVER = 'haproxy_server_status{{instance="{}",proxy="{}",server="{}",state="{}"}}'
@@ -23,11 +23,11 @@ DAY = 86400
 UNIT = 'cluster_unit_{}{{instance="web1",unit="nginx"}}'
 
 
-def servers(proxy: str, up: Mapping[tuple[str, str], str]) -> Series:
+def servers(proxy: str, states: Mapping[tuple[str, str], str]) -> Series:
     """Return the series with the state of servers, by load balancer and server."""
     return {
-        SERVER.format(balancer, proxy, server, state): float(state == now)
-        for (balancer, server), now in up.items()
+        SERVER.format(balancer, proxy, server, state): float(state == current)
+        for (balancer, server), current in states.items()
         for state in ("UP", "DOWN", "DRAIN", "MAINT")
     }
 
@@ -40,7 +40,7 @@ CASES: tuple[tuple[str, Series, Series], ...] = (
     ("NodeDown", {UP: 0}, {UP: 0, 'up{job="haproxy",instance="lb1"}': 1}),
     ("UnitInactive", {UNIT.format("active"): 0}, {UNIT.format("active"): 1}),
     ("UnitFailed", {UNIT.format("failed"): 1}, {UNIT.format("failed"): 1, UNIT.format("active"): 0}),
-    ("DiskFull", disk(100, 15, 9), disk(100, 15, 11)),  # root's reserve is left out, as in df
+    ("DiskFull", disk(100, 15, 9), disk(100, 15, 11)),  # the space reserved for root is excluded, as in df
     (
         "ClockOff",
         {'cluster_clock_offset_seconds{instance="db1"}': -0.2},
@@ -57,7 +57,7 @@ CASES: tuple[tuple[str, Series, Series], ...] = (
         {
             CERTIFICATE.format("before"): -10 * DAY,
             CERTIFICATE.format("after"): 3 * DAY,
-        },  # a short-lived certificate with enough time left
+        },  # a short-lived certificate with enough time remaining
     ),
     ("VirtualIpUnheld", {HELD.format("lb1"): 0}, {HELD.format("lb1"): 1}),
     (
@@ -119,20 +119,24 @@ CASES: tuple[tuple[str, Series, Series], ...] = (
     ("LogsBehind", {SHIPPED: -600}, {SHIPPED: 10}),
     ("Alone:main", {DATABASE.format("members", "db1", "main"): 2}, {DATABASE.format("members", "db1", "main"): 3}),
 )
-WELL: Series = {
+HEALTHY: Series = {
     UP: 1,
     HELD.format("lb1"): 1,
     **{WRITES.format(*each): 1 for each in (("db1", "main"), ("rep1", "orders"), ("my1", "books"))},
 }
 # (series, state of node lb1, state of the cluster): 0 good, 1 warning, 2 critical
 STATES: tuple[tuple[Series, int | None, int], ...] = (
-    (WELL, 0, 0),
-    ({**WELL, UP: 0}, 2, 2),
-    ({**WELL, 'cluster_unit_active{instance="lb1",unit="haproxy"}': 0}, 1, 2),
-    ({**WELL, **servers("shop", {("lb2", "lb1"): "DOWN"})}, 1, 2),  # lb1 warns even though its units run
-    ({**WELL, 'ALERTS{instance="lb1",alertname="MemoryShort",alertstate="firing",severity="warning"}': 1}, 0, 1),
-    ({**WELL, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="firing",severity="critical"}': 1}, 0, 2),
-    ({**WELL, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="pending",severity="critical"}': 1}, 0, 0),
+    (HEALTHY, 0, 0),
+    ({**HEALTHY, UP: 0}, 2, 2),
+    ({**HEALTHY, 'cluster_unit_active{instance="lb1",unit="haproxy"}': 0}, 1, 2),
+    ({**HEALTHY, **servers("shop", {("lb2", "lb1"): "DOWN"})}, 1, 2),  # lb1 warns even though its units run
+    (
+        {**HEALTHY, 'ALERTS{instance="lb1",alertname="MemoryShort",alertstate="firing",severity="warning"}': 1},
+        0,
+        1,
+    ),
+    ({**HEALTHY, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="firing",severity="critical"}': 1}, 0, 2),
+    ({**HEALTHY, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="pending",severity="critical"}': 1}, 0, 0),
 )
 
 
@@ -141,7 +145,9 @@ def promql_test(name: str, series: Series, *expected: tuple[str, list[dict[str, 
     return {
         "name": name,
         "interval": "15s",
-        "input_series": [{"series": each, "values": always(value).format(n=10)} for each, value in series.items()],
+        "input_series": [
+            {"series": selector, "values": constant(value).format(n=10)} for selector, value in series.items()
+        ],
         "promql_expr_test": [
             {"expr": expr, "eval_time": "1m", "exp_samples": samples} for expr, samples in expected
         ],
@@ -150,25 +156,34 @@ def promql_test(name: str, series: Series, *expected: tuple[str, list[dict[str, 
 
 def tests() -> list[dict[str, Any]]:
     """Return the tests of all cases."""
-    found = [
+    cases = [
         promql_test(
-            f"{name} {'is' if there else 'is not'} reported",
+            f"{name} {'is' if reported else 'is not'} reported",
             series,
-            (f'count(cluster:problem{{problem="{name}"}}) * 0 + 1', [{"value": 1}] if there else []),
+            (f'count(cluster:problem{{problem="{name}"}}) * 0 + 1', [{"value": 1}] if reported else []),
         )
-        for name, wrong, well in CASES
-        for there, series in ((True, wrong), (False, well))
+        for name, faulty, healthy in CASES
+        for reported, series in ((True, faulty), (False, healthy))
     ]
-    for number, (series, node, everything) in enumerate(STATES):
-        rows = [] if node is None else [{"labels": f'{NODE}{{instance="lb1"}}', "value": node}]
-        found.append(
-            promql_test(f"state {number}", series, (NODE, rows), (ALL, [{"labels": ALL, "value": everything}]))
+    for number, (series, node_state, cluster_state) in enumerate(STATES):
+        rows = (
+            []
+            if node_state is None
+            else [{"labels": f'{NODE_STATE_METRIC}{{instance="lb1"}}', "value": node_state}]
         )
-    return found
+        cases.append(
+            promql_test(
+                f"state {number}",
+                series,
+                (NODE_STATE_METRIC, rows),
+                (CLUSTER_STATE_METRIC, [{"labels": CLUSTER_STATE_METRIC, "value": cluster_state}]),
+            )
+        )
+    return cases
 
 
-def write(folder: Path, known: Topology) -> None:
+def write(folder: Path, topology: Topology) -> None:
     """Write the rules and their tests, next to those of alert_cases.write."""
-    (folder / "rules-health.yml").write_text(json.dumps({"groups": rules(cluster_of(known))}))
+    (folder / "rules-health.yml").write_text(json.dumps({"groups": rule_groups(cluster_of(topology))}))
     document = {"rule_files": ["rules-health.yml"], "evaluation_interval": "15s", "tests": tests()}
     (folder / "tests-health.yml").write_text(json.dumps(document))

@@ -148,8 +148,10 @@ mysql -e "CHANGE REPLICATION SOURCE TO SOURCE_HOST='NODE1', SOURCE_USER='copy', 
   SOURCE_SSL=1, SOURCE_AUTO_POSITION=1; START REPLICA"
 """
 LOCAL_APP = APP.replace("listen 80 default_server", "listen 8080 default_server")
-BOTH = HAPROXY.replace("server app1 APP:80 check", "server one NODE1:8080 check\n    server two NODE2:8080 check")
-BOTH = BOTH.replace("APP:3001", "NODE1:3001")
+HAPROXY_ON_BOTH = HAPROXY.replace(
+    "server app1 APP:80 check", "server one NODE1:8080 check\n    server two NODE2:8080 check"
+)
+HAPROXY_ON_BOTH = HAPROXY_ON_BOTH.replace("APP:3001", "NODE1:3001")
 
 
 @dataclass(frozen=True)
@@ -206,11 +208,14 @@ GROUP = SetUp(
     dict.fromkeys(("db1", "db2", "db3"), ("mariadb",)),
     database=True,
 )
-TWO = SetUp(
+TWO_MACHINES = SetUp(
     dict.fromkeys(("edge1", "edge2"), f"haproxy keepalived nginx-light {MARIADB}"),
     {
-        "edge1": LOCAL_APP + PRIMARY + BOTH + KEEPALIVED.replace("PRIORITY", "101"),
-        "edge2": LOCAL_APP + REPLICA.replace("NUMBER", "2") + BOTH + KEEPALIVED.replace("PRIORITY", "100"),
+        "edge1": LOCAL_APP + PRIMARY + HAPROXY_ON_BOTH + KEEPALIVED.replace("PRIORITY", "101"),
+        "edge2": LOCAL_APP
+        + REPLICA.replace("NUMBER", "2")
+        + HAPROXY_ON_BOTH
+        + KEEPALIVED.replace("PRIORITY", "100"),
     },
     "SHARED",
     dict.fromkeys(("edge1", "edge2"), ("haproxy", "keepalived", "nginx", "mariadb")),
@@ -229,5 +234,5 @@ SET_UPS = {
     "a primary with replicas": REPLICATION,
     "Galera": GROUP,
     "MySQL": MYSQL_PAIR,
-    "everything on two machines": TWO,
+    "everything on two machines": TWO_MACHINES,
 }

@@ -10,29 +10,29 @@ from .data_tier import SEED
 
 @dataclass(frozen=True)
 class Moment:
-    """When to send the signal `number`: `seconds` after `done` nodes are upgraded.
+    """When to send the signal `number`: `seconds` after `nodes_done` nodes are upgraded.
 
     If that many nodes are already upgraded when a run starts, the time counts from the start of the run.
     """
 
-    done: int
+    nodes_done: int
     seconds: float
     number: signal.Signals
 
 
-def moments(name: str, count: int, nodes: int, span: float) -> list[Moment]:
+def random_moments(name: str, count: int, nodes: int, span: float) -> list[Moment]:
     """Return random moments in chronological order. `span` is roughly the seconds needed to upgrade one node."""
-    chance, signals = random.Random(f"{SEED} {name}"), (signal.SIGINT, signal.SIGKILL)
-    return [Moment(each * nodes // count, chance.uniform(1, span), signals[each % 2]) for each in range(count)]
+    rng, signals = random.Random(f"{SEED} {name}"), (signal.SIGINT, signal.SIGKILL)
+    return [Moment(index * nodes // count, rng.uniform(1, span), signals[index % 2]) for index in range(count)]
 
 
 @dataclass
 class Interruptions:
-    """Follows the progress of an upgrade of some nodes, and interrupts each run once while moments are left."""
+    """Follows the progress of an upgrade, and interrupts each run once until all moments are used."""
 
-    left: list[Moment]
+    remaining: list[Moment]
     nodes: int
-    done: set[str] = field(default_factory=set)
+    upgraded: set[str] = field(default_factory=set)
     sent: signal.Signals | None = None
     due: float | None = None
 
@@ -43,13 +43,13 @@ class Interruptions:
     def __call__(self, line: str) -> signal.Signals | None:
         """Return the signal to send now, if any.
 
-        Once the last node is done, the signal is due at once, so that the upgrade cannot end with moments left.
+        Once the last node is done, the signal is due at once, so that the upgrade cannot end with unused moments.
         """
-        if line.endswith("  works\n"):
-            self.done.add(line.split()[1])
-        if self.sent or not self.left or len(self.done) < self.left[0].done:
+        if line.endswith("  is healthy\n"):
+            self.upgraded.add(line.split()[1])
+        if self.sent or not self.remaining or len(self.upgraded) < self.remaining[0].nodes_done:
             return None
-        self.due = self.due or time.monotonic() + self.left[0].seconds
-        if time.monotonic() >= self.due or (line and len(self.done) == self.nodes):
-            self.sent = self.left.pop(0).number
+        self.due = self.due or time.monotonic() + self.remaining[0].seconds
+        if time.monotonic() >= self.due or (line and len(self.upgraded) == self.nodes):
+            self.sent = self.remaining.pop(0).number
         return self.sent

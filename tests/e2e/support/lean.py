@@ -7,7 +7,7 @@ DRILL = os.environ.get("CLUSTER_DRILL") == "1"  # set by `make drill`: all fault
 SLOW_VRRP = "vrrp: {advert_interval: 500ms}"
 
 
-def lean(topology: str) -> str:
+def without_hardening(topology: str) -> str:
     """Return a topology without hardening, for a lab that tests something else.
 
     The molecule scenarios and the lab of the README test the services on hardened nodes.

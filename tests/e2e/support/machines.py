@@ -27,9 +27,9 @@ from platformdirs import user_state_path
 from cluster_cli.base.paths import cache_dir
 from cluster_cli.lab import network
 from cluster_cli.lab.apt_sources import apt_options, host_sources
-from cluster_cli.lab.command import Done
+from cluster_cli.lab.command import ProcessResult
 from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.recipe import DPKG_OPTIONS, UNIFIED
+from cluster_cli.lab.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS
 
 LABEL = "io.cluster.machines"
 USER = "admin"
@@ -37,7 +37,7 @@ PACKAGES = (
     *("ca-certificates", "curl", "dbus", "iproute2", "less", "libpam-systemd", "locales", "openssh-server"),
     *("python3", "sudo", "systemd-sysv", "systemd-timesyncd"),
 )
-FINISH = r"""set -eu
+SETUP_SCRIPT = r"""set -eu
 rm -f /etc/ssh/ssh_host_*_key* /usr/sbin/policy-rc.d /var/lib/dbus/machine-id
 : > /etc/machine-id
 printf '[Unit]\nConditionPathExists=!/etc/ssh/ssh_host_ed25519_key\nBefore=ssh.service ssh.socket\n[Service]
@@ -57,7 +57,7 @@ find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
 apt-cache --quiet=2 gencaches
 rm -rf /var/cache/apt/archives/*.deb /tmp/* /var/tmp/*
 """.replace("USER", USER)
-PLAIN = r"""for file in hosts hostname resolv.conf; do
+CONFIGURE_MACHINE = r"""for file in hosts hostname resolv.conf; do
   cat /etc/$file > /run/$file.was; umount /etc/$file
 done
 cat /run/resolv.conf.was > /etc/resolv.conf; echo NAME > /etc/hostname
@@ -82,7 +82,7 @@ class Machines:
     key: Path
     engine: Engine
 
-    def run(self, machine: str, command: str, *, timeout: float = 300) -> Done:
+    def run(self, machine: str, command: str, *, timeout: float = 300) -> ProcessResult:
         """Run a shell command as root on a machine, without SSH."""
         return self.engine.exec(f"{self.name}-{machine}", ["sh", "-c", command], timeout=timeout)
 
@@ -101,31 +101,31 @@ class Machines:
         }
 
 
-def install(packages: str) -> str:
+def install_command(packages: str) -> str:
     """Return a shell command that installs packages. It updates the package index only after a failure."""
     command = f"DEBIAN_FRONTEND=noninteractive apt-get -qqy --no-install-recommends install {packages} >/dev/null"
     return f"{{ {command} || {{ apt-get -qq update && {command}; }}; }}"
 
 
-def image(engine: Engine, suite: str) -> str:
-    """Return the image of a release, after building it if necessary."""
+def ensure_image(engine: Engine, suite: str) -> str:
+    """Return the image of a Debian release. Build it first if it does not exist."""
     sources = host_sources(suite)
-    known = repr((suite, sources, PACKAGES, FINISH))
-    reference = f"localhost/cluster-machine:{suite}-{hashlib.sha256(known.encode()).hexdigest()[:12]}"
+    recipe = repr((suite, sources, PACKAGES, SETUP_SCRIPT))
+    reference = f"localhost/cluster-machine:{suite}-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
     with FileLock(cache_dir() / f"machine-{suite}.lock"):
         if engine.has_image(reference):
             return reference
         with tempfile.TemporaryDirectory(dir=cache_dir()) as scratch:
             rootfs, finish = Path(scratch) / "rootfs.tar", Path(scratch) / "finish"
-            finish.write_text(FINISH)
-            words = [
+            finish.write_text(SETUP_SCRIPT)
+            argv = [
                 *("mmdebstrap", "--variant=important", f"--include={','.join(PACKAGES)}", "--skip=cleanup/apt"),
                 *(f"--dpkgopt={option}" for option in DPKG_OPTIONS),
                 *(f'--aptopt={key} "{value}"' for key, value in sorted(apt_options().items())),
                 f'--customize-hook=chroot "$1" sh < {finish}',
                 *(suite, str(rootfs), *sources),
             ]
-            subprocess.run(words, check=True, stdin=subprocess.DEVNULL, capture_output=True)
+            subprocess.run(argv, check=True, stdin=subprocess.DEVNULL, capture_output=True)
             changes = ["--change", 'CMD ["/sbin/init"]', "--change", "STOPSIGNAL SIGRTMIN+3"]
             engine.run("import", *changes, str(rootfs), reference, timeout=300)
     return reference
@@ -140,43 +140,45 @@ def up(name: str, subnet: str, releases: Mapping[str, str], folder: Path, ipv6: 
         ipv6: An additional IPv6 subnet. A machine's address in it ends with the last octet of its IPv4 address.
     """
     engine = Engine.detect("podman")
-    images = {suite: image(engine, suite) for suite in sorted(set(releases.values()))}
+    images = {suite: ensure_image(engine, suite) for suite in sorted(set(releases.values()))}
     down(name)
     folder.mkdir(parents=True, exist_ok=True)
     key = folder / "machines_ed25519"
     if not key.exists():
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(key)], check=True)
-    found = IPv4Network(subnet)
-    both = ["--ipv6", "--subnet", ipv6] if ipv6 else []
-    engine.run("network", "create", "--subnet", subnet, *both, "--label", f"{LABEL}={name}", f"machines-{name}")
-    hosts = [str(address) for address in found.hosts()][10:]
+    ipv4_network = IPv4Network(subnet)
+    ipv6_flags = ["--ipv6", "--subnet", ipv6] if ipv6 else []
+    engine.run(
+        "network", "create", "--subnet", subnet, *ipv6_flags, "--label", f"{LABEL}={name}", f"machines-{name}"
+    )
+    hosts = [str(address) for address in ipv4_network.hosts()][10:]
     addresses = dict(zip(releases, hosts, strict=False))
     for machine, address in addresses.items():
         flags = ["--name", f"{name}-{machine}", "--hostname", machine, f"--label={LABEL}={name}"]
-        flags += [*engine.node_flags(unified=releases[machine] in UNIFIED), "--volume=/var/log/journal"]
-        words = [
+        flags += [*engine.node_flags(unified=releases[machine] in CGROUP_V2_SUITES), "--volume=/var/log/journal"]
+        args = [
             "--network",
             f"machines-{name}",
             "--ip",
             address,
-            *at_ipv6(ipv6, address),
+            *ipv6_options(ipv6, address),
             *flags,
             images[releases[machine]],
             "/sbin/init",
         ]
-        engine.run("run", "--detach", *words, timeout=120)
+        engine.run("run", "--detach", *args, timeout=120)
     for machine in addresses:
         container = f"{name}-{machine}"
         engine.exec(container, ["sh", "-c", "systemctl is-system-running --wait"], timeout=120)
         public = key.with_suffix(".pub").read_text()
-        words = ["sh", "-ec", PLAIN.replace("NAME", machine)]
-        done = engine.exec(container, words, stdin=public)
-        assert done.returncode == 0, done
-    network.fix_hardware_address(found)
-    return Machines(name, found, addresses, key, engine)
+        args = ["sh", "-ec", CONFIGURE_MACHINE.replace("NAME", machine)]
+        result = engine.exec(container, args, stdin=public)
+        assert result.returncode == 0, result
+    network.pin_mac_address(ipv4_network)
+    return Machines(name, ipv4_network, addresses, key, engine)
 
 
-def at_ipv6(subnet: str, address: str) -> list[str]:
+def ipv6_options(subnet: str, address: str) -> list[str]:
     """Return the options for the IPv6 address of a machine, for example ::11 for 10.0.0.11."""
     return ["--ip6", subnet.replace("/64", address.rpartition(".")[2])] if subnet else []
 
@@ -184,7 +186,7 @@ def at_ipv6(subnet: str, address: str) -> list[str]:
 def down(name: str) -> None:
     """Remove the machines of cluster `name`, their network, and their state on this host, such as host keys."""
     engine = Engine.detect("podman")
-    engine.remove([each.name for each in engine.containers(f"{LABEL}={name}")])
+    engine.remove([container.name for container in engine.containers(f"{LABEL}={name}")])
     if names := list(engine.networks(f"{LABEL}={name}")):
         engine.run("network", "rm", *names)
     shutil.rmtree(user_state_path("cluster") / name, ignore_errors=True)
@@ -201,13 +203,13 @@ def running(
         down(name)
 
 
-def main(words: list[str]) -> int:
+def main(args: list[str]) -> int:
     """Start or remove machines by hand."""
-    match words:
+    match args:
         case ["up", name, subnet, *pairs] if pairs:
             releases = dict(pair.partition("=")[::2] for pair in pairs)
-            made = up(name, subnet, releases, Path(tempfile.gettempdir()) / f"machines-{name}")
-            print(yaml.safe_dump(made.topology(), sort_keys=False), end="")
+            machines = up(name, subnet, releases, Path(tempfile.gettempdir()) / f"machines-{name}")
+            print(yaml.safe_dump(machines.topology(), sort_keys=False), end="")
         case ["down", name]:
             down(name)
         case _:

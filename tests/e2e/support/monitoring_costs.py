@@ -11,12 +11,12 @@ from statistics import mean
 
 from ..conftest import Stack
 
-WATCHER_MEGABYTES, NODE_MEGABYTES, NODE_PERCENT = 300, 40, 1.0  # limits
-WATCHING = ("prometheus", "prometheus-alertmanager", "prometheus-blackbox-exporter")
-WATCHED = ("prometheus-node-exporter", "prometheus-mysqld-exporter", "cluster-metrics")
+SERVER_MEGABYTES, NODE_MEGABYTES, NODE_PERCENT = 300, 40, 1.0  # limits
+SERVER_UNITS = ("prometheus", "prometheus-alertmanager", "prometheus-blackbox-exporter")
+EXPORTER_UNITS = ("prometheus-node-exporter", "prometheus-mysqld-exporter", "cluster-metrics")
 TICKS = 100  # clock ticks per second, the unit of processor time in proc(5)
 SAMPLES = 10  # number of measurements of memory
-MEASURE = f"""for unit in {" ".join((*WATCHING, *WATCHED))}; do
+MEASURE = f"""for unit in {" ".join((*SERVER_UNITS, *EXPORTER_UNITS))}; do
 id=$(systemctl show -P MainPID $unit)
 [ "${{id:-0}}" = 0 ] || echo $unit $(cat /dev/null $(grep -l "/$unit[.]service$" /proc/[0-9]*/cgroup 2>/dev/null \
 | sed s/cgroup/smaps_rollup/) 2>/dev/null | awk '/^Pss:/ {{held += $2}} END {{print held + 0}}') \
@@ -39,33 +39,35 @@ class Cost:
     percent: float
 
 
-def costs(stack: Stack, nodes: Sequence[str], seconds: float) -> tuple[Cost, ...]:
+def measure_costs(stack: Stack, nodes: Sequence[str], seconds: float) -> tuple[Cost, ...]:
     """Return the resource use of all monitoring programs on `nodes`, measured over `seconds`."""
 
-    def look(node: str) -> dict[str, tuple[float, float, float]]:
+    def take_sample(node: str) -> dict[str, tuple[float, float, float]]:
         rows, now = (line.split() for line in stack.on(node, MEASURE).splitlines()), time.monotonic()
         return {unit: (int(memory) / 1024, sum(map(int, used)) / TICKS, now) for unit, memory, *used in rows}
 
-    looks = []
+    samples = []
     with ThreadPoolExecutor() as pool:
         for _ in range(SAMPLES):
-            looks.append(dict(zip(nodes, pool.map(look, nodes), strict=True)))
+            samples.append(dict(zip(nodes, pool.map(take_sample, nodes), strict=True)))
             time.sleep(seconds / SAMPLES)
-        looks.append(dict(zip(nodes, pool.map(look, nodes), strict=True)))
-    before, after = looks[0], looks[-1]
+        samples.append(dict(zip(nodes, pool.map(take_sample, nodes), strict=True)))
+    before, after = samples[0], samples[-1]
     return tuple(
         Cost(
             node,
             unit,
-            mean(each[node][unit][0] for each in looks),
+            mean(sample[node][unit][0] for sample in samples),
             100 * (used - before[node][unit][1]) / (at - before[node][unit][2]),
         )
-        for node, found in after.items()
-        for unit, (_, used, at) in found.items()
+        for node, units in after.items()
+        for unit, (_, used, at) in units.items()
     )
 
 
-def of_node(found: Sequence[Cost], node: str, units: Sequence[str] = (*WATCHING, *WATCHED)) -> tuple[float, float]:
+def node_total(
+    all_costs: Sequence[Cost], node: str, units: Sequence[str] = (*SERVER_UNITS, *EXPORTER_UNITS)
+) -> tuple[float, float]:
     """Return the megabytes and the percent of a core of all monitoring programs on a node."""
-    rows = [each for each in found if each.node == node and each.unit in units]
-    return sum(each.megabytes for each in rows), sum(each.percent for each in rows)
+    rows = [cost for cost in all_costs if cost.node == node and cost.unit in units]
+    return sum(cost.megabytes for cost in rows), sum(cost.percent for cost in rows)

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..conftest import KEPT, Stack, place
+from ..conftest import KEPT_LABS_DIR, Stack, lab_folder
 from .command import CHECKOUT, cluster
 
 NODE, ADDRESS = "store1", "10.89.141.11"
@@ -27,7 +27,7 @@ new="openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 
 $new -subj '/CN=Authority of a store' -keyout ca.key -out authority.pem
 $new -CA authority.pem -CAkey ca.key -subj /CN=store -addext subjectAltName=IP:{ADDRESS} \\
   -addext basicConstraints=critical,CA:FALSE -keyout server.key -out server.pem"""
-ANSWERS = "\n".join(
+WAIT_UNTIL_READY = "\n".join(
     f"curl -sk --retry 100 --retry-delay 1 --retry-connrefused --output /dev/null {address}"
     for address in (*(f"http://127.0.0.1:{port}" for port in (6200, 6201, 6202)), f"{ENDPOINT}/info")
 )
@@ -46,7 +46,7 @@ class ObjectStore:
         """Return the CA certificate that signed the store's certificate, as PEM."""
         return self.stack.on(NODE, f"cat {HOME}/authority.pem")
 
-    def objects(self) -> int:
+    def count_objects(self) -> int:
         """Return the number of objects."""
         return int(self.stack.on(NODE, f"find {DISK}/objects -name '*.data' | wc -l"))
 
@@ -57,7 +57,7 @@ class ObjectStore:
         try:
             yield
         finally:
-            self.stack.on(NODE, f"systemctl start swift-proxy\n{ANSWERS}")
+            self.stack.on(NODE, f"systemctl start swift-proxy\n{WAIT_UNTIL_READY}")
 
     @contextmanager
     def frozen(self) -> Iterator[None]:
@@ -69,47 +69,47 @@ class ObjectStore:
             self.stack.lab.unpause(NODE)
 
     @contextmanager
-    def without(self, what: str) -> Iterator[None]:
-        """Hide data of the store during the block. `what` is `objects`, or `*` to hide the buckets as well."""
-        self._at_rest(f"mkdir /srv/node/aside; mv {DISK}/{what} /srv/node/aside")
+    def data_hidden(self, pattern: str) -> Iterator[None]:
+        """Hide data of the store during the block. `pattern` is `objects`, or `*` to hide the buckets as well."""
+        self._run_while_stopped(f"mkdir /srv/node/aside; mv {DISK}/{pattern} /srv/node/aside")
         try:
             yield
         finally:
-            self._at_rest(f"rm -rf {DISK}/{what}; mv /srv/node/aside/* {DISK}; rmdir /srv/node/aside")
+            self._run_while_stopped(f"rm -rf {DISK}/{pattern}; mv /srv/node/aside/* {DISK}; rmdir /srv/node/aside")
 
-    def _at_rest(self, command: str) -> None:
+    def _run_while_stopped(self, command: str) -> None:
         """Run a command while all services are stopped, which also clears their caches."""
-        self.stack.on(NODE, f"systemctl stop {SWIFT}; {command}; systemctl start {SWIFT}\n{ANSWERS}", 120)
+        self.stack.on(NODE, f"systemctl stop {SWIFT}; {command}; systemctl start {SWIFT}\n{WAIT_UNTIL_READY}", 120)
 
 
 @contextmanager
-def standing(folder: Path) -> Iterator[ObjectStore]:
+def running_store(folder: Path) -> Iterator[ObjectStore]:
     """Run a store with an empty bucket. The topology and the secret access key are kept in `folder`."""
-    folder = place(folder)
+    folder = lab_folder(folder)
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(TOPOLOGY)
-    if not KEPT:
+    if not KEPT_LABS_DIR:
         cluster("down", folder, "--yes")  # may exist after an aborted test
-    done = cluster("up", folder, "--only", "lab", timeout=600)
+    result = cluster("up", folder, "--only", "lab", timeout=600)
     try:
-        assert done.code == 0, done
-        stack = Stack(folder, done)
-        yield ObjectStore(stack, made(stack, folder / "key"))
+        assert result.code == 0, result
+        stack = Stack(folder, result)
+        yield ObjectStore(stack, ensure_installed(stack, folder / "key"))
     finally:
-        if not KEPT:
+        if not KEPT_LABS_DIR:
             cluster("down", folder, "--yes")
 
 
-def made(stack: Stack, known: Path) -> str:
-    """Return the secret access key from the file `known`. If that file is missing, install the store first."""
-    if not known.exists():
+def ensure_installed(stack: Stack, key_file: Path) -> str:
+    """Return the secret access key stored in `key_file`. If that file is missing, install the store first."""
+    if not key_file.exists():
         script = (CHECKOUT / "molecule/backup/store/make.sh").read_text()
-        done = stack.lab.exec(NODE, ["sh", "-c", PREPARE], stdin=script, timeout=300)
-        assert done.returncode == 0, done
+        result = stack.lab.exec(NODE, ["sh", "-c", PREPARE], stdin=script, timeout=300)
+        assert result.returncode == 0, result
         secret = secrets.token_urlsafe(30)
-        words = ["sh", f"{HOME}/make.sh", ACCOUNT, USER, BUCKET]
-        done = stack.lab.exec(NODE, words, stdin=f"{secret}\n", timeout=1200)
-        assert done.returncode == 0, done
-        known.touch(mode=0o600)
-        known.write_text(secret)
-    return known.read_text()
+        argv = ["sh", f"{HOME}/make.sh", ACCOUNT, USER, BUCKET]
+        result = stack.lab.exec(NODE, argv, stdin=f"{secret}\n", timeout=1200)
+        assert result.returncode == 0, result
+        key_file.touch(mode=0o600)
+        key_file.write_text(secret)
+    return key_file.read_text()

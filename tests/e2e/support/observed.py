@@ -16,11 +16,11 @@ from .client import Load
 from .command import cluster, start
 from .data_tier import Database
 
-LONGEST_GAP = 4.0  # seconds without an acknowledged write
-SILENCE = 1800  # a command counts as failed if it prints nothing for this many seconds
+MAX_GAP = 4.0  # seconds without an acknowledged write
+OUTPUT_TIMEOUT = 1800  # a command counts as failed if it prints nothing for this many seconds
 
-# Is called with each line that a command prints, and with "" several times a second while it prints nothing.
-# Returns the signal to send to the command, if any.
+# A function that is called with each line that a command prints, and with "" several times a second while the
+# command prints nothing. It returns the signal to send to the command, if any.
 Interrupter = Callable[[str], signal.Signals | None]
 
 
@@ -31,34 +31,34 @@ class Clients:
     database: Database
     load: Load
     ledger: Ledger
-    began: float = field(default_factory=time.monotonic)
-    since: float = field(default_factory=time.monotonic)
+    start_time: float = field(default_factory=time.monotonic)
+    last_log_time: float = field(default_factory=time.monotonic)
 
     def tell(self, text: str) -> None:
         """Print a line of the timeline, with what the clients saw since the previous line."""
         now = time.monotonic()
-        step = [each for each in self.ledger.records() if self.since - 1 <= each.moment <= now]
+        recent = [record for record in self.ledger.records() if self.last_log_time - 1 <= record.timestamp <= now]
         pages = f"{sum(self.load.good.values())} pages, {len(self.load.bad)} failed"
-        writes = f"{self.ledger.acknowledged} writes, gap {longest_gap(step, now):.2f} s"
-        print(f"{now - self.began:5.0f} s  {text:<80} | {pages}; {writes}", flush=True)
-        self.since = now
+        writes = f"{self.ledger.acknowledged} writes, gap {longest_gap(recent, now):.2f} s"
+        print(f"{now - self.start_time:5.0f} s  {text:<80} | {pages}; {writes}", flush=True)
+        self.last_log_time = now
 
-    def run(self, *words: str, interrupter: Interrupter = lambda _line: None) -> int:
+    def run(self, *args: str, interrupter: Interrupter = lambda _line: None) -> int:
         """Run `cluster WORDS --yes` for this cluster, print its progress, and return its exit code."""
-        self.tell(f"$ cluster {' '.join(words)}")
-        process = start(*words, "-C", self.database.stack.folder, "--yes", "-o", "json")
+        self.tell(f"$ cluster {' '.join(args)}")
+        process = start(*args, "-C", self.database.stack.folder, "--yes", "-o", "json")
         lines: queue.Queue[str | None] = queue.Queue()
         threading.Thread(target=lambda: [*map(lines.put, process.stderr or ()), lines.put(None)]).start()
         threading.Thread(target=lambda: process.stdout and process.stdout.read()).start()
         while (line := next_line(lines)) is not None:
-            assert time.monotonic() - self.since < SILENCE, (
-                f"process {process.pid} printed nothing for {SILENCE} s"
+            assert time.monotonic() - self.last_log_time < OUTPUT_TIMEOUT, (
+                f"process {process.pid} printed nothing for {OUTPUT_TIMEOUT} s"
             )
             if line.strip():
                 self.tell(line.rstrip())
-            if number := interrupter(line):
-                os.killpg(process.pid, number)
-                self.tell(f"*** {number.name}")
+            if signum := interrupter(line):
+                os.killpg(process.pid, signum)
+                self.tell(f"*** {signum.name}")
         return process.wait(60)
 
 
@@ -71,7 +71,7 @@ def next_line(lines: "queue.Queue[str | None]") -> str | None:
 
 
 @contextmanager
-def clients_of(database: Database) -> Iterator[Clients]:
+def running_clients(database: Database) -> Iterator[Clients]:
     """Run the clients. At the end, check that no request failed, no write is lost, and no gap was too long."""
     database.settle()
     with Load(database.address, clients=8, pause=0.2) as load, database.ledger(pause=0.5) as (ledger, table):
@@ -79,13 +79,13 @@ def clients_of(database: Database) -> Iterator[Clients]:
         ledger.wait_for(100, 30)
     database = with_current_nodes(database)
     database.settle()
-    found = verdict(ledger.records(), database.rows(table), ledger.ended)
+    result = verdict(ledger.records(), database.rows(table), ledger.ended)
     pages = f"{sum(load.good.values())} pages, {len(load.bad)} failed"
-    writes = f"{found.acknowledged} writes acknowledged, longest gap {found.gap:.2f} s, {found.summary}"
+    writes = f"{result.acknowledged} writes acknowledged, longest gap {result.gap:.2f} s, {result.summary}"
     print(f"{database.mode.name}: {pages}; {writes}; load average {os.getloadavg()[2]:.0f}")
-    assert found.good, found.summary
+    assert result.good, result.summary
     assert not load.bad, load.bad[:5]
-    assert found.gap < LONGEST_GAP
+    assert result.gap < MAX_GAP
 
 
 def with_current_nodes(database: Database) -> Database:
@@ -96,5 +96,5 @@ def with_current_nodes(database: Database) -> Database:
 
 def assert_converged(database: Database) -> None:
     """Check that `cluster up` changes nothing."""
-    again = cluster("up", database.stack.folder, "--no-verify", "-o", "json")
-    assert (again.code, again.json["changed"]) == (0, 0), again
+    result = cluster("up", database.stack.folder, "--no-verify", "-o", "json")
+    assert (result.code, result.json["changed"]) == (0, 0), result

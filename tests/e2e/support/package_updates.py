@@ -28,13 +28,13 @@ rm -rf /srv/test-updates /etc/apt/sources.list.d/test-updates.list
 """
 
 
-def offer(version: str, *, script: str = "exit 0") -> str:
+def offer_script(version: str, *, script: str = "exit 0") -> str:
     """Return a shell script that offers a version of both packages, with `script` as their postinst."""
     packs = "\n".join(f"pack {name} {version} '{script}'" for name in (FIRST, HELD))
     return f"{ARCHIVE}{packs}\nindex\n"
 
 
-def installed(version: str) -> str:
+def install_script(version: str) -> str:
     """Return a shell script that installs a version of both packages, and holds one of them."""
     files = " ".join(f"./{name}_{version}.deb" for name in (FIRST, HELD))
-    return f"{offer(version)}dpkg --install {files}\napt-mark hold {HELD}\n"
+    return f"{offer_script(version)}dpkg --install {files}\napt-mark hold {HELD}\n"

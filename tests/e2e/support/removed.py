@@ -11,7 +11,7 @@ def addresses(stack: Stack) -> set[str]:
     return {host.address for host in stack.workspace.inventory.hosts}
 
 
-def search(addresses: Iterable[str]) -> str:
+def search_command(addresses: Iterable[str]) -> str:
     """Return a shell command that searches /etc and the firewall rules for the addresses."""
     grep = f"grep -wF {' '.join(f'-e {address}' for address in addresses)}"
     return f"{grep} -rIs /etc; nft list ruleset | {grep}; true"
@@ -22,7 +22,7 @@ def leaving_no_trace(stack: Stack) -> Iterator[None]:
     """Check that no file in /etc and no firewall rule has the address of a node removed in the `with` block."""
     before = addresses(stack)
     yield
-    gone = before - addresses(stack)
-    assert gone
-    found = {node: stack.on(node, search(gone)) for node in stack.workspace.topology.nodes}
-    assert not any(found.values()), found
+    removed = before - addresses(stack)
+    assert removed
+    matches = {node: stack.on(node, search_command(removed)) for node in stack.workspace.topology.nodes}
+    assert not any(matches.values()), matches

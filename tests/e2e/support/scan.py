@@ -58,30 +58,30 @@ class Scanner:
 def open_ports(
     stack: Stack, scanner: Scanner, target: str, protocol: str, ports: "range | tuple[int, ...]"
 ) -> set[int]:
-    """Return the ports of the target that answer."""
-    words, stdin = ["python3", "-c", PROGRAM], json.dumps([target, protocol, list(ports)])
+    """Return the ports of the target that respond."""
+    argv, stdin = ["python3", "-c", PROGRAM], json.dumps([target, protocol, list(ports)])
     if scanner.node:
-        done = stack.lab.exec(scanner.node, words, stdin=stdin, timeout=300)
+        result = stack.lab.exec(scanner.node, argv, stdin=stdin, timeout=300)
     else:
-        engine, some = stack.lab.engine, next(iter(stack.workspace.topology.nodes))
-        about = f"{stack.lab.name}-{some}"
-        image = engine.run("inspect", "--format", "{{.Image}}", about).strip()
+        engine, any_node = stack.lab.engine, next(iter(stack.workspace.topology.nodes))
+        container = f"{stack.lab.name}-{any_node}"
+        image = engine.run("inspect", "--format", "{{.Image}}", container).strip()
         network = engine.run(
-            "inspect", "--format", "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}", about
+            "inspect", "--format", "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}", container
         )
         flags = ["--rm", "--interactive", "--network", network.split()[0], "--ip", str(scanner.address)]
         flags += engine.node_flags()
-        done = engine.attempt("run", *flags, image, *words, stdin=stdin, timeout=300)
-    assert done.returncode == 0, done
-    return set(json.loads(done.stdout))
+        result = engine.run_unchecked("run", *flags, image, *argv, stdin=stdin, timeout=300)
+    assert result.returncode == 0, result
+    return set(json.loads(result.stdout))
 
 
-def declared(topology: Topology, scanner: Scanner, node: str, target: str, protocol: str) -> set[int]:
+def declared_ports(topology: Topology, scanner: Scanner, node: str, target: str, protocol: str) -> set[int]:
     """Return the ports that the topology opens to `scanner` on the node's address `target`."""
     return {
-        each.port
-        for each in cluster_of(topology).listeners()
-        if (each.node, each.protocol) == (node, protocol)
-        and str(each.destination or each.address or target) == target
-        if any(scanner.address in network for network in each.sources)
+        listener.port
+        for listener in cluster_of(topology).listeners()
+        if (listener.node, listener.protocol) == (node, protocol)
+        and str(listener.destination or listener.address or target) == target
+        if any(scanner.address in network for network in listener.sources)
     }

@@ -39,7 +39,7 @@ BACKUP = "backup: {nodes: [witness1], schedule: {binlogs: 10s, jitter: 0s}}\n"
 
 
 def example_with(name: str) -> str:
-    """Return the example with the engine and mode of an entry of MODES, and with backups of both sites."""
+    """Return the example topology with the engine and mode of MODES[name], and with backups of both sites."""
     (engine, mode), number = MODES[name], 160 + list(MODES).index(name)
     text = (EXAMPLE / "topology.yml").read_text().replace("name: two-sites", f"name: e2e-sites-{name}")
     text = text.replace("10.89.50.", f"10.89.{number}.")

@@ -43,8 +43,8 @@ def create_keys(folder: Path) -> Path:
     folder.mkdir(exist_ok=True)
     for name in ("alice", "bob", "carol", "stranger", "short"):
         if not (folder / name).exists():  # keep existing keys, because a reused lab still trusts them
-            words = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", name, "-f", str(folder / name)]
-            subprocess.run(words, check=True)
+            argv = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", name, "-f", str(folder / name)]
+            subprocess.run(argv, check=True)
     return folder
 
 

@@ -83,24 +83,24 @@ print(json.dumps(dict(look())))
 
 def take(engine: Engine, container: str) -> Snapshot:
     """Return a snapshot of a machine."""
-    done = engine.exec(container, ["python3", "-I", "-c", PROGRAM], timeout=120)
-    assert done.returncode == 0, done
-    found: dict[str, str] = json.loads(done.stdout)
-    return found
+    result = engine.exec(container, ["python3", "-I", "-c", PROGRAM], timeout=120)
+    assert result.returncode == 0, result
+    snapshot: dict[str, str] = json.loads(result.stdout)
+    return snapshot
 
 
 def differences(before: Snapshot, after: Snapshot) -> list[str]:
-    """Return a line for each thing that was added, removed or changed, in alphabetical order."""
+    """Return a line for each item that was added, removed or changed, in alphabetical order."""
     lines = [f"+ {name}: {after[name]}" for name in after.keys() - before.keys()]
     lines += [f"- {name}: {before[name]}" for name in before.keys() - after.keys()]
-    both = (name for name in before.keys() & after.keys() if before[name] != after[name])
-    lines += [f"~ {name}: {before[name]} => {after[name]}" for name in both]
+    changed = (name for name in before.keys() & after.keys() if before[name] != after[name])
+    lines += [f"~ {name}: {before[name]} => {after[name]}" for name in changed]
     return sorted(lines, key=lambda line: line[2:])
 
 
-def main(words: list[str]) -> int:
+def main(args: list[str]) -> int:
     """Take or compare snapshots by hand."""
-    match words:
+    match args:
         case ["take", container]:
             print(json.dumps(take(Engine.detect("podman"), container), indent=0))
         case ["compare", before, after]:

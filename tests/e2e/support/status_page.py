@@ -12,7 +12,7 @@ from typing import Any
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from cryptography.hazmat.primitives.serialization.pkcs12 import load_pkcs12
 
-from cluster_cli.commands.show.status import colour
+from cluster_cli.commands.show.status import node_health
 from cluster_cli.render.page import page_urls
 
 from ..conftest import Stack
@@ -22,7 +22,7 @@ from .command import cluster
 PASSPHRASE = "only for this test"
 
 
-class Shown(HTMLParser):
+class PageContent(HTMLParser):
     """The content of the page, with the same names as in `cluster status -o json`."""
 
     def __init__(self, text: str) -> None:
@@ -40,23 +40,23 @@ class Shown(HTMLParser):
         self.feed(text)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        known = {name: value or "" for name, value in attrs}
+        attributes = {name: value or "" for name, value in attrs}
         if tag == "body":
-            self.state = known["data-state"]
-        elif "data-node" in known:
-            self.nodes[known["data-node"]] = known["data-state"]
-        elif "data-alert" in known:
-            self.alerts.add(known["data-alert"])
-        elif "data-run" in known:
-            self.runs.append((known["data-run"], known["data-result"]))
-        for mark, rows in (("virtual-ip", self.holders), ("backend", self.backends), ("writes", self.writes)):
-            if f"data-{mark}" in known:
-                self._row = rows.setdefault(known[f"data-{mark}"], [])
-        if tag in ("tr", "section") and not any(mark.startswith("data-") for mark in known):
+            self.state = attributes["data-state"]
+        elif "data-node" in attributes:
+            self.nodes[attributes["data-node"]] = attributes["data-state"]
+        elif "data-alert" in attributes:
+            self.alerts.add(attributes["data-alert"])
+        elif "data-run" in attributes:
+            self.runs.append((attributes["data-run"], attributes["data-result"]))
+        for attribute, rows in (("virtual-ip", self.holders), ("backend", self.backends), ("writes", self.writes)):
+            if f"data-{attribute}" in attributes:
+                self._row = rows.setdefault(attributes[f"data-{attribute}"], [])
+        if tag in ("tr", "section") and not any(attribute.startswith("data-") for attribute in attributes):
             self._row = []
         if tag == "li":
             self._within = "problem"
-        elif tag == "span" and "pill" in known.get("class", ""):
+        elif tag == "span" and "pill" in attributes.get("class", ""):
             self._within = "pill"
 
     def handle_data(self, data: str) -> None:
@@ -73,77 +73,81 @@ class Browser:
     """A client with the root certificate and the certificate of a user."""
 
     def __init__(self, stack: Stack, folder: Path) -> None:
-        words, bundle, pem = folder / "passphrase", folder / "browser.p12", folder / "browser.pem"
-        words.write_text(PASSPHRASE)
-        done = cluster("certs", "browser", "-C", stack.folder, "--passphrase-file", words, bundle)
-        assert done.code == 0, done
+        passphrase_file, bundle, pem = folder / "passphrase", folder / "browser.p12", folder / "browser.pem"
+        passphrase_file.write_text(PASSPHRASE)
+        result = cluster("certs", "browser", "-C", stack.folder, "--passphrase-file", passphrase_file, bundle)
+        assert result.code == 0, result
         assert bundle.stat().st_mode & 0o077 == 0
-        found = load_pkcs12(bundle.read_bytes(), PASSPHRASE.encode())
-        assert found.key
-        assert found.cert
-        chain = [found.cert, *found.additional_certs]
-        key = found.key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+        pkcs12 = load_pkcs12(bundle.read_bytes(), PASSPHRASE.encode())
+        assert pkcs12.key
+        assert pkcs12.cert
+        chain = [pkcs12.cert, *pkcs12.additional_certs]
+        key = pkcs12.key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
         pem.touch(0o600)
-        pem.write_bytes(key + b"".join(each.certificate.public_bytes(Encoding.PEM) for each in chain))
+        pem.write_bytes(key + b"".join(entry.certificate.public_bytes(Encoding.PEM) for entry in chain))
         self.root = cluster("certs", "authority", "-C", stack.folder).out
         self.addresses = page_urls(stack.workspace.inventory)
-        assert all(address in done.err for address in self.addresses)
+        assert all(address in result.err for address in self.addresses)
         self.certificate, self.bundle = pem, bundle
 
     def as_chromium(self, home: Path) -> AbstractContextManager[Chromium]:
         """Return a real browser with this client's certificates. `home` is an empty directory for its profile."""
         return chromium(home, self.bundle, PASSPHRASE, self.root, self.addresses)
 
-    def get(self, address: str = "", *, shows: bool = True) -> str:
-        """Return the text of the page. With `shows=False`, the client presents no certificate."""
+    def get(self, address: str = "", *, with_certificate: bool = True) -> str:
+        """Return the text of the page. If `with_certificate` is false, the client presents no certificate."""
         context = ssl.create_default_context(cadata=self.root)
-        if shows:
+        if with_certificate:
             context.load_cert_chain(self.certificate)
         handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context)
         opener = urllib.request.build_opener(*handlers)
-        with opener.open(address or self.addresses[0], timeout=10) as answer:
-            assert answer.headers["Content-Type"].startswith("text/html")
-            text: str = answer.read().decode()
+        with opener.open(address or self.addresses[0], timeout=10) as response:
+            assert response.headers["Content-Type"].startswith("text/html")
+            text: str = response.read().decode()
         return text
 
-    def shown(self) -> Shown:
+    def content(self) -> PageContent:
         """Return the current content of the page."""
-        return Shown(self.get())
+        return PageContent(self.get())
 
-    def seconds(self, times: int) -> list[float]:
+    def time_requests(self, count: int) -> list[float]:
         """Return the sorted durations of several requests."""
-        found = []
-        for _ in range(times):
-            began = time.monotonic()
+        durations = []
+        for _ in range(count):
+            start_time = time.monotonic()
             self.get()
-            found.append(time.monotonic() - began)
-        return sorted(found)
+            durations.append(time.monotonic() - start_time)
+        return sorted(durations)
 
 
-def differences(shown: Shown, status: Mapping[str, Any]) -> list[str]:
+def differences(content: PageContent, status: Mapping[str, Any]) -> list[str]:
     """Return the differences between the page and `cluster status`."""
     backends = {
-        f"{balancer}/{name}": sorted(server for server, each in backend["servers"].items() if each["up"])
+        f"{balancer}/{name}": sorted(server for server, state in backend["servers"].items() if state["up"])
         for balancer, row in status["load_balancers"].items()
         for name, backend in row["backends"].items()
     }
     up = {
-        name: sorted(word.removesuffix(" up") for word in words if word.endswith(" up"))
-        for name, words in shown.backends.items()
+        name: sorted(label.removesuffix(" up") for label in labels if label.endswith(" up"))
+        for name, labels in content.backends.items()
     }
     compared = {
-        "healthy": (shown.state in ("ok", "warn"), status["healthy"]),
-        "nodes": (shown.nodes, {name: colour(name, row, status) for name, row in status["nodes"].items()}),
+        "healthy": (content.state in ("ok", "warn"), status["healthy"]),
+        "nodes": (content.nodes, {name: node_health(name, row, status) for name, row in status["nodes"].items()}),
         "holders": (
-            {address: sorted(names) for address, names in shown.holders.items()},
+            {address: sorted(names) for address, names in content.holders.items()},
             {address: sorted(row["holders"]) for address, row in status["virtual_ips"].items()},
         ),
         "backends": (up, backends),
-        "runs": (shown.runs, [(row["run"], row["result"]) for row in status["runs"]]),
-        "alerts": (shown.alerts, {row["name"] for row in status["alerts"] if row["state"] != "silenced"}),
+        "runs": (content.runs, [(row["run"], row["result"]) for row in status["runs"]]),
+        "alerts": (content.alerts, {row["name"] for row in status["alerts"] if row["state"] != "silenced"}),
         "writes": (
-            shown.writes,
+            content.writes,
             {name: [row["primary"]] if row["writable"] else [] for name, row in status["databases"].items()},
         ),
     }
-    return [f"{what}: page {page}, status {status}" for what, (page, status) in compared.items() if page != status]
+    return [
+        f"{section}: page {page}, status {status}"
+        for section, (page, status) in compared.items()
+        if page != status
+    ]

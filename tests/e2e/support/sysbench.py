@@ -10,8 +10,8 @@ from ..conftest import Stack
 
 FOLDER = "/root/sysbench"  # sysbench reads its certificates from the current directory, with fixed names
 CERTIFICATES = "/etc/cluster/certificates"
-SECOND = re.compile(r"^([\d.]+) \[ \d+s \] .*? tps: ([\d.]+)", re.MULTILINE)
-# sysbench ends when it loses its connection, so this loop restarts it. Each output line gets a timestamp.
+REPORT_LINE = re.compile(r"^([\d.]+) \[ \d+s \] .*? tps: ([\d.]+)", re.MULTILINE)
+# sysbench exits when it loses its connection, so this loop restarts it. Each output line gets a timestamp.
 LOOP = """cd {folder}; rm -f over; end=$((SECONDS + {seconds}))
 while [ $SECONDS -lt $end ] && [ ! -e over ]; do
   {sysbench} --time=$((end - SECONDS)) run; sleep 0.2
@@ -24,20 +24,20 @@ class Target:
 
     Attributes:
         node: The node that runs sysbench.
-        holder: A database node whose certificate sysbench borrows. Any certificate of the cluster would work.
-        workload: The name of a test of sysbench, and its options.
+        certificate_node: A database node whose certificate sysbench borrows. Any cluster certificate would work.
+        workload: The name of a sysbench test, and its options.
     """
 
     stack: Stack
     node: str
-    holder: str
+    certificate_node: str
     database: str
     address: str
     port: int
     password: str
     workload: str = "oltp_read_write --tables=2 --table-size=1000 --threads=4"
 
-    def words(self) -> str:
+    def command_line(self) -> str:
         """Return the sysbench command line without its last word, such as `run` or `prepare`."""
         return (
             f"sysbench {self.workload} --db-driver=mysql --mysql-host={self.address} --mysql-port={self.port} "
@@ -51,31 +51,33 @@ class Bench:
     """A run of sysbench.
 
     Attributes:
-        seconds: The number of transactions in each second since `began`. It is filled by `wait`.
-        began: The Unix time of the first result.
+        tps_by_second: The number of transactions in each second since `start_time`. It is filled by `wait`.
+        start_time: The Unix time of the first result.
     """
 
     target: Target
     process: subprocess.Popen[str]
-    seconds: dict[int, float]
-    began: float = 0.0
+    tps_by_second: dict[int, float]
+    start_time: float = 0.0
 
     def stop(self) -> None:
         """Stop sysbench early."""
         self.target.stack.on(self.target.node, f"touch {FOLDER}/over; pkill -x sysbench || true")
 
-    def wait(self, limit: float) -> None:
-        """Wait until sysbench ends, and read its results."""
-        output, _ = self.process.communicate(timeout=limit)
-        found = [(float(moment), float(tps)) for moment, tps in SECOND.findall(output)]
-        assert found, output[-2000:]
-        self.began = found[0][0]
-        for moment, tps in found:
-            self.seconds[int(moment - self.began)] = tps
+    def wait(self, timeout: float) -> None:
+        """Wait until sysbench exits, and read its results."""
+        output, _ = self.process.communicate(timeout=timeout)
+        samples = [(float(timestamp), float(tps)) for timestamp, tps in REPORT_LINE.findall(output)]
+        assert samples, output[-2000:]
+        self.start_time = samples[0][0]
+        for timestamp, tps in samples:
+            self.tps_by_second[int(timestamp - self.start_time)] = tps
 
     def between(self, begin: float, end: float) -> list[float]:
         """Return the number of transactions in each full second between two Unix times."""
-        return [tps for second, tps in self.seconds.items() if begin <= self.began + second - 1 < end - 1]
+        return [
+            tps for second, tps in self.tps_by_second.items() if begin <= self.start_time + second - 1 < end - 1
+        ]
 
 
 def install(target: Target) -> None:
@@ -87,16 +89,16 @@ def install(target: Target) -> None:
         (f"{folder}/cert.pem", "client-cert.pem"),
         (f"{CERTIFICATES}/ca.pem", "cacert.pem"),
     ):
-        text = stack.on(target.holder, f"cat {source}")
-        kept = f"mkdir -p {FOLDER}; umask 077; cat > {FOLDER}/{name}"
-        stack.lab.exec(target.node, ["sh", "-c", kept], stdin=text)
-    stack.on(target.node, f"cd {FOLDER} && {target.words()} prepare", 120)
+        text = stack.on(target.certificate_node, f"cat {source}")
+        write_file = f"mkdir -p {FOLDER}; umask 077; cat > {FOLDER}/{name}"
+        stack.lab.exec(target.node, ["sh", "-c", write_file], stdin=text)
+    stack.on(target.node, f"cd {FOLDER} && {target.command_line()} prepare", 120)
 
 
 @contextmanager
 def running(target: Target, seconds: int) -> Iterator[Bench]:
     """Run transactions for `seconds`, or until the end of the block."""
-    command = LOOP.format(folder=FOLDER, seconds=seconds, sysbench=target.words())
+    command = LOOP.format(folder=FOLDER, seconds=seconds, sysbench=target.command_line())
     lab = target.stack.lab
     argv = lab.engine.argv(
         "exec", f"{lab.name}-{target.node}", "timeout", str(seconds + 60), "bash", "-c", command

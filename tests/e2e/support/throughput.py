@@ -1,7 +1,7 @@
 """Throughput, latency and processor time of a load balancer, compared with a minimal configuration.
 
 The only feature of the minimal configuration is X-Forwarded-For, because every application needs that header.
-Both processes run on the same node with the same servers. Each round measures them in the order ABBA, so that
+Both processes run on the same node with the same servers. Each round measures them in the order A-B-B-A, so that
 other work on the machine affects both.
 """
 
@@ -65,7 +65,7 @@ done
 
 
 @dataclass(frozen=True)
-class Measured:
+class Measurement:
     """The result of one measurement.
 
     Attributes:
@@ -80,34 +80,36 @@ class Measured:
 
 
 def compare(stack: Stack, node: str, engine: str, port: int) -> float:
-    """Return the load balancer's throughput divided by that of a minimal configuration, and print both."""
+    """Return the load balancer's throughput relative to a minimal configuration, and print the figures of both."""
     text, command = MINIMAL[engine]
     stack.on(node, "apt-get install -qy wrk", 300)
     stack.on(node, f"cat > /run/minimal.cfg <<'END'\n{text}\nEND\nsystemd-run --collect --unit=minimal {command}")
     stack.on(node, f"cat > /run/round <<'END'\n{ROUND}\nEND")
-    ours, minimal = f"{engine} {port}", f"minimal {MINIMAL_PORT}"
+    actual, minimal = f"{engine} {port}", f"minimal {MINIMAL_PORT}"
     try:
-        rounds = [measure(stack, node, ours, minimal, minimal, ours) for _ in range(ROUNDS)]
+        rounds = [measure(stack, node, actual, minimal, minimal, actual) for _ in range(ROUNDS)]
     finally:
         stack.on(node, "systemctl stop minimal")
     for name in ("rate", "latency", "processor"):
-        both = [median(getattr(each[i], name) for each in rounds for i in side) for side in ((0, 3), (1, 2))]
-        print(f"{engine}: {name} {both[0]:.2f}, minimal {both[1]:.2f}, ratio {both[0] / both[1]:.3f}")
+        medians = [
+            median(getattr(results[i], name) for results in rounds for i in side) for side in ((0, 3), (1, 2))
+        ]
+        print(f"{engine}: {name} {medians[0]:.2f}, minimal {medians[1]:.2f}, ratio {medians[0] / medians[1]:.3f}")
     return median((a.rate + d.rate) / (b.rate + c.rate) for a, b, c, d in rounds)
 
 
-def measure(stack: Stack, node: str, *targets: str) -> list[Measured]:
+def measure(stack: Stack, node: str, *targets: str) -> list[Measurement]:
     """Measure each of `targets`, given as "UNIT PORT", from the node itself."""
     output = stack.on(node, f"sh /run/round {' '.join(targets)}")
     assert "Non-2xx" not in output, output
-    return [measured(part) for part in output.split("Running ")[1:]]
+    return [parse_measurement(part) for part in output.split("Running ")[1:]]
 
 
-def measured(output: str) -> Measured:
+def parse_measurement(output: str) -> Measurement:
     """Return the figures in the output of one measurement."""
     latency, unit = re.findall(r"50% +([\d.]+)(us|ms)", output)[0]
     requests, rate, ticks = (
-        float(re.findall(each, output)[0])
-        for each in (r"(\d+) requests in", r"Requests/sec: +([\d.]+)", r"ticks: (\d+)")
+        float(re.findall(pattern, output)[0])
+        for pattern in (r"(\d+) requests in", r"Requests/sec: +([\d.]+)", r"ticks: (\d+)")
     )
-    return Measured(rate, float(latency) / (1000 if unit == "us" else 1), ticks * TICK_US / requests)
+    return Measurement(rate, float(latency) / (1000 if unit == "us" else 1), ticks * TICK_US / requests)

@@ -8,15 +8,15 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, prepare, trusting, verdict
+from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
 
 from ..conftest import Stack
 from .command import Done, cluster, interrupt, wait_for
-from .data_tier import DRILL, SEED, TABLES, WRITERS
+from .data_tier import DRILL, SEED, TABLE_NUMBERS, WRITERS
 
 ROWS = 100 if DRILL else 20  # wait for this many rows to be sure that clients are writing
-NAMES = {"east": "main", "west": "main-west"}  # the database at each site
-OTHER = {"east": "west", "west": "east"}
+DATABASE_NAMES = {"east": "main", "west": "main-west"}  # the database at each site
+OTHER_SITE = {"east": "west", "west": "east"}
 # Seconds between the rows of a writer. The pause lets the other site keep up, where one thread applies the rows of
 # all writers. It is longer in `make test`, because another lab shares the processors.
 PAUSE = 0.2 if DRILL else 1.5
@@ -29,37 +29,41 @@ class TwoSites:
     def __init__(self, stack: Stack, folder: Path) -> None:
         self.stack, self.folder = stack, folder
         topology = stack.workspace.topology
-        self.data_nodes = {site: topology.databases[name].nodes for site, name in NAMES.items()}
-        self.nodes = {site: [name for name, node in topology.nodes.items() if node.site == site] for site in NAMES}
-        self.addresses = {site: str(topology.load_balancers[site].virtual_ips[0].address) for site in NAMES}
+        self.data_nodes = {site: topology.databases[name].nodes for site, name in DATABASE_NAMES.items()}
+        self.nodes = {
+            site: [name for name, node in topology.nodes.items() if node.site == site] for site in DATABASE_NAMES
+        }
+        self.addresses = {
+            site: str(topology.load_balancers[site].virtual_ips[0].address) for site in DATABASE_NAMES
+        }
         self.mode, self.engine = topology.databases["main"].mode, topology.databases["main"].engine
         self.port = topology.databases["main"].ports.write
         self.password = self.run("secrets", "show", "database_main.shop").out.strip()
         self.authority = folder / "root.pem"
         self.authority.write_text(self.run("certs", "authority").out)
 
-    def run(self, *words: str) -> Done:
+    def run(self, *args: str) -> Done:
         """Run a command, which must succeed."""
-        done = cluster(*words, "-C", self.stack.folder, timeout=900)
-        assert done.code == 0, done
-        return done
+        result = cluster(*args, "-C", self.stack.folder, timeout=900)
+        assert result.code == 0, result
+        return result
 
-    def interrupted(self, chance: random.Random, seconds: float, *words: str) -> Done:
+    def interrupted(self, rng: random.Random, seconds: float, *args: str) -> Done:
         """Kill a command at a random moment within `seconds`, and then run it again."""
-        interrupt(chance.uniform(0.5, seconds), *words, "-C", self.stack.folder)
-        return self.run(*words)
+        interrupt(rng.uniform(0.5, seconds), *args, "-C", self.stack.folder)
+        return self.run(*args)
 
     def state(self) -> dict:  # type: ignore[type-arg]
-        """Return the state of the pair from `cluster status`."""
+        """Return the state of the two sites from `cluster status`."""
         return dict(self.stack.status()["sites"]["main"])
 
     def sql(self, node: str, text: str) -> str:
-        """Return the output of statements on a node; empty if its server does not answer."""
-        words = [self.engine, "--no-defaults", "--loose-skip-ssl", "-BNe", text]
-        return self.stack.peek.run(node, words, 30).stdout.strip()
+        """Run SQL on a node, and return the output, which is empty if the server does not respond."""
+        argv = [self.engine, "--no-defaults", "--loose-skip-ssl", "-BNe", text]
+        return self.stack.peek.run(node, argv, 30).stdout.strip()
 
     def is_writable(self, site: str) -> bool:
-        """Return whether a server of a site accepts writes of applications."""
+        """Return whether a server of a site accepts writes from applications."""
         return any(self.sql(node, "SELECT @@read_only") == "0" for node in self.data_nodes[site])
 
     def rows(self, table: str, *sites: str) -> dict[str, list[Row]]:
@@ -73,23 +77,23 @@ class TwoSites:
 
     def settle(self) -> None:
         """Wait until all nodes of both sites have the same last transaction, and the cluster is healthy."""
-        nodes = [node for site in NAMES for node in self.data_nodes[site]]
+        nodes = [node for site in DATABASE_NAMES for node in self.data_nodes[site]]
         query = "SELECT @@gtid_executed" if self.engine == "mysql" else "SELECT @@gtid_binlog_pos"
 
-        def agree() -> bool:
+        def in_sync() -> bool:
             return len({self.sql(node, query) or node for node in nodes}) == 1
 
-        wait_for("the same position on all nodes", agree, 180, every=1)
+        wait_for("the same position on all nodes", in_sync, 180, every=1)
         self.stack.settle(120)
 
     @contextmanager
     def ledger(self, site: str) -> Iterator[Ledger]:
         """Run clients that write to a new table through the load balancer of a site."""
-        table, address = f"ledger_{next(TABLES)}", self.addresses[site]
+        table, address = f"ledger_{next(TABLE_NUMBERS)}", self.addresses[site]
         with closing(
-            connect(address, self.port, "shop", self.password, "shop", trusting(self.authority), 30)
-        ) as opened:
-            prepare(opened, table)
+            connect(address, self.port, "shop", self.password, "shop", tls_context(self.authority), 30)
+        ) as connection:
+            create_table(connection, table)
         pause = max(PAUSE, MYSQL_PAUSE) if self.engine == "mysql" else PAUSE
         account = (address, self.port, "shop", self.password, "shop", self.authority)
         with Ledger(*account, self.folder / table, WRITERS, SEED, table=table, pause=pause) as ledger:
@@ -99,7 +103,7 @@ class TwoSites:
     def verdict(self, ledger: Ledger) -> Verdict:
         """Compare the ledger with all nodes of both sites."""
         self.settle()
-        return verdict(ledger.records(), self.rows(ledger.table, *NAMES), ledger.ended)
+        return verdict(ledger.records(), self.rows(ledger.table, *DATABASE_NAMES), ledger.ended)
 
     def kill(self, site: str) -> None:
         """Cut the power of all nodes of a site."""
@@ -114,34 +118,35 @@ class TwoSites:
     def wait_for_reports(self, site: str) -> None:
         """After a site has started, wait until each of its database nodes has written its state file."""
 
-        def reported() -> bool:
-            answers = (
+        def all_reported() -> bool:
+            results = (
                 self.stack.peek.run(node, ["ls", "/run/cluster-sites/main.json"]) for node in self.data_nodes[site]
             )
-            return all(answer.returncode == 0 for answer in answers)
+            return all(result.returncode == 0 for result in results)
 
-        wait_for(f"the nodes of {site} to report", reported, 120, every=1)
+        wait_for(f"the nodes of {site} to report", all_reported, 120, every=1)
 
     def saved_rows(self, site: str, table: str) -> tuple[str, list[int]]:
         """Return the saved writes of a site as SQL, and the ids of the rows that they insert into a table."""
         text = self.run("site", "writes", site, "--sql").out
         return text, [
-            int(each) for each in re.findall(rf"### INSERT INTO `shop`.`{table}`\n### SET\n###   @1=(\d+)", text)
+            int(row_id)
+            for row_id in re.findall(rf"### INSERT INTO `shop`.`{table}`\n### SET\n###   @1=(\d+)", text)
         ]
 
-    def seconds_until_writes(self, site: str, began: float) -> float:
-        """Return the seconds from `began` until a client of a site has written a row."""
-        trust = trusting(self.authority)
+    def seconds_until_writes(self, site: str, start_time: float) -> float:
+        """Return the seconds from `start_time` until a client of a site has written a row."""
+        context = tls_context(self.authority)
 
-        def writes() -> bool:
+        def can_write() -> bool:
             try:
                 with closing(
-                    connect(self.addresses[site], self.port, "shop", self.password, "shop", trust)
-                ) as opened:
-                    prepare(opened, f"probe_{next(TABLES)}")
+                    connect(self.addresses[site], self.port, "shop", self.password, "shop", context)
+                ) as connection:
+                    create_table(connection, f"probe_{next(TABLE_NUMBERS)}")
             except Exception:
                 return False
             return True
 
-        wait_for(f"a write at {site}", writes, 120)
-        return time.monotonic() - began
+        wait_for(f"a write at {site}", can_write, 120)
+        return time.monotonic() - start_time

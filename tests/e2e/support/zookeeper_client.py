@@ -34,13 +34,13 @@ class ZooKeeper:
     def call(
         self, connection: ssl.SSLSocket, operation: int, first: bytes, *texts: bytes, last: bytes = b""
     ) -> bytes:
-        """Return the answer to a request."""
+        """Send a request, and return the body of the response."""
         fields = first + b"".join(struct.pack(">i", len(text)) + text for text in texts) + last
         connection.sendall(struct.pack(">iii", len(fields) + 8, 1, operation) + fields)
-        answer = self.receive(connection)
-        if code := struct.unpack_from(">i", answer, 12)[0]:
+        response = self.receive(connection)
+        if code := struct.unpack_from(">i", response, 12)[0]:
             raise OSError(code, "refused")
-        return answer[16:]
+        return response[16:]
 
     def receive(self, connection: ssl.SSLSocket) -> bytes:
         """Return the next message."""
@@ -63,22 +63,22 @@ class ZooKeeper:
                 raise
 
     def write(self, connection: ssl.SSLSocket, number: int, _value: str) -> None:
-        """Create a key. Its number names the writer and the sequence."""
+        """Create a key. Its number encodes the writer and the sequence number."""
         self.create(connection, f"{self.parent}/{number}")
 
     def rows(self) -> Iterator[str]:
         """Yield the keys that the first member has locally, without asking the other members."""
         connection = self.connect(self.settings["addresses"][0], 10)
         try:
-            answer, position = self.call(connection, CHILDREN, b"", self.parent.encode(), last=b"\0"), 4
+            response, position = self.call(connection, CHILDREN, b"", self.parent.encode(), last=b"\0"), 4
         except OSError as error:
             if error.errno == NO_KEY:  # the writers have not begun
                 return
             raise
         numbers = []
-        for _ in range(struct.unpack_from(">i", answer)[0]):
-            [length] = struct.unpack_from(">i", answer, position)
-            numbers.append(int(answer[position + 4 : position + 4 + length]))
+        for _ in range(struct.unpack_from(">i", response)[0]):
+            [length] = struct.unpack_from(">i", response, position)
+            numbers.append(int(response[position + 4 : position + 4 + length]))
             position += 4 + length
         for number in sorted(numbers):
             yield f"{number} {number // FIRST - FIRST_WRITER} {number % FIRST}"

@@ -10,16 +10,16 @@ from ssh_client import CERTIFICATES_ONLY, UserCertificate, log_in
 
 from cluster_cli.base.keys import ssh_private_key
 
-PEOPLE = "getent group cluster-operators | cut -d: -f4 | tr , '\\n'"
-TRY = """
+LIST_OPERATORS = "getent group cluster-operators | cut -d: -f4 | tr , '\\n'"
+TRY_SUDO = """
 sudo -n /usr/local/sbin/cluster-observe status >/dev/null 2>&1; echo "observe $?"
 sudo -n /usr/local/sbin/cluster-operate >/dev/null 2>&1; echo "operate $?"
 sudo -n id >/dev/null 2>&1; echo "root $?"
 """
-USAGE = 2  # exit code of a helper program without arguments
-RIGHTS = {
-    "admin": f"observe 0 operate {USAGE} root 0",
-    "operator": f"observe 0 operate {USAGE} root 1",
+USAGE_EXIT_CODE = 2  # exit code of a helper program without arguments
+EXPECTED_RIGHTS = {
+    "admin": f"observe 0 operate {USAGE_EXIT_CODE} root 0",
+    "operator": f"observe 0 operate {USAGE_EXIT_CODE} root 1",
     "read-only": "observe 0 operate 1 root 1",
 }
 
@@ -29,20 +29,20 @@ def operator_by_role(node):
     return {operator["role"]: operator["name"] for operator in node.vars["access_operators"]}
 
 
-def rights(node):
+def rights_command(node):
     """Return a shell command that lists the sudo rights of one operator of each role."""
     lines = (
-        f"echo {role} $(runuser -u {shlex.quote(name)} -- sh -c {shlex.quote(TRY)})"
+        f"echo {role} $(runuser -u {shlex.quote(name)} -- sh -c {shlex.quote(TRY_SUDO)})"
         for role, name in operator_by_role(node).items()
     )
     return "; ".join(lines) or "true"
 
 
 COLLECT = {
-    "rights": rights,
+    "rights": rights_command,
     "sudoers": "visudo -c",
-    "expired": f'for name in $({PEOPLE}); do echo "$name $(getent shadow "$name" | cut -d: -f8)"; done',
-    "passwords": f'for name in $({PEOPLE}); do echo "$name $(getent shadow "$name" | cut -d: -f2)"; done',
+    "expired": f'for name in $({LIST_OPERATORS}); do echo "$name $(getent shadow "$name" | cut -d: -f8)"; done',
+    "passwords": f'for name in $({LIST_OPERATORS}); do echo "$name $(getent shadow "$name" | cut -d: -f2)"; done',
     "keys": "cd /etc/ssh/cluster_operators && stat -c '%n %U %a' *",
     "helpers": "stat -c '%U %a' /usr/local/sbin/cluster-observe /usr/local/sbin/cluster-operate",
     "revoked": "ssh-keygen -Qlf /etc/ssh/cluster_revoked_keys",
@@ -51,26 +51,26 @@ COLLECT = {
 
 def log_in_as_operator(node):
     """Log in as one operator, chosen by a hash of the node's name. Return None if there are no operators."""
-    people = sorted(operator_by_role(node).values())
-    name = people[crc32(node.name.encode()) % len(people)] if people else ""
-    return log_in(node, name, [UserCertificate(f"operator-{name}")]) if people else None
+    operators = sorted(operator_by_role(node).values())
+    name = operators[crc32(node.name.encode()) % len(operators)] if operators else ""
+    return log_in(node, name, [UserCertificate(f"operator-{name}")]) if operators else None
 
 
 def log_in_with_invalid_certificates(node, certificates):
     """Try to log in as the first operator with invalid certificates. Return None if there are no operators."""
     names = [operator["name"] for operator in node.vars["access_operators"]]
-    wrong = (
+    invalid = (
         [
-            UserCertificate(each.principal.format(*names), each.life, authority=each.authority)
-            for each in certificates
+            UserCertificate(template.principal.format(*names), template.life, authority=template.authority)
+            for template in certificates
         ]
         if names
         else []
     )
-    return log_in(node, names[0], wrong, CERTIFICATES_ONLY) if names else None
+    return log_in(node, names[0], invalid, CERTIFICATES_ONLY) if names else None
 
 
-WRONG = {
+INVALID_CERTIFICATES = {
     "that has expired or was signed by another CA": (
         UserCertificate("operator-{}", life=timedelta(minutes=-1)),
         UserCertificate("operator-{}", authority=ssh_private_key()),
@@ -81,7 +81,7 @@ ASK = {
     "login": log_in_as_operator,
     **{
         which: partial(log_in_with_invalid_certificates, certificates=certificates)
-        for which, certificates in WRONG.items()
+        for which, certificates in INVALID_CERTIFICATES.items()
     },
 }
 
@@ -92,15 +92,15 @@ def test_operators_can_log_in(asked):
 
 
 def test_operators_have_the_permissions_of_their_role(node, observed):
-    found = dict(line.split(" ", 1) for line in observed["rights"].stdout.splitlines())
-    assert found == {role: RIGHTS[role] for role in operator_by_role(node)}
+    actual = dict(line.split(" ", 1) for line in observed["rights"].stdout.splitlines())
+    assert actual == {role: EXPECTED_RIGHTS[role] for role in operator_by_role(node)}
 
 
-@pytest.mark.parametrize("which", WRONG)
+@pytest.mark.parametrize("which", INVALID_CERTIFICATES)
 def test_a_wrong_certificate_is_refused(asked, which):
     if asked[which] is not None:
         assert asked[which].refused, asked[which].errors
-        assert asked[which].offered == len(WRONG[which])
+        assert asked[which].offered == len(INVALID_CERTIFICATES[which])
 
 
 def test_only_former_operators_are_locked(node, observed):

@@ -7,9 +7,9 @@ import sandbox
 import units
 
 COLLECT = {
-    "sandbox": sandbox.ask("prometheus-alertmanager"),
+    "sandbox": sandbox.question("prometheus-alertmanager"),
     "service": units.state("prometheus-alertmanager"),
-    "status": metrics_client.ask("alertmanager", "/api/v2/status"),
+    "status": metrics_client.question("alertmanager", "/api/v2/status"),
     "config": "amtool check-config /etc/prometheus/alertmanager.yml",
     "amtool": "amtool silence query",
     "file": "stat -c '%U %G %a' /etc/prometheus/alertmanager.yml",
@@ -27,16 +27,16 @@ def test_clients_without_a_certificate_are_refused(observed):
 
 def test_configuration_is_valid_and_in_use(node, observed):
     assert observed["config"].rc == 0, observed["config"].stderr
-    used = json.loads("".join(metrics_client.lines(observed["status"])))["config"]["original"]
+    loaded = json.loads("".join(metrics_client.lines(observed["status"])))["config"]["original"]
     for receiver in node.vars["alertmanager_receivers"]:
-        assert receiver["name"] in used
+        assert receiver["name"] in loaded
 
 
 def test_all_alertmanagers_are_connected(node, observed):
     status = json.loads("".join(metrics_client.lines(observed["status"])))["cluster"]
-    others = node.vars["alertmanager_peers"]
-    assert len(status.get("peers", [])) == (len(others) + 1 if others else 0), status
-    assert status["status"] in (("ready", "settling") if others else ("disabled",))
+    peers = node.vars["alertmanager_peers"]
+    assert len(status.get("peers", [])) == (len(peers) + 1 if peers else 0), status
+    assert status["status"] in (("ready", "settling") if peers else ("disabled",))
 
 
 def test_alerts_can_be_silenced_on_the_node(observed):
@@ -53,4 +53,4 @@ def test_a_single_alertmanager_opens_no_cluster_port(node, observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.9)
+    sandbox.check_exposure(observed["sandbox"], 2.9)

@@ -7,29 +7,29 @@ import relp_client
 import sandbox
 import units
 
-MARK = secrets.token_hex(8)
-KEPT, CONFIG = "/var/log/cluster/audit", "/etc/rsyslog.d/20-cluster-audit.conf"
-SECONDS = 20
+MARKER = secrets.token_hex(8)
+AUDIT_DIR, CONFIG = "/var/log/cluster/audit", "/etc/rsyslog.d/20-cluster-audit.conf"
+TIMEOUT = 20
 
 
 COLLECT = {
-    "sandbox": sandbox.ask("rsyslog"),
+    "sandbox": sandbox.question("rsyslog"),
     "service": units.state("rsyslog"),
     "config": "rsyslogd -N1",
-    "sent": f"logger -p authpriv.notice -t cluster-verify {MARK}",
+    "sent": f"logger -p authpriv.notice -t cluster-verify {MARKER}",
     # a collector waits for the records of all nodes, including its own
-    "received": f"""test -d {KEPT} || exit 0
+    "received": f"""test -d {AUDIT_DIR} || exit 0
         all=$(($(grep -c 'fromhost-ip ==' {CONFIG}) + 1))
-        for try in $(seq {SECONDS * 2}); do
-            found=$(grep -l 'cluster-verify.* uid=0 .*{MARK}' {KEPT}/*.log 2>/dev/null)
+        for try in $(seq {TIMEOUT * 2}); do
+            found=$(grep -l 'cluster-verify.* uid=0 .*{MARKER}' {AUDIT_DIR}/*.log 2>/dev/null)
             test $(echo "$found" | wc -w) -ge $all && break; sleep 0.5
         done; echo "$found" """,
-    "files": f"find {KEPT} -type f -exec stat -c '%U %G %a' {{}} + 2>/dev/null | sort -u",
-    "calls": relp_client.ask(CONFIG, "/etc/cluster/certificates/audit"),
+    "files": f"find {AUDIT_DIR} -type f -exec stat -c '%U %G %a' {{}} + 2>/dev/null | sort -u",
+    "calls": relp_client.question(CONFIG, "/etc/cluster/certificates/audit"),
     "kernel": "systemd-detect-virt --quiet --container && echo container || auditctl -s",
     "rules": "command -v auditctl >/dev/null && auditctl -l",
 }
-NEED_ALL_NODES = ("received",)  # questions that are not asked if only some nodes are verified
+NEED_ALL_NODES = ("received",)  # these COLLECT entries are skipped if only some nodes are verified
 
 
 def test_rsyslog_runs_with_a_valid_configuration(observed):
@@ -43,7 +43,7 @@ def test_every_collector_receives_the_records_of_every_node(inventory, observed_
         files = observed_on(collector.name)["received"].stdout.split()
         senders = {path.rsplit("/", 1)[1].removesuffix(".log") for path in files}
         assert senders == {host.name for host in hosts}, (
-            f"{collector.name} did not receive the records of all nodes within {SECONDS} s"
+            f"{collector.name} did not receive the records of all nodes within {TIMEOUT} s"
         )
 
 
@@ -69,4 +69,4 @@ def test_commands_run_as_root_are_recorded(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.5)  # it needs access to the logs of all services
+    sandbox.check_exposure(observed["sandbox"], 3.5)  # it needs access to the logs of all services

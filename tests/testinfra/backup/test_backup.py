@@ -3,11 +3,14 @@
 import json
 
 PROGRAM = "python3 -B /usr/local/lib/cluster/backup"
-SERVERS = {"mariadb": ("mariadb.service", "mariadb.socket", "mariadb-extra.socket"), "mysql": ("mysql.service",)}
-ACCESS = "/etc/cluster/backup-s3.ini"
+SERVER_UNITS = {
+    "mariadb": ("mariadb.service", "mariadb.socket", "mariadb-extra.socket"),
+    "mysql": ("mysql.service",),
+}
+S3_CREDENTIALS = "/etc/cluster/backup-s3.ini"
 
 
-def in_bucket(node):
+def uses_bucket(node):
     """Return whether the repository is in a bucket and not on this node."""
     return bool(node.vars.get("backup_s3"))
 
@@ -15,11 +18,13 @@ def in_bucket(node):
 COLLECT = {
     "timers": "systemctl is-active cluster-backup.target $(systemctl show -P Wants cluster-backup.target)",
     "boot": "systemctl is-enabled cluster-backup.target",
-    "masked": lambda node: f"systemctl is-enabled {' '.join(SERVERS[node.vars['backup_engine']])}",
+    "masked": lambda node: f"systemctl is-enabled {' '.join(SERVER_UNITS[node.vars['backup_engine']])}",
     "list": f"{PROGRAM} list",
     "look": f"{PROGRAM} look",
     "key": "stat --format=%a:%U /etc/cluster/backup.key",
-    "store": lambda node: f"stat --format=%a:%U {ACCESS if in_bucket(node) else node.vars['backup_store']}",
+    "store": lambda node: (
+        f"stat --format=%a:%U {S3_CREDENTIALS if uses_bucket(node) else node.vars['backup_store']}"
+    ),
     "plain": lambda node: f"grep -rlsa 'CREATE TABLE' {node.vars['backup_store']} | head -1",
 }
 
@@ -41,19 +46,19 @@ def test_repository_opens_with_its_key(observed):
 
 def test_key_and_repository_are_readable_by_one_account_only(node, observed):
     assert observed["key"].stdout.strip() == "400:mysql"
-    assert observed["store"].stdout.strip() == f"{400 if in_bucket(node) else 700}:mysql"
+    assert observed["store"].stdout.strip() == f"{400 if uses_bucket(node) else 700}:mysql"
     assert observed["plain"].stdout == ""
 
 
 def test_database_nodes_answer_the_backup_node(node, observed):
-    seen = json.loads(observed["look"].stdout)
+    reports = json.loads(observed["look"].stdout)
     for database in node.vars["backup_databases"]:
-        found = seen[database["name"]]
-        assert found["silent"] == []
-        assert any(state["fit"] for state in found["nodes"].values()), (
+        report = reports[database["name"]]
+        assert report["silent"] == []
+        assert any(state["fit"] for state in report["nodes"].values()), (
             f"no node of {database['name']} can provide a backup"
         )
-        assert all(state["position"] for state in found["nodes"].values())
+        assert all(state["position"] for state in report["nodes"].values())
 
 
 def test_last_restore_test_succeeded(observed):

@@ -8,10 +8,10 @@ import units
 
 COLLECT = {
     "service": units.state("cluster-backup-files"),
-    "others": lambda node: copy_client.ask(
+    "others": lambda node: copy_client.question(
         "/etc/cluster/backup-files.json", f"/files?set={next(iter(node.vars['backup_files_sets']))}"
     ),
-    "sandbox": sandbox.ask("cluster-backup-files"),
+    "sandbox": sandbox.question("cluster-backup-files"),
     "capabilities": "grep CapEff /proc/$(systemctl show -P MainPID cluster-backup-files)/status",
     "exchange": lambda node: " && ".join(
         f"python3 -I /usr/local/lib/cluster/files-exchanger look {name}" for name in node.vars["backup_files_sets"]
@@ -27,7 +27,7 @@ def test_service_runs_and_starts_at_boot(observed):
 
 def test_service_has_read_access_only(observed):
     assert int(observed["capabilities"].stdout.split()[1], 16) == DAC_READ_SEARCH
-    sandbox.is_limited(observed["sandbox"], MAX_EXPOSURE_SCORE)
+    sandbox.check_exposure(observed["sandbox"], MAX_EXPOSURE_SCORE)
 
 
 def test_only_backup_nodes_get_data(observed):
@@ -36,6 +36,6 @@ def test_only_backup_nodes_get_data(observed):
 
 
 def test_no_restore_is_unfinished(observed):
-    found = [json.loads(line) for line in observed["exchange"].stdout.splitlines()]
-    assert found
-    assert not any(each["coming"] for each in found), "a restore is running, or was interrupted"
+    states = [json.loads(line) for line in observed["exchange"].stdout.splitlines()]
+    assert states
+    assert not any(state["coming"] for state in states), "a restore is running, or was interrupted"

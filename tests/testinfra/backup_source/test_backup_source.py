@@ -9,7 +9,7 @@ COLLECT = {
     "restore": "python3 -I /usr/local/lib/cluster/exchanger look",
     "service": units.state("cluster-backup-source"),
     "account": "systemctl show -P User cluster-backup-source",
-    "others": copy_client.ask("/etc/cluster/backup-source.json", "/state"),
+    "others": copy_client.question("/etc/cluster/backup-source.json", "/state"),
     "secrets": "grep -ls RESTIC /etc/cluster/* /root/.* 2>/dev/null; find / -xdev -name 'backup.key' 2>/dev/null",
 }
 

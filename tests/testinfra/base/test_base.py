@@ -4,7 +4,7 @@ import files
 
 from cluster_cli.nodes.collect import Program
 
-ADMIN = "admin=$(cut -d' ' -f1 /etc/sudoers.d/90-cluster)"
+FIND_ADMIN = "admin=$(cut -d' ' -f1 /etc/sudoers.d/90-cluster)"
 RESOLVE = """
 import re, socket
 block = re.search("^# BEGIN cluster .*?^# END cluster ", open("/etc/hosts").read(), re.MULTILINE | re.DOTALL)
@@ -23,7 +23,7 @@ print(name, current, time.strftime("%z"))
 del os.environ["TZ"]
 time.tzset()
 """
-SETTINGS = """
+READ_SYSCTL = """
 import re
 with open("/etc/sysctl.d/90-cluster.conf") as file:
     keys = re.findall(r"^([^#\\n]*) = ", file.read(), re.MULTILINE)
@@ -31,7 +31,7 @@ for key in keys:
     with open("/proc/sys/" + key.translate(str.maketrans("./", "/."))) as file:
         print(f"{key}={' '.join(file.read().split())}")
 """
-KEYS = """
+READ_ADMIN_KEYS = """
 import os
 with open("/etc/sudoers.d/90-cluster") as file:
     admin = file.read().split(" ")[0]
@@ -50,33 +50,33 @@ COLLECT = {
     "start ban": files.content("/usr/sbin/policy-rc.d"),
     "timezone": Program(TIMEZONE),
     "locale": '. /etc/default/locale; echo "$LANG"; LC_ALL=$LANG locale charmap',
-    "sysctl": Program(SETTINGS),
-    "sudo": f'{ADMIN}; runuser -u "$admin" -- sudo -n id -un',
-    "keys": Program(KEYS),
+    "sysctl": Program(READ_SYSCTL),
+    "sudo": f'{FIND_ADMIN}; runuser -u "$admin" -- sudo -n id -un',
+    "keys": Program(READ_ADMIN_KEYS),
 }
 
 
 def test_hostname_is_set(node, observed):
-    live, written = observed["hostname"].stdout.split()
-    own = next(host["names"] for host in node.vars["base_hosts"] if node.vars["base_hostname"] in host["names"])
-    assert live == written
-    assert live.lower() in own
+    live, on_disk = observed["hostname"].stdout.split()
+    names = next(host["names"] for host in node.vars["base_hosts"] if node.vars["base_hostname"] in host["names"])
+    assert live == on_disk
+    assert live.lower() in names
 
 
 def test_node_names_resolve_to_their_addresses(node, observed):
-    found = dict(line.split() for line in observed["resolved"].stdout.splitlines() if " " in line.strip())
+    resolved = dict(line.split() for line in observed["resolved"].stdout.splitlines() if " " in line.strip())
     expected = {name: host["address"] for host in node.vars["base_hosts"] for name in host["names"]}
-    assert found == expected
+    assert resolved == expected
 
 
 def test_own_name_does_not_resolve_to_loopback(node, observed):
-    found = dict(line.split() for line in observed["resolved"].stdout.splitlines() if " " in line.strip())
-    assert found[node.vars["base_hostname"]] == node.addresses["cluster"]
+    resolved = dict(line.split() for line in observed["resolved"].stdout.splitlines() if " " in line.strip())
+    assert resolved[node.vars["base_hostname"]] == node.addresses["cluster"]
 
 
 def test_package_repositories_are_in_use(node, observed):
     entries = {line.split(":")[0] for line in observed["repositories"].stdout.splitlines()}
-    names = [each["name"] for each in node.vars.get("base_repositories", [])]
+    names = [repository["name"] for repository in node.vars.get("base_repositories", [])]
     expected = {f"/etc/apt/sources.list.d/cluster-{name}.sources" for name in names}
     assert {entry for entry in entries if "/cluster-" in entry} == expected
 
@@ -108,9 +108,9 @@ def test_locale_exists(node, observed):
 
 
 def test_kernel_settings_are_in_effect(node, observed):
-    found = dict(line.split("=", 1) for line in observed["sysctl"].stdout.splitlines())
+    actual = dict(line.split("=", 1) for line in observed["sysctl"].stdout.splitlines())
     expected = {key: " ".join(str(value).split()) for key, value in node.vars["base_sysctl"].items()}
-    assert found == expected
+    assert actual == expected
 
 
 def test_administrator_can_use_sudo_without_a_password(observed):
@@ -118,5 +118,5 @@ def test_administrator_can_use_sudo_without_a_password(observed):
 
 
 def test_keys_of_the_administrator_are_installed(node, observed):
-    known = observed["keys"].stdout.split()
-    assert [key for key in node.vars["base_admin_keys"] if key.split()[1] not in known] == []
+    installed = observed["keys"].stdout.split()
+    assert [key for key in node.vars["base_admin_keys"] if key.split()[1] not in installed] == []

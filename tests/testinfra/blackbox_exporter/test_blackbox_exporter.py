@@ -26,12 +26,14 @@ for module, target in json.loads(sys.argv[1]):
 
 def targets(node) -> list[dict]:
     """Return the targets that Prometheus probes through this exporter."""
-    return [each for job in node.vars["prometheus_jobs"] if job.get("path") == "/probe" for each in job["targets"]]
+    return [
+        target for job in node.vars["prometheus_jobs"] if job.get("path") == "/probe" for target in job["targets"]
+    ]
 
 
 def probes(node) -> list[tuple[str, str]]:
     """Return the module and the target of each probe."""
-    return [(each["params"]["module"], each["params"]["target"]) for each in targets(node)]
+    return [(target["params"]["module"], target["params"]["target"]) for target in targets(node)]
 
 
 def probe_program(node) -> Program:
@@ -41,15 +43,15 @@ def probe_program(node) -> Program:
 
 UNIT = "prometheus-blackbox-exporter"
 COLLECT = {
-    "sandbox": sandbox.ask(UNIT),
+    "sandbox": sandbox.question(UNIT),
     "service": units.state(UNIT),
     "seen": probe_program,
     "capabilities": f"grep ^Cap /proc/$(systemctl show -P MainPID {UNIT})/status",
 }
 
 
-def from_elsewhere(node) -> str:
-    """Return whether the exporter answers the control machine."""
+def connect_from_control_machine(node) -> str:
+    """Return "answered" if the control machine can connect to the exporter, and "silence" otherwise."""
     try:
         socket.create_connection((node.address, node.vars["blackbox_exporter_port"]), timeout=2).close()
         return "answered"
@@ -57,7 +59,7 @@ def from_elsewhere(node) -> str:
         return "silence"
 
 
-ASK = {"from elsewhere": from_elsewhere}
+ASK = {"from elsewhere": connect_from_control_machine}
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -74,9 +76,11 @@ def test_clients_get_answers_from_all_frontends(node, observed, applications):
     The tests of the load balancers report such frontends.
     """
     assert observed["seen"].rc == 0, observed["seen"].stderr[-1000:]
-    foreign = {each["params"]["module"] for each in targets(node) if each["labels"].get("proxy") in applications}
-    seen = [line for line in observed["seen"].stdout.splitlines() if line.split()[0] not in foreign]
-    assert seen == [f"{name} succeeds" for name, _ in probes(node) if name not in foreign]
+    ignored = {
+        target["params"]["module"] for target in targets(node) if target["labels"].get("proxy") in applications
+    }
+    results = [line for line in observed["seen"].stdout.splitlines() if line.split()[0] not in ignored]
+    assert results == [f"{name} succeeds" for name, _ in probes(node) if name not in ignored]
 
 
 def test_service_has_no_capabilities(observed):
@@ -85,4 +89,4 @@ def test_service_has_no_capabilities(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.9)
+    sandbox.check_exposure(observed["sandbox"], 2.9)

@@ -10,39 +10,39 @@ import pytest
 import tls
 
 from cluster_cli.contract.secret_names import TLS_ISSUING
-from cluster_cli.security.certificates.authority import CLOCK_SKEW, Authority, Terms, why_renew
+from cluster_cli.security.certificates.authority import CLOCK_SKEW, Authority, Terms, renewal_reason
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.certificates.reading import describe, fingerprint, is_key_of, read_chain, split_names
 
-FOLDER = "/etc/cluster/certificates"
+CERT_DIR = "/etc/cluster/certificates"
 COLLECT = {
-    "authority": files.content(f"{FOLDER}/ca.pem"),
-    "chains": f"cd {FOLDER} && for name in */; do echo == ${{name%/}}; cat $name/cert.pem; done",
-    "publics": f"cd {FOLDER} && for name in */; do echo == ${{name%/}}; "
+    "authority": files.content(f"{CERT_DIR}/ca.pem"),
+    "chains": f"cd {CERT_DIR} && for name in */; do echo == ${{name%/}}; cat $name/cert.pem; done",
+    "publics": f"cd {CERT_DIR} && for name in */; do echo == ${{name%/}}; "
     "openssl pkey -pubout -in $name/key.pem; done",
-    "private": f"find {FOLDER} -name 'key.pem' -o -name 'combined.pem' | xargs stat -c '%n %a %U %G'",
-    "combined": f"cd {FOLDER} && for d in */; do "
+    "private": f"find {CERT_DIR} -name 'key.pem' -o -name 'combined.pem' | xargs stat -c '%n %a %U %G'",
+    "combined": f"cd {CERT_DIR} && for d in */; do "
     "[ ! -e $d/combined.pem ] || cat $d/cert.pem $d/key.pem | cmp - $d/combined.pem; done",
 }
 ENGINES = ("haproxy", "nginx")
 
 
-def sections(text):
+def split_sections(text):
     """Return the parts of a text by their headings, which begin with `== `."""
     rows = [part.split("\n", 1) for part in text.split("== ")[1:]]
     return {name.strip(): body for name, body in rows}
 
 
-def issuing(node):
+def issuing_authority(node):
     """Return the issuing authority from the secrets on the control machine."""
     secrets = Secrets.open(node.vars["cluster_secrets"], node.vars["cluster_name"])
     return Authority.read(secrets.get(TLS_ISSUING), TLS_ISSUING)
 
 
 def tls_frontends(node):
-    """Return the frontends with TLS of the load balancer on this node."""
+    """Return each TLS frontend of the load balancer on this node, with its address and port."""
     return [
-        (frontend, *frontends.place(node, frontend))
+        (frontend, *frontends.address_and_port(node, frontend))
         for engine in ENGINES
         if engine in node.groups
         for frontend in node.vars[f"{engine}_frontends"]
@@ -51,22 +51,22 @@ def tls_frontends(node):
 
 
 def test_every_certificate_is_valid(node, observed):
-    chains, publics = sections(observed["chains"].stdout), sections(observed["publics"].stdout)
-    authority, now = issuing(node), datetime.now(UTC)
+    chains, public_keys = split_sections(observed["chains"].stdout), split_sections(observed["publics"].stdout)
+    authority, now = issuing_authority(node), datetime.now(UTC)
     for row in node.vars["certificates_wanted"]:
         if row["source"] != "authority":
-            assert is_key_of(publics[row["name"]], read_chain(chains[row["name"]])[0])
+            assert is_key_of(public_keys[row["name"]], read_chain(chains[row["name"]])[0])
             continue
         names, addresses = split_names([*row["names"], *row["addresses"]])
         description = describe(read_chain(chains[row["name"]])[0])
-        terms = Terms(names, addresses, row["usage"], description.life - CLOCK_SKEW)
-        why = why_renew(chains[row["name"]], publics[row["name"]], authority, terms, now)
+        terms = Terms(names, addresses, row["usage"], description.lifetime - CLOCK_SKEW)
+        reason = renewal_reason(chains[row["name"]], public_keys[row["name"]], authority, terms, now)
         # accept a certificate in the last third of its life, because the next `cluster up` renews it
-        assert why in ("", "it is in the last third of its life"), f"{row['name']}: {why}"
+        assert reason in ("", "it is in the last third of its lifetime"), f"{row['name']}: {reason}"
 
 
 def test_node_trusts_the_root_certificate(node, observed):
-    assert read_chain(observed["authority"].stdout) == (issuing(node).root,)
+    assert read_chain(observed["authority"].stdout) == (issuing_authority(node).root,)
 
 
 def test_keys_are_readable_by_their_service_only(node, observed):
@@ -87,20 +87,22 @@ def served(node):
     """Return the certificate that each frontend sends to a client that checks chain and name."""
     if "MOLECULE_SCENARIO_NAME" in os.environ and os.environ["MOLECULE_SCENARIO_NAME"] == "certificates":
         pytest.skip("no service runs in this scenario")
-    found = {}
+    certificates = {}
     for frontend, address, port in tls_frontends(node):
         proxied = frontend.get("accept_proxy", False)
-        settings = tls.of_frontend(node, frontend)
-        found[frontend["tls"]["certificate"]] = client.certificate(node, address, port, settings, proxied=proxied)
-    if not found:
+        settings = tls.frontend_settings(node, frontend)
+        certificates[frontend["tls"]["certificate"]] = client.fetch_certificate(
+            node, address, port, settings, proxied=proxied
+        )
+    if not certificates:
         pytest.skip("no frontend of this node uses TLS")
-    return found
+    return certificates
 
 
 def test_clients_receive_the_certificate_on_disk(served, observed):
-    chains = sections(observed["chains"].stdout)
-    for folder, shown in served.items():
+    chains = split_sections(observed["chains"].stdout)
+    for folder, received in served.items():
         on_disk = read_chain(chains[folder.rsplit("/", 1)[1]])[0]
-        assert fingerprint(on_disk) == fingerprint(tls.from_bytes(shown)), (
+        assert fingerprint(on_disk) == fingerprint(tls.parse_der(received)), (
             f"{folder} was renewed, but the load balancer still serves the old certificate"
         )

@@ -7,34 +7,34 @@ import sandbox
 import units
 
 UNIT = "cluster-distance"
-PINGED = 8  # the highest number of addresses that a node pings
+MAX_PINGED = 8  # the highest number of addresses that a node pings
 ROUNDING = 0.99  # ping prints three digits
 
 
 def ping_command(node):
-    """Return the command that pings addresses at other sites. Each ping ends with its first answer."""
-    addresses = " ".join(node.vars["distance_remote_addresses"][:PINGED])
+    """Return the command that pings addresses at other sites. Each ping exits after its first reply."""
+    addresses = " ".join(node.vars["distance_remote_addresses"][:MAX_PINGED])
     return f"for address in {addresses}; do ping -n -c 1 -i 0.2 -w 5 $address | grep time= & done; wait"
 
 
 COLLECT = {
     "state": units.state(UNIT),
-    "sandbox": sandbox.ask(UNIT),
+    "sandbox": sandbox.question(UNIT),
     "rules": "iptables -t raw -S cluster-link",
     "pings": ping_command,
 }
 
 
 def round_trips(outcome):
-    """Return the milliseconds until each address answered."""
+    """Return the round-trip time to each address, in milliseconds."""
     return {address: float(time) for address, time in re.findall(r"from (\S+): .*time=([\d.]+)", outcome.stdout)}
 
 
-def check_answers(node, outcome, least):
-    """Fail if an address answered in less than `least` milliseconds."""
+def check_round_trips(node, outcome, minimum):
+    """Fail if an address replied in less than `minimum` milliseconds."""
     for address, milliseconds in round_trips(outcome).items():
-        assert milliseconds >= least * ROUNDING, (
-            f"{address} answers {node.name} after {milliseconds:g} ms, expected at least {least:g} ms"
+        assert milliseconds >= minimum * ROUNDING, (
+            f"{address} answers {node.name} after {milliseconds:g} ms, expected at least {minimum:g} ms"
         )
 
 
@@ -45,20 +45,20 @@ def test_service_runs_and_starts_at_boot(observed):
 def test_packets_from_other_sites_are_delayed(node, observed):
     if not round_trips(observed["pings"]):
         pytest.skip("no address at another site answers: the sites are cut off or down")
-    check_answers(node, observed["pings"], node.vars["distance_round_trip_ms"] / 2)
+    check_round_trips(node, observed["pings"], node.vars["distance_round_trip_ms"] / 2)
 
 
 def test_both_directions_add_up_to_the_round_trip(inventory, observed_on):
     for node in inventory.group("distance"):
-        check_answers(node, observed_on(node.name)["pings"], node.vars["distance_round_trip_ms"])
+        check_round_trips(node, observed_on(node.name)["pings"], node.vars["distance_round_trip_ms"])
 
 
-def test_loss_is_as_in_the_topology(node, observed):
+def test_packet_loss_matches_the_topology(node, observed):
     """Read the iptables rule, because measuring the loss needs thousands of packets and could fail by chance."""
     assert observed["rules"].rc == 0, "the iptables chain cluster-link is not loaded"
-    found = re.search(r"--probability ([\d.]+)", observed["rules"].stdout)
-    assert (float(found[1]) * 100 if found else 0) == pytest.approx(node.vars["distance_loss_percent"], abs=1e-5)
+    match = re.search(r"--probability ([\d.]+)", observed["rules"].stdout)
+    assert (float(match[1]) * 100 if match else 0) == pytest.approx(node.vars["distance_loss_percent"], abs=1e-5)
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.0)
+    sandbox.check_exposure(observed["sandbox"], 3.0)

@@ -1,13 +1,13 @@
 """Tests of the "doorbell", the health endpoint at which load balancers check a database node.
 
-It answers 200 on /write if the node accepts writes, and on /read if it accepts reads.
+It returns 200 on /write if the node accepts writes, and on /read if it accepts reads.
 """
 
 import http.client
 
 import units
 
-from cluster_cli.services.database.status import fenced
+from cluster_cli.services.database.status import fenced_message
 
 COLLECT = {
     "service": units.state("cluster-doorbell"),
@@ -22,24 +22,24 @@ print(ask("/write"), ask("/read"), ask("/"))' $(sed -n "s|^ExecStart=.*doorbell 
 }
 
 
-def doorbell(node):
+def request_statuses(node):
     """Return the HTTP status of /write and /read, requested from this machine. None means no connection."""
-    found = {}
+    statuses = {}
     for path in ("/write", "/read"):
         connection = http.client.HTTPConnection(
             node.vars["doorbell_address"], node.vars["doorbell_port"], timeout=3
         )
         try:
             connection.request("GET", path)
-            found[path] = connection.getresponse().status
+            statuses[path] = connection.getresponse().status
         except OSError:
-            found[path] = None
+            statuses[path] = None
         finally:
             connection.close()
-    return found
+    return statuses
 
 
-ASK = {"doorbell": doorbell}
+ASK = {"doorbell": request_statuses}
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -52,9 +52,9 @@ def test_free_disk_space_is_monitored(node, observed):
 
 
 def test_node_accepts_reads_unless_it_is_delayed(node, observed):
-    answers = observed["itself"].stdout.split()
-    assert answers, f"the health endpoint does not answer: {observed['itself'].stderr.strip().splitlines()[-1:]}"
-    write, read, unknown_path = answers
+    statuses = observed["itself"].stdout.split()
+    assert statuses, f"the health endpoint does not answer: {observed['itself'].stderr.strip().splitlines()[-1:]}"
+    write, read, unknown_path = statuses
     expected = write if node.vars["doorbell_max_lag_seconds"] < 0 else "200"
     assert (read, unknown_path) == (expected, "503")
     assert write in ("200", "503")
@@ -64,22 +64,22 @@ def test_a_node_accepts_writes_unless_the_database_is_fenced(databases, fences, 
     for name, database in databases.items():
         if name in paired:
             continue
-        answers = {node: observed_on(node)["itself"].stdout.split()[:1] for node in database.nodes}
-        writers = [node for node, answer in answers.items() if answer == ["200"]]
+        statuses = {node: observed_on(node)["itself"].stdout.split()[:1] for node in database.nodes}
+        writers = [node for node, status in statuses.items() if status == ["200"]]
         if name in fences:
-            assert not writers, f"{fenced(name)}, but {', '.join(writers)} would accept them"
+            assert not writers, f"{fenced_message(name)}, but {', '.join(writers)} would accept writes"
         else:
-            assert writers, f"no node of database {name} takes writes"
+            assert writers, f"no node of database {name} accepts writes"
 
 
 def test_a_fence_is_on_all_nodes_of_a_database(databases, fences, record_property):
-    for name, marked in fences.items():
-        without = set(databases[name].nodes) - set(marked)
+    for name, fenced_nodes in fences.items():
+        unfenced = set(databases[name].nodes) - set(fenced_nodes)
         problem = (
-            f"but {', '.join(sorted(without))} would be writable after a restart: repeat cluster db fence {name}"
+            f"but {', '.join(sorted(unfenced))} would be writable after a restart: repeat cluster db fence {name}"
         )
-        assert not without, f"{fenced(name)}, {problem}"
-        record_property("note", fenced(name))
+        assert not unfenced, f"{fenced_message(name)}, {problem}"
+        record_property("note", fenced_message(name))
 
 
 def test_health_endpoint_gives_the_same_answer_over_the_network(asked, observed):

@@ -39,7 +39,7 @@ print(json.dumps(found))
 
 COLLECT = {
     "service": units.state("etcd", "cluster-etcd-defragment.timer"),
-    "sandbox": sandbox.ask("etcd"),
+    "sandbox": sandbox.question("etcd"),
     "account": units.account("etcd"),
     "client": Program(CLIENT),
     "status": "python3 -IB /usr/local/lib/cluster/etcd status",
@@ -47,7 +47,7 @@ COLLECT = {
 }
 
 
-def client(observed):
+def client_results(observed):
     """Return the results of the client."""
     assert observed["client"].rc == 0, observed["client"].stderr[-1000:]
     return json.loads(observed["client"].stdout)
@@ -59,16 +59,16 @@ def test_node_is_a_voting_member(observed):
     assert json.loads(observed["status"].stdout)["state"] in ("leader", "follower")
 
 
-def test_every_member_has_what_was_written(node, observed):
-    found = client(observed)
-    assert {each["name"]: found[each["name"]] for each in node.vars["etcd_members"]} == {
-        each["name"]: "same" for each in node.vars["etcd_members"]
+def test_a_write_reaches_every_member(node, observed):
+    results = client_results(observed)
+    assert {member["name"]: results[member["name"]] for member in node.vars["etcd_members"]} == {
+        member["name"]: "same" for member in node.vars["etcd_members"]
     }
 
 
 def test_clients_need_a_certificate_and_a_password(observed):
-    found = client(observed)
-    assert (found["without certificate"], found["without password"]) == ("refused", "refused")
+    results = client_results(observed)
+    assert (results["without certificate"], results["without password"]) == ("refused", "refused")
 
 
 def test_exactly_one_member_is_the_leader(inventory, observed_on):
@@ -80,6 +80,6 @@ def test_exactly_one_member_is_the_leader(inventory, observed_on):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.5)
+    sandbox.check_exposure(observed["sandbox"], 2.5)
     assert observed["account"].stdout.strip() == "etcd"
     assert observed["secrets"].stdout == "root root 600\n"

@@ -15,13 +15,13 @@ COLLECT = {
     "open": f"""{SQL} "SELECT user, host FROM mysql.global_priv WHERE host <> 'localhost'
         AND COALESCE(JSON_VALUE(priv, '$.ssl_type'), 0) = 0" """,
     "schemas": f"{SQL} 'SHOW DATABASES'",
-    "sandbox": sandbox.ask("mariadb"),
+    "sandbox": sandbox.question("mariadb"),
     "datadir": "stat --format=%a:%U /var/lib/mysql",
 }
 SYNCED = "4"
 
 
-def table(outcome):
+def parse_show(outcome):
     """Return the names and values that SHOW prints."""
     return dict(line.split("\t", 1) for line in outcome.stdout.splitlines() if "\t" in line)
 
@@ -35,7 +35,7 @@ def test_socket_activation_is_disabled(observed):
 
 
 def test_all_nodes_are_in_the_primary_component(node, observed):
-    status = table(observed["status"])
+    status = parse_show(observed["status"])
     assert status["wsrep_cluster_status"] == "Primary"
     assert status["wsrep_local_state"] == SYNCED, status["wsrep_local_state_comment"]
     assert int(status["wsrep_cluster_size"]) == len(node.vars["galera_members"])
@@ -44,27 +44,27 @@ def test_all_nodes_are_in_the_primary_component(node, observed):
 def test_all_nodes_hold_the_same_data(inventory, observed_on):
     groups = {}
     for node in inventory.group("galera"):
-        found = table(observed_on(node.name)["status"]) if "status" in observed_on(node.name) else {}
-        groups.setdefault(node.vars["galera_name"], set()).add(found.get("wsrep_cluster_state_uuid"))
+        status = parse_show(observed_on(node.name)["status"]) if "status" in observed_on(node.name) else {}
+        groups.setdefault(node.vars["galera_name"], set()).add(status.get("wsrep_cluster_state_uuid"))
     assert {name: len(uuids) for name, uuids in groups.items()} == dict.fromkeys(groups, 1)
 
 
 def test_writes_get_gtids_that_backups_follow(node, observed):
-    """With two sites, cluster-sites.service sets the domain before a site takes writes."""
+    """With two sites, cluster-sites.service sets the GTID domain before a site accepts writes."""
     assert node.vars.get("galera_site") or not observed["gtid"].stdout.startswith("0-")
 
 
 def test_acknowledged_writes_are_on_disk(observed):
-    found = table(observed["variables"])
+    variables = parse_show(observed["variables"])
     expected = {"innodb_flush_log_at_trx_commit": "1", "sync_binlog": "1", "binlog_format": "ROW", "log_bin": "ON"}
-    assert {name: found[name] for name in expected} == expected
+    assert {name: variables[name] for name in expected} == expected
 
 
 def test_connections_without_tls_are_refused(node, observed):
-    found = table(observed["variables"])
-    assert found["require_secure_transport"] == "ON"
-    assert "socket.ssl_cert" in found["wsrep_provider_options"]
-    assert database_accounts.managed(observed["open"].stdout, node.vars["galera_accounts"]) == []
+    variables = parse_show(observed["variables"])
+    assert variables["require_secure_transport"] == "ON"
+    assert "socket.ssl_cert" in variables["wsrep_provider_options"]
+    assert database_accounts.managed_rows(observed["open"].stdout, node.vars["galera_accounts"]) == []
 
 
 def test_there_are_no_anonymous_accounts(observed):
@@ -73,8 +73,8 @@ def test_there_are_no_anonymous_accounts(observed):
 
 
 def test_all_schemas_exist(node, observed):
-    found = observed["schemas"].stdout.lower().split()  # lower_case_table_names
-    assert {each.lower() for each in node.vars["galera_schemas"]} <= set(found)
+    schemas = observed["schemas"].stdout.lower().split()  # the server may have lower_case_table_names set
+    assert {name.lower() for name in node.vars["galera_schemas"]} <= set(schemas)
 
 
 def test_data_is_readable_by_the_server_only(observed):
@@ -83,4 +83,4 @@ def test_data_is_readable_by_the_server_only(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.5)
+    sandbox.check_exposure(observed["sandbox"], 3.5)

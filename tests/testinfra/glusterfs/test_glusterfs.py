@@ -26,15 +26,15 @@ except OSError:
 
 COLLECT = {
     "service": units.state("glusterd"),
-    "sandbox": sandbox.ask("glusterd"),
+    "sandbox": sandbox.question("glusterd"),
     "copies": "python3 -IB /usr/local/lib/cluster/glusterfs state",
     "client": lambda node: Program(CLIENT, (node.vars["glusterfs_address"],)),
 }
 
 
-def own_shares(node):
+def local_shares(node):
     """Return the shares of which a node has a copy."""
-    return [each for each in node.vars["glusterfs_shares"] if node.vars["glusterfs_address"] in each["nodes"]]
+    return [share for share in node.vars["glusterfs_shares"] if node.vars["glusterfs_address"] in share["nodes"]]
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -42,8 +42,10 @@ def test_service_runs_and_starts_at_boot(observed):
 
 
 def test_all_bricks_run(node, observed):
-    found = json.loads(observed["copies"].stdout)
-    assert {name: row["up"] for name, row in found.items()} == {each["name"]: True for each in own_shares(node)}
+    bricks = json.loads(observed["copies"].stdout)
+    assert {name: row["up"] for name, row in bricks.items()} == {
+        share["name"]: True for share in local_shares(node)
+    }
 
 
 def test_clients_need_a_certificate(observed):
@@ -51,4 +53,4 @@ def test_clients_need_a_certificate(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], MAX_EXPOSURE_SCORE)
+    sandbox.check_exposure(observed["sandbox"], MAX_EXPOSURE_SCORE)

@@ -21,8 +21,8 @@ grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 # guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
 # Verification itself can delay the health checks of a busy node. So this command waits briefly while a server is
-# down after a slow answer, or has just passed a check again.
-SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
+# down after a slow response, or has just passed a check again.
+SHOW_SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
   rows=$(echo 'show stat' | socat - /run/haproxy/admin.sock)
   printf '%s\n' "$rows" | grep -Eq ',DOWN[^,]*,.*,(\* )?L7(TOUT|OK),' || break
   sleep 1
@@ -31,15 +31,15 @@ printf '%s\n' "$rows"
 """
 
 COLLECT = {
-    "sandbox": sandbox.ask("haproxy"),
+    "sandbox": sandbox.question("haproxy"),
     "service": units.state("haproxy"),
     "config": "haproxy -c -q -f /etc/haproxy/haproxy.cfg",
     "health": f"bash -c {shlex.quote(HEALTH)}",
     "admin sockets": "stat --format='%a %n' /run/haproxy/admin.sock /run/haproxy-master.sock",
-    "servers": SERVERS,
+    "servers": SHOW_SERVERS,
 }
 
-ASK = {"statistics": partial(frontends.statistics, engine="haproxy", path="/metrics")}
+ASK = {"statistics": partial(frontends.statistics_statuses, engine="haproxy", path="/metrics")}
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -66,52 +66,53 @@ def test_every_server_is_up(node, observed, shut, applications, inventory, recor
     checks = {(row["pxname"], row["svname"]): row["check_status"].removeprefix("* ") for row in rows}
     for backend in node.vars["haproxy_backends"]:
         states = {
-            each["name"]: status.get((backend["name"], each["name"]), "missing") for each in backend["servers"]
+            server["name"]: status.get((backend["name"], server["name"]), "missing")
+            for server in backend["servers"]
         }
-        down = {name: what for name, what in states.items() if not what.startswith(("UP", "DRAIN", "no check"))}
+        down = {name: text for name, text in states.items() if not text.startswith(("UP", "DRAIN", "no check"))}
         if backend["name"] in shut:
             assert len(down) == len(states), f"{shut[backend['name']]}, but its backend accepts connections"
             record_property("note", shut[backend["name"]])
             continue
         if backend["name"] in applications:
-            outside = {each["name"] for each in backend["servers"] if each["address"] not in nodes}
+            external = {server["name"] for server in backend["servers"] if server["address"] not in nodes}
             faults = {name for name in down if checks.get((backend["name"], name)) in APPLICATION_FAULTS}
-            missing = [name for name in down if name in faults | outside]
+            missing = [name for name in down if name in faults | external]
             if missing:
-                what = f"backend {backend['name']}: no application passes the health check on {', '.join(missing)}"
-                record_property("note", f"{what}: install or start it")
-            down = {name: what for name, what in down.items() if name not in missing}
+                text = f"backend {backend['name']}: no application passes the health check on {', '.join(missing)}"
+                record_property("note", f"{text}: install or start it")
+            down = {name: text for name, text in down.items() if name not in missing}
         one_is_enough = backend.get("one_at_a_time") and len(down) < len(states)
         reasons = (
-            f"{name} is {what} (last check: {checks.get((backend['name'], name)) or 'none'})"
-            for name, what in down.items()
+            f"{name} is {text} (last check: {checks.get((backend['name'], name)) or 'none'})"
+            for name, text in down.items()
         )
         assert one_is_enough or not down, f"backend {backend['name']}: {', '.join(reasons)}"
 
 
 def test_every_http_frontend_reaches_every_server(node, applications, record_property):
-    frontends.http_frontends_reach_their_servers(node, "haproxy", applications, record_property)
+    frontends.check_http_frontends(node, "haproxy", applications, record_property)
 
 
 def test_every_tcp_frontend_reaches_a_server_unless_it_is_fenced(node, shut, applications, record_property):
-    frontends.tcp_frontends_reach_a_server(node, "haproxy", applications, record_property, shut)
+    frontends.check_tcp_frontends(node, "haproxy", applications, record_property, shut)
 
 
 def test_clients_stick_to_their_server(node, applications):
-    frontends.clients_stick(node, "haproxy", applications)
+    frontends.check_sticky_sessions(node, "haproxy", applications)
 
 
 def test_http_is_redirected_to_https(node):
-    frontends.redirects_lead_to_tls(node, "haproxy")
+    frontends.check_redirects(node, "haproxy")
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.0)
-    sandbox.runs_as(observed["sandbox"], "haproxy")
+    sandbox.check_exposure(observed["sandbox"], 3.0)
+    sandbox.check_account(observed["sandbox"], "haproxy")
 
 
 def test_statistics_need_the_password(asked):
-    frontends.statistics_need_the_password(asked["statistics"])
+    frontends.check_statistics_password(asked["statistics"])
 
 
 def test_admin_sockets_are_closed_to_other_accounts(observed):

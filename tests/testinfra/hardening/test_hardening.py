@@ -8,25 +8,25 @@ import ssh_client
 
 from cluster_cli.nodes import systemd
 from cluster_cli.nodes.collect import Program
-from cluster_cli.nodes.sessions import importing
+from cluster_cli.nodes.sessions import bundle_module
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services.hardening.updates import limits
 
 DAY = 86400
-OURS = "/etc/sysctl.d/80-cluster-hardening.conf"
+SYSCTL_FILE = "/etc/sysctl.d/80-cluster-hardening.conf"
 # Prints the keys in sysctl files that are read after the cluster's file, and so override it.
-LATER = f"""
+LIST_OVERRIDES = f"""
 import pathlib, re
 for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
     for path in pathlib.Path(folder).glob("*"):
-        if path.name > pathlib.Path("{OURS}").name and path.is_file():
+        if path.name > pathlib.Path("{SYSCTL_FILE}").name and path.is_file():
             print(*re.findall(r"^-?([a-z][^=]*[^ =]) *=", path.read_text(), re.MULTILINE), sep="\\n")
 """
 # Prints the settings of automatic updates, their next start in local time, and the limit of core dumps.
 # While updates run, the timer has no next start, so the minute in which they started is used.
-SYSTEMD = """
+READ_SYSTEMD = """
 import json, time
-from cluster_cli.nodes.systemd import BUS, OBJECT, ask, get, properties
+from cluster_cli.nodes.systemd import BUS, OBJECT, call_methods, properties, property_call
 wanted = "Unit.ActiveState", "Unit.UnitFileState", "Timer.RandomizedDelayUSec", "Timer.Persistent"
 times = "Timer.NextElapseUSecRealtime", "Timer.LastTriggerUSec", "Unit.SubState"
 timer, = properties(["apt-daily-upgrade.timer"], [*wanted, *times])
@@ -38,24 +38,24 @@ print(json.dumps({
     "next": next,
     "start": time.strftime("%H:%M", time.localtime(next)) if next < 1e11 else "never",
     "limit": service["TimeoutStartUSec"] / 1e6,
-    "core dumps": ask([get(OBJECT, f"{BUS}.Manager", "DefaultLimitCORE")])[0],
+    "core dumps": call_methods([property_call(OBJECT, f"{BUS}.Manager", "DefaultLimitCORE")])[0],
 }))
 """
 # Prints the expected and the current value of each setting, for each interface. One process is faster than many.
-SETTINGS = f"""
+READ_SYSCTL = f"""
 import glob, re
-for key, expected in re.findall(r"^([^#=\\s]+) *= *(.*)", open("{OURS}").read(), re.MULTILINE):
+for key, expected in re.findall(r"^([^#=\\s]+) *= *(.*)", open("{SYSCTL_FILE}").read(), re.MULTILINE):
     for path in glob.glob("/proc/sys/" + key.replace(".", "/")):
         print(path, expected, open(path).read().strip())
 """
-OUTDATED = """
+RESTART_OUTDATED = """
 import runpy
 runpy.run_path("/usr/local/lib/cluster/restart-outdated", run_name="__main__")
 """
 COLLECT = {
-    "sysctl": Program(SETTINGS),
-    "set by others": Program(LATER),
-    "systemd": Program(importing(systemd, SYSTEMD)),
+    "sysctl": Program(READ_SYSCTL),
+    "set by others": Program(LIST_OVERRIDES),
+    "systemd": Program(bundle_module(systemd, READ_SYSTEMD)),
     "empty passwords": "awk -F: '$2 == \"\" {print $1}' /etc/shadow",
     "roots": "awk -F: '$3 == 0 {print $1}' /etc/passwd",
     "open files": "find /etc /usr/local -xdev -type f -perm -0002",
@@ -65,7 +65,7 @@ COLLECT = {
     "modules": "modprobe --showconfig 2>/dev/null | awk '$1 == \"install\" {print $2}'",
     "updates": "apt-config dump --format '%f %v%n' Unattended-Upgrade::Origins-Pattern "
     "APT::Periodic::Unattended-Upgrade",
-    "outdated": Program(OUTDATED, ("list",)),
+    "outdated": Program(RESTART_OUTDATED, ("list",)),
     "apparmor": """enabled=$(cat /sys/module/apparmor/parameters/enabled); echo "$enabled"
         [ "$enabled" != Y ] || { systemd-detect-virt --container; aa-status --enforced; }""",
 }
@@ -83,7 +83,7 @@ def test_kernel_settings_are_in_effect(node, observed):
 
 
 def test_core_dumps_are_off(observed):
-    assert of_systemd(observed)["core dumps"] == 0, "systemd allows core dumps of services"
+    assert systemd_settings(observed)["core dumps"] == 0, "systemd allows core dumps of services"
 
 
 def test_no_account_has_an_empty_password_or_is_a_second_root(observed):
@@ -97,8 +97,8 @@ def test_only_root_can_change_configuration(observed):
 
 def test_file_permissions_are_strict(observed):
     expected = {"/etc/sudoers.d": "750", "/etc/cron.daily": "700"}
-    found = {path: mode for mode, _, _, path in map(str.split, observed["closed"].stdout.splitlines())}
-    assert found.items() <= expected.items()
+    modes = {path: mode for mode, _, _, path in map(str.split, observed["closed"].stdout.splitlines())}
+    assert modes.items() <= expected.items()
 
 
 def test_only_administrators_can_use_su(observed):
@@ -116,8 +116,8 @@ def test_unused_kernel_modules_are_blocked(observed):
 
 
 def test_logins_show_the_banner_and_are_limited(node, asked):
-    first = node.vars["hardening_banner"].splitlines()[0]
-    assert first in asked["login"].errors
+    first_line = node.vars["hardening_banner"].splitlines()[0]
+    assert first_line in asked["login"].errors
     umask, core, idle = asked["login"].output.split()
     assert (umask, core) == ("0022" if node.vars["ssh_trust_user"] == "root" else "0027", "0")
     assert int(idle) > 0
@@ -135,10 +135,10 @@ def test_only_security_updates_are_automatic(node, observed):
 def test_updates_run_in_the_window_of_this_node(node, observed):
     if not node.vars["hardening_updates"]["enabled"]:
         pytest.skip("the topology disables automatic updates")
-    found = of_systemd(observed)
+    settings = systemd_settings(observed)
     expected = {"ActiveState": "active", "UnitFileState": "enabled", "RandomizedDelayUSec": 0, "Persistent": 0}
-    assert found["timer"] == expected
-    assert found["start"] == node.vars["hardening_updates"]["start"]
+    assert settings["timer"] == expected
+    assert settings["start"] == node.vars["hardening_updates"]["start"]
 
 
 def test_services_with_outdated_libraries_can_be_listed(node, observed):
@@ -153,8 +153,12 @@ def test_redundant_nodes_update_at_different_times(pytestconfig, observed_on):
         pytest.skip("the topology disables automatic updates")
     for limit in limits(cluster_of(topology)):
         for node in limit.nodes:
-            others = [name for name in limit.nodes - {node} if overlap(observed_on(node), observed_on(name))]
-            assert len(others) < limit.at_once, f"{node} and {', '.join(others)} may update at the same time"
+            others = [
+                name for name in limit.nodes - {node} if windows_overlap(observed_on(node), observed_on(name))
+            ]
+            assert len(others) < limit.max_concurrent, (
+                f"{node} and {', '.join(others)} may update at the same time"
+            )
 
 
 def test_apparmor_enforces_profiles_if_available(observed):
@@ -164,13 +168,13 @@ def test_apparmor_enforces_profiles_if_available(observed):
     assert observed["apparmor"].rc == 0, "aa-status finds no profile that is enforced"
 
 
-def of_systemd(observed):
+def systemd_settings(observed):
     """Return the settings of systemd."""
     return json.loads(observed["systemd"].stdout)
 
 
-def overlap(one, other):
+def windows_overlap(one, other):
     """Return whether the update windows of two nodes overlap."""
-    first, second = of_systemd(one), of_systemd(other)
+    first, second = systemd_settings(one), systemd_settings(other)
     gap = (first["next"] - second["next"]) % DAY
     return gap < second["limit"] or (DAY - gap) % DAY < first["limit"]

@@ -10,9 +10,9 @@ import sandbox
 import units
 
 COLLECT = {
-    "sandbox": sandbox.ask("keepalived"),
+    "sandbox": sandbox.question("keepalived"),
     "watch": units.state("cluster-vip-watch"),
-    "watch sandbox": sandbox.ask("cluster-vip-watch"),
+    "watch sandbox": sandbox.question("cluster-vip-watch"),
     "scripts run as": "ps -o user:32= -p \"$(pgrep -f '/keepalived/[n]otify ' | paste -sd,)\"",
     "service": units.state("keepalived"),
     "config": "/usr/local/lib/keepalived/check-config /etc/keepalived/keepalived.conf",
@@ -30,9 +30,9 @@ def test_service_runs_and_starts_at_boot(observed):
 
 def test_the_service_and_the_network_are_watched(node, observed):
     if not node.vars.get("keepalived_watch"):
-        pytest.skip("nothing is watched on this node")
+        pytest.skip("cluster-vip-watch is not used on this node")
     assert observed["watch"].stdout.split() == ["active", "enabled"]
-    sandbox.is_limited(observed["watch sandbox"], 2.0)
+    sandbox.check_exposure(observed["watch sandbox"], 2.0)
 
 
 def test_configuration_on_disk_is_valid(observed):
@@ -63,20 +63,20 @@ def test_scripts_do_not_run_as_root(observed):
 
 def virtual_addresses(inventory):
     """Return the nodes that may hold each virtual address. The addresses have a prefix length."""
-    found = {}
+    candidates = {}
     for node in inventory.group("keepalived"):
         for instance in node.vars["keepalived_instances"]:
-            found.setdefault(instance["virtual_address"], []).append(node)
-    return found
+            candidates.setdefault(instance["virtual_address"], []).append(node)
+    return candidates
 
 
 def test_every_virtual_address_has_exactly_one_holder(inventory, observed_on):
     for address, nodes in virtual_addresses(inventory).items():
-        seen = {node.name: observed_on(node.name) for node in nodes}
-        unknown = [name for name, outcomes in seen.items() if "addresses" not in outcomes]
+        results = {node.name: observed_on(node.name) for node in nodes}
+        unknown = [name for name, outcomes in results.items() if "addresses" not in outcomes]
         if unknown:
             pytest.skip(f"{', '.join(unknown)} was not checked, so its addresses are unknown")
-        holders = [name for name, outcomes in seen.items() if address in outcomes["addresses"].stdout.split()]
+        holders = [name for name, outcomes in results.items() if address in outcomes["addresses"].stdout.split()]
         assert len(holders) == 1, f"{address} is held by {holders or 'no node'}"
 
 
@@ -87,30 +87,30 @@ def test_every_virtual_address_serves_clients_unless_it_is_fenced(asked, shut):
         assert not stays_open or name not in shut, f"{name} on {address} accepts connections, but {shut[name]}"
 
 
-def connections(node):
+def probe_frontends(node):
     """Return for each frontend and virtual address whether a connection stays open, or the error if it fails."""
-    found = {}
+    results = {}
     for instance in node.vars["keepalived_instances"]:
         address = instance["virtual_address"].split("/")[0]
-        asked = client.has_route(address) or not client.reaches(node)
-        for name, port, seconds in virtual_ports(node, address) if asked else ():
-            found[name, address] = connection(node, address, port, seconds)
-    return found
+        can_probe = client.has_route(address) or not client.is_reachable(node)
+        for name, port, seconds in virtual_ports(node, address) if can_probe else ():
+            results[name, address] = probe_connection(node, address, port, seconds)
+    return results
 
 
-def connection(node, address, port, seconds):
+def probe_connection(node, address, port, seconds):
     """Return whether a connection stays open, or its error. Retry briefly, because a virtual IP may be moving."""
-    end = time.monotonic() + client.PATIENCE
+    deadline = time.monotonic() + client.RESPONSE_TIMEOUT
     while True:
         try:
             return client.stays_open(node, address, port, None, seconds)
         except OSError as error:
-            if time.monotonic() > end:
+            if time.monotonic() > deadline:
                 return str(error)
         time.sleep(0.2)
 
 
-ASK = {"kept": connections}
+ASK = {"kept": probe_frontends}
 
 
 def virtual_ports(node, address):
@@ -121,9 +121,13 @@ def virtual_ports(node, address):
         for bind in frontend["binds"]:
             host, port = bind.rsplit(":", 1)
             if host.strip("[]") in ("::" if ":" in address else "*", address):
-                yield frontend["name"], int(port), frontends.patience(backends.get(frontend.get("backend"), {}))
+                yield (
+                    frontend["name"],
+                    int(port),
+                    frontends.hold_seconds(backends.get(frontend.get("backend"), {})),
+                )
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.5)  # it needs root privileges for addresses and raw packets
+    sandbox.check_exposure(observed["sandbox"], 3.5)  # it needs root privileges for addresses and raw packets
     assert set(observed["scripts run as"].stdout.split()) == {"keepalived_script"}

@@ -9,12 +9,12 @@ import relp_client
 import sandbox
 import units
 
-MARK = secrets.token_hex(8)
-KEPT, SECURITY = "/var/log/cluster/logs", "/var/log/cluster/security"
-SENDER, RECEIVER = "/etc/cluster/logs/sender.conf", "/etc/cluster/logs/receiver.conf"
+MARKER = secrets.token_hex(8)
+LOGS_DIR, SECURITY_DIR = "/var/log/cluster/logs", "/var/log/cluster/security"
+SENDER_CONFIG, RECEIVER_CONFIG = "/etc/cluster/logs/sender.conf", "/etc/cluster/logs/receiver.conf"
 SHIPPING = "/etc/cluster/logs/shipping"
 # Waits until every endpoint has all logs written so far. Prints the errors of endpoints that are still behind.
-SHIPPED = """
+WAIT_FOR_SHIPPING = """
 import json, time
 began = time.time()
 while True:
@@ -26,33 +26,36 @@ while True:
     time.sleep(0.5)
 print(json.dumps({name: row["error"] or "it is too slow" for name, row in results.items() if name in late}))
 """
-SECONDS = 45  # long, because after the first `cluster up` the nodes also send all logs since boot
+TIMEOUT = 45  # long, because after the first `cluster up` the nodes also send all logs since boot
 
 COLLECT = {
     "service": units.state("cluster-log-sender"),
-    "receiver": f"test ! -e {RECEIVER} || systemctl is-active cluster-log-receiver",
-    "config": f"{{ test ! -e {RECEIVER} || rsyslogd -N1 -f {RECEIVER}; }} && rsyslogd -N1 -f {SENDER}",
+    "receiver": f"test ! -e {RECEIVER_CONFIG} || systemctl is-active cluster-log-receiver",
+    "config": f"{{ test ! -e {RECEIVER_CONFIG} || rsyslogd -N1 -f {RECEIVER_CONFIG}; }} "
+    f"&& rsyslogd -N1 -f {SENDER_CONFIG}",
     "spool": "systemctl show -P ExecStartPre cluster-log-sender",
-    "sandbox": sandbox.ask("cluster-log-sender"),
-    "receiver sandbox": lambda node: sandbox.ask("cluster-log-receiver") if node.vars["logs_receives"] else "true",
-    "logged": f"logger -p daemon.info -t cluster-verify {MARK}; "
-    f"logger -p authpriv.notice -t cluster-verify {MARK}",
+    "sandbox": sandbox.question("cluster-log-sender"),
+    "receiver sandbox": lambda node: (
+        sandbox.question("cluster-log-receiver") if node.vars["logs_receives"] else "true"
+    ),
+    "logged": f"logger -p daemon.info -t cluster-verify {MARKER}; "
+    f"logger -p authpriv.notice -t cluster-verify {MARKER}",
     # a receiver waits for the logs of all nodes, in both streams
-    "received": f"""test -e {RECEIVER} || exit 0
-        all=$(($(grep -c 'fromhost-ip ==' {RECEIVER}) * 2))
-        for try in $(seq {SECONDS * 2}); do
-            found=$(grep -rl ' 0 cluster-verify.*: {MARK}' {KEPT} {SECURITY} 2>/dev/null)
+    "received": f"""test -e {RECEIVER_CONFIG} || exit 0
+        all=$(($(grep -c 'fromhost-ip ==' {RECEIVER_CONFIG}) * 2))
+        for try in $(seq {TIMEOUT * 2}); do
+            found=$(grep -rl ' 0 cluster-verify.*: {MARKER}' {LOGS_DIR} {SECURITY_DIR} 2>/dev/null)
             test $(echo "$found" | cut -d/ -f5,6 | sort -u | grep -c .) -ge $all && break; sleep 0.5
         done; echo "$found"
     """,
-    "files": f"find {KEPT} {SECURITY} -type f -exec stat -c '%U %G %a' {{}} + 2>/dev/null | sort -u",
+    "files": f"find {LOGS_DIR} {SECURITY_DIR} -type f -exec stat -c '%U %G %a' {{}} + 2>/dev/null | sort -u",
     "rotation": "test ! -e /etc/logrotate.d/cluster-logs || logrotate --debug /etc/logrotate.d/cluster-logs",
-    "shipped": f"test ! -e {SHIPPING}/settings.json || python3 -c {shlex.quote(SHIPPED)}",
-    "shipper": lambda node: sandbox.ask("cluster-log-shipper") if node.vars["logs_ship"] else "true",
+    "shipped": f"test ! -e {SHIPPING}/settings.json || python3 -c {shlex.quote(WAIT_FOR_SHIPPING)}",
+    "shipper": lambda node: sandbox.question("cluster-log-shipper") if node.vars["logs_ship"] else "true",
     "secrets": f"stat -c '%U %G %a' {SHIPPING}/secrets.json",
-    "calls": relp_client.ask(SENDER, "/etc/cluster/certificates/logs"),
+    "calls": relp_client.question(SENDER_CONFIG, "/etc/cluster/certificates/logs"),
 }
-NEED_ALL_NODES = ("received",)  # questions that are not asked if only some nodes are verified
+NEED_ALL_NODES = ("received",)  # these COLLECT entries are skipped if only some nodes are verified
 
 
 def test_rsyslog_runs_with_a_valid_configuration(node, observed):
@@ -62,7 +65,7 @@ def test_rsyslog_runs_with_a_valid_configuration(node, observed):
 
 
 def test_queues_are_checked_before_start(observed):
-    """ "code=(null)" also passes, because systemd forgets the exit status when it reloads its units."""
+    """The result "code=(null)" also passes, because systemd forgets the exit status when it reloads its units."""
     results = [line for line in observed["spool"].stdout.splitlines() if "/log-spool " in line]
     assert len(results) == 1
     assert "code=exited ; status=0" in results[0] or "code=(null)" in results[0], results
@@ -73,25 +76,25 @@ def test_every_receiver_has_the_logs_of_every_node(inventory, observed_on):
     for receiver in (host for host in hosts if host.vars["logs_receives"]):
         files = observed_on(receiver.name)["received"].stdout.split()
         for stream, senders in (
-            ("logs", {path.split("/")[-2] for path in files if path.startswith(KEPT)}),
+            ("logs", {path.split("/")[-2] for path in files if path.startswith(LOGS_DIR)}),
             (
                 "security",
-                {path.split("/")[-1].removesuffix(".log") for path in files if path.startswith(SECURITY)},
+                {path.split("/")[-1].removesuffix(".log") for path in files if path.startswith(SECURITY_DIR)},
             ),
         ):
             missing = {host.name for host in hosts} - senders
             assert not missing, (
-                f"{receiver.name} did not receive the logs of {missing} within {SECONDS} s ({stream})"
+                f"{receiver.name} did not receive the logs of {missing} within {TIMEOUT} s ({stream})"
             )
 
 
 def test_logs_are_shipped_to_every_endpoint(node, observed):
     if node.vars["logs_ship"]:
-        late = json.loads(observed["shipped"].stdout)
-        urls = {each["name"]: each["url"] for each in node.vars["logs_ship"]}
-        assert not late, "; ".join(f"{name} ({urls[name]}): {why}" for name, why in late.items())
+        lagging = json.loads(observed["shipped"].stdout)
+        urls = {endpoint["name"]: endpoint["url"] for endpoint in node.vars["logs_ship"]}
+        assert not lagging, "; ".join(f"{name} ({urls[name]}): {reason}" for name, reason in lagging.items())
         assert observed["secrets"].stdout == "root root 600\n"
-        sandbox.is_limited(observed["shipper"], 2.5)
+        sandbox.check_exposure(observed["shipper"], 2.5)
 
 
 def test_stored_records_are_readable_by_administrators_only(node, observed):
@@ -112,6 +115,6 @@ def test_receivers_accept_only_nodes_of_the_cluster(observed, certificate, answe
 
 
 def test_service_is_sandboxed(node, observed):
-    sandbox.is_limited(observed["sandbox"], 2.5)  # it needs access to the logs of all services
+    sandbox.check_exposure(observed["sandbox"], 2.5)  # it needs access to the logs of all services
     if node.vars["logs_receives"]:
-        sandbox.is_limited(observed["receiver sandbox"], 2.5)
+        sandbox.check_exposure(observed["receiver sandbox"], 2.5)

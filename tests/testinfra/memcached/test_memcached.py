@@ -34,14 +34,14 @@ print(json.dumps({
 
 COLLECT = {
     "service": units.state("memcached"),
-    "sandbox": sandbox.ask("memcached"),
+    "sandbox": sandbox.question("memcached"),
     "account": units.account("memcached"),
     "client": Program(CLIENT, ()),
     "elsewhere": lambda node: f"ss -Hltun 'sport = :{node.vars['memcached_port']}' | wc -l",
 }
 
 
-def answers(observed):
+def client_results(observed):
     """Return the results of the client."""
     assert observed["client"].rc == 0, observed["client"].stderr[-1000:]
     return json.loads(observed["client"].stdout)
@@ -52,16 +52,16 @@ def test_service_runs_and_starts_at_boot(observed):
 
 
 def test_clients_can_store_and_read_keys(observed):
-    assert answers(observed)["complete"] == "written"
+    assert client_results(observed)["complete"] == "written"
 
 
 def test_clients_need_a_password_and_tls_if_the_cache_has_them(node, observed):
-    found = answers(observed)
+    results = client_results(observed)
     if node.vars["memcached_accounts"]:
-        assert "written" not in (found["anonymous"], found["wrong password"])
+        assert "written" not in (results["anonymous"], results["wrong password"])
     if node.vars["memcached_certificate"]:
-        assert found["plain"] != "written"
-        assert not found["plain"].startswith("Memcached answers")
+        assert results["plain"] != "written"
+        assert not results["plain"].startswith("Memcached answers")
 
 
 def test_server_listens_on_one_address_only(observed):
@@ -69,5 +69,5 @@ def test_server_listens_on_one_address_only(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.0)
+    sandbox.check_exposure(observed["sandbox"], 2.0)
     assert observed["account"].stdout.strip() == "memcache"

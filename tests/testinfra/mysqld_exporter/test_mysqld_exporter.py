@@ -5,9 +5,9 @@ import sandbox
 import units
 
 COLLECT = {
-    "sandbox": sandbox.ask("prometheus-mysqld-exporter"),
+    "sandbox": sandbox.question("prometheus-mysqld-exporter"),
     "service": units.state("prometheus-mysqld-exporter"),
-    "metrics": metrics_client.ask("mysqld_exporter", "/metrics"),
+    "metrics": metrics_client.question("mysqld_exporter", "/metrics"),
     "rows": "runuser -u prometheus -- sh -c '$(command -v mariadb || command -v mysql) "
     '--no-defaults --loose-skip-ssl -BN -e "SELECT COUNT(*) FROM mysql.user"\'',
 }
@@ -40,4 +40,4 @@ def test_exporter_cannot_read_tables(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.9)
+    sandbox.check_exposure(observed["sandbox"], 2.9)

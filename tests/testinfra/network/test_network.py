@@ -5,7 +5,7 @@ import json
 import pytest
 import units
 
-LINKS = """for link in $(ls /sys/class/net); do
+LIST_BONDS = """for link in $(ls /sys/class/net); do
     [ ! -d /sys/class/net/$link/bonding ] || echo "bond $link $(cut -d' ' -f1 /sys/class/net/$link/bonding/mode)"
     [ ! -e /sys/class/net/$link/master ] || echo "member $link $(basename $(readlink /sys/class/net/$link/master))"
 done"""
@@ -16,12 +16,12 @@ COLLECT = {
     "links": "ip -json -details link show",
     "addresses": "ip -json -4 address show",
     "routes": "ip -json -4 route show",
-    "bonds": LINKS,
+    "bonds": LIST_BONDS,
     "pending": "ls /var/lib/cluster/network/armed",
 }
 
 
-def rows(outcome):
+def parse_json(outcome):
     return json.loads(outcome.stdout or "[]")
 
 
@@ -34,25 +34,25 @@ def test_networkd_runs_and_starts_at_boot(observed):
 
 
 def test_every_interface_is_set_up(node, observed):
-    found = dict(line.split() for line in observed["states"].stdout.splitlines())
+    states = dict(line.split() for line in observed["states"].stdout.splitlines())
     assert {
-        row["name"]: found.get(row["name"]) for row in interfaces(node) if found.get(row["name"]) != "configured"
+        row["name"]: states.get(row["name"]) for row in interfaces(node) if states.get(row["name"]) != "configured"
     } == {}
 
 
 def test_every_address_is_assigned(node, observed):
-    found = {
+    assigned = {
         link["ifname"]: {f"{info['local']}/{info['prefixlen']}" for info in link["addr_info"]}
-        for link in rows(observed["addresses"])
+        for link in parse_json(observed["addresses"])
     }
-    missing = {row["name"]: set(row["addresses"]) - found.get(row["name"], set()) for row in interfaces(node)}
+    missing = {row["name"]: set(row["addresses"]) - assigned.get(row["name"], set()) for row in interfaces(node)}
     assert {name: addresses for name, addresses in missing.items() if addresses} == {}
 
 
 def test_mtu_is_set(node, observed):
-    found = {link["ifname"]: link["mtu"] for link in rows(observed["links"])}
+    mtus = {link["ifname"]: link["mtu"] for link in parse_json(observed["links"])}
     assert {
-        row["name"]: found[row["name"]] for row in interfaces(node) if row["mtu"] not in (0, found[row["name"]])
+        row["name"]: mtus[row["name"]] for row in interfaces(node) if row["mtu"] not in (0, mtus[row["name"]])
     } == {}
 
 
@@ -68,22 +68,22 @@ def test_vlans_have_their_id_and_link(node, observed):
     expected = {(row["name"], row["link"], row["id"]) for row in interfaces(node) if row["kind"] == "vlan"}
     if not expected:
         pytest.skip("this node has no VLAN")
-    found = {
+    actual = {
         (link["ifname"], link.get("link"), link["linkinfo"]["info_data"].get("id"))
-        for link in rows(observed["links"])
+        for link in parse_json(observed["links"])
         if link.get("linkinfo", {}).get("info_kind") == "vlan"
     }
-    assert expected <= found
+    assert expected <= actual
 
 
 def test_routes_use_their_interface(node, observed):
-    found = {(row["dst"], row.get("gateway"), row["dev"]) for row in rows(observed["routes"])}
+    actual = {(row["dst"], row.get("gateway"), row["dev"]) for row in parse_json(observed["routes"])}
     expected = {
         ("default" if route["to"] == "0.0.0.0/0" else route["to"], route["via"], row["name"])
         for row in interfaces(node)
         for route in row["routes"]
     }
-    assert expected <= found
+    assert expected <= actual
 
 
 def test_no_rollback_of_network_changes_is_pending(observed):

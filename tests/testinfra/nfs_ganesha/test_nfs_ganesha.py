@@ -1,12 +1,12 @@
-"""Tests of the NFS server: it answers, offers only NFS version 4, and requires Kerberos where it should."""
+"""Tests of the NFS server: it responds, offers only NFS version 4, and requires Kerberos where configured."""
 
 import sandbox
 import units
 
 from cluster_cli.nodes.collect import Program
-from cluster_cli.services.shares.frontends import ANSWER, CALL
+from cluster_cli.services.shares.frontends import NULL_CALL, NULL_REPLY
 
-# Sends an RPC call, and prints the answer in hexadecimal.
+# Sends an RPC call, and prints the reply in hexadecimal.
 CLIENT = """
 import socket, sys
 with socket.create_connection((sys.argv[1], 2049), 5) as connection:
@@ -31,8 +31,8 @@ ALLOWED, WRONG_SECURITY = "0", "10016"
 
 COLLECT = {
     "service": units.state("cluster-nfs"),
-    "sandbox": sandbox.ask("cluster-nfs"),
-    "client": lambda node: Program(CLIENT, (node.vars["nfs_ganesha_address"], CALL)),
+    "sandbox": sandbox.question("cluster-nfs"),
+    "client": lambda node: Program(CLIENT, (node.vars["nfs_ganesha_address"], NULL_CALL)),
     "without ticket": lambda node: Program(
         WITHOUT_TICKET, (node.vars["nfs_ganesha_address"], *node.vars["nfs_ganesha_shares"])
     ),
@@ -45,7 +45,7 @@ def test_service_runs_and_starts_at_boot(observed):
 
 
 def test_server_answers(observed):
-    assert observed["client"].stdout.strip() == ANSWER, observed["client"].stderr
+    assert observed["client"].stdout.strip() == NULL_REPLY, observed["client"].stderr
 
 
 def statuses(observed):
@@ -71,4 +71,4 @@ def test_rpcbind_for_older_nfs_versions_does_not_run(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 4.0)
+    sandbox.check_exposure(observed["sandbox"], 4.0)

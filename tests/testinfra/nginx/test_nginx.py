@@ -17,13 +17,13 @@ grep -o 'ok [0-9a-f]*' /etc/nginx/nginx.conf
 """
 
 COLLECT = {
-    "sandbox": sandbox.ask("nginx"),
+    "sandbox": sandbox.question("nginx"),
     "service": units.state("nginx"),
     "config": "nginx -t -q",
     "health": f"bash -c {shlex.quote(HEALTH)}",
 }
 
-ASK = {"statistics": partial(frontends.statistics, engine="nginx", path="/status")}
+ASK = {"statistics": partial(frontends.statistics_statuses, engine="nginx", path="/status")}
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -40,25 +40,25 @@ def test_running_process_has_the_configuration_on_disk(observed):
 
 
 def test_every_http_frontend_reaches_every_server(node, applications, record_property):
-    frontends.http_frontends_reach_their_servers(node, "nginx", applications, record_property)
+    frontends.check_http_frontends(node, "nginx", applications, record_property)
 
 
 def test_every_tcp_frontend_reaches_a_server(node, applications, record_property):
-    frontends.tcp_frontends_reach_a_server(node, "nginx", applications, record_property)
+    frontends.check_tcp_frontends(node, "nginx", applications, record_property)
 
 
 def test_clients_stick_to_their_server(node, applications):
-    frontends.clients_stick(node, "nginx", applications)
+    frontends.check_sticky_sessions(node, "nginx", applications)
 
 
 def test_http_is_redirected_to_https(node):
-    frontends.redirects_lead_to_tls(node, "nginx")
+    frontends.check_redirects(node, "nginx")
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.0)
-    sandbox.runs_as(observed["sandbox"], "www-data")
+    sandbox.check_exposure(observed["sandbox"], 3.0)
+    sandbox.check_account(observed["sandbox"], "www-data")
 
 
 def test_statistics_need_the_password(asked):
-    frontends.statistics_need_the_password(asked["statistics"])
+    frontends.check_statistics_password(asked["statistics"])

@@ -10,7 +10,7 @@ from cluster_cli.nodes.collect import Program
 
 # Lists the managed files that were changed. It checks them directly, because the metrics might not show a recent
 # repair yet.
-FILES = """
+LIST_CHANGED_FILES = """
 import sys
 sys.dont_write_bytecode = True
 sys.path.append("/usr/local/lib/cluster/metrics")
@@ -18,17 +18,17 @@ from cluster_node.node_exporter.managed_files import rows
 print(*rows("/var/lib/cluster/files.json"), sep="\\n")
 """
 COLLECT = {
-    "files": Program(FILES),
-    "sandbox": sandbox.ask("prometheus-node-exporter"),
-    "own sandbox": sandbox.ask("cluster-metrics"),
+    "files": Program(LIST_CHANGED_FILES),
+    "sandbox": sandbox.question("prometheus-node-exporter"),
+    "own sandbox": sandbox.question("cluster-metrics"),
     "service": units.state("prometheus-node-exporter", "cluster-metrics"),
-    "metrics": metrics_client.ask("node_exporter", "/metrics"),
+    "metrics": metrics_client.question("node_exporter", "/metrics"),
     "memory": "for unit in cluster-metrics prometheus-node-exporter; do "
     "cat /dev/null $(grep -l /$unit[.]service$ /proc/[0-9]*/cgroup 2>/dev/null | sed s/cgroup/smaps_rollup/) "
     "2>/dev/null | awk '/^Pss:/ {total += $2} END {print total + 0}'; done",
     "now": "date +%s",
 }
-MEGABYTES = 40
+MAX_MEGABYTES = 40
 
 
 def test_services_run_and_start_at_boot(observed):
@@ -74,9 +74,9 @@ def test_managed_files_are_unchanged(observed):
 
 def test_metrics_include_certificates(observed):
     now = float(observed["now"].stdout)
-    until = metrics_client.values(observed["metrics"], "cluster_certificate_not_after_seconds")
-    assert '{certificate="monitoring"}' in until
-    assert min(until.values()) > now
+    expiry_times = metrics_client.values(observed["metrics"], "cluster_certificate_not_after_seconds")
+    assert '{certificate="monitoring"}' in expiry_times
+    assert min(expiry_times.values()) > now
 
 
 def test_metrics_include_the_database(node, observed):
@@ -85,8 +85,8 @@ def test_metrics_include_the_database(node, observed):
 
 
 def test_metrics_are_recent(node, observed):
-    written = metrics_client.values(observed["metrics"], "node_textfile_mtime_seconds")
-    age = float(observed["now"].stdout) - max(written.values())
+    mtimes = metrics_client.values(observed["metrics"], "node_textfile_mtime_seconds")
+    age = float(observed["now"].stdout) - max(mtimes.values())
     assert age < 30 + 2 * node.vars["node_exporter_interval_seconds"]
 
 
@@ -95,9 +95,9 @@ def test_memory_use_is_low(observed):
     kilobytes = [int(row) for row in observed["memory"].stdout.splitlines()]
     assert len(kilobytes) == 2
     assert all(kilobytes)
-    assert sum(kilobytes) < MEGABYTES * 1024, kilobytes
+    assert sum(kilobytes) < MAX_MEGABYTES * 1024, kilobytes
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 2.9)
-    sandbox.is_limited(observed["own sandbox"], 3.9)
+    sandbox.check_exposure(observed["sandbox"], 2.9)
+    sandbox.check_exposure(observed["own sandbox"], 3.9)

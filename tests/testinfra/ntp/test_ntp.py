@@ -4,36 +4,36 @@ import pytest
 import sandbox
 import units
 
-BOUND = 0.1  # seconds
-NORMAL, ALONE = "Normal", "7F7F0101"
+MAX_OFFSET = 0.1  # seconds
+NORMAL, LOCAL_CLOCK_ID = "Normal", "7F7F0101"
 
-# Counts the other time servers that do not follow this one or have not answered. Stratum 10 is a local clock.
+# Counts the other time servers that do not follow this one or have not replied. Stratum 10 is a local clock.
 # `sources` can show stratum 0 for a server that follows this one, because chrony ignores that server's samples.
-# So the command also asks `ntpdata`, which shows the stratum from the server's last answer.
-RIVALS = """chronyc -c -n sources | awk -F, '$1 == "=" && $4 <= 10 {print $3}' |
+# So the command also runs `ntpdata`, which shows the stratum from the server's last reply.
+COUNT_RIVAL_SERVERS = """chronyc -c -n sources | awk -F, '$1 == "=" && $4 <= 10 {print $3}' |
     xargs -rn1 chronyc -n ntpdata | awk '$1 == "Stratum" && $3 <= 10' | wc -l"""
 
 
-def servers(node):
+def server_addresses(node):
     """Return the addresses of the time servers that a node uses."""
     return [server["address"] for server in [*node.vars["ntp_servers"], *node.vars["ntp_peers"]]]
 
 
 def sources_command(node):
-    """Return the command that prints the time sources. It waits up to 20 seconds for all servers to answer."""
-    answered = "awk -F, '$6 > 0 {print $3}'"
-    missing = f'printf \'%s\\n\' {" ".join(servers(node))} | grep -vxF "$(echo "$now" | {answered})"'
+    """Return the command that prints the time sources. It waits up to 20 seconds for all servers to reply."""
+    reachable = "awk -F, '$6 > 0 {print $3}'"
+    missing = f'printf \'%s\\n\' {" ".join(server_addresses(node))} | grep -vxF "$(echo "$now" | {reachable})"'
     return f"""for try in $(seq 40); do now=$(chronyc -c -n sources)
         {missing} >/dev/null || break; sleep 0.5; done; echo "$now" """
 
 
 COLLECT = {
-    "sandbox": sandbox.ask("chrony"),
+    "sandbox": sandbox.question("chrony"),
     "account": units.account("chrony"),
     # After its start, chrony needs a few seconds to select a source, and the servers need time to agree on one.
     "tracking": f"""for try in $(seq 40); do now=$(chronyc -c -n tracking)
         case $now in
-        7F7F0101,*,Normal) [ "$({RIVALS})" = 0 ] && break;;
+        7F7F0101,*,Normal) [ "$({COUNT_RIVAL_SERVERS})" = 0 ] && break;;
         *,Normal) break;;
         esac; sleep 0.5; done; echo "$now" """,
     "sources": sources_command,
@@ -58,18 +58,18 @@ class Tracking:
 def test_clock_is_synchronised(observed):
     tracking = Tracking(observed["tracking"])
     assert tracking.leap == NORMAL
-    assert abs(tracking.offset) < BOUND
+    assert abs(tracking.offset) < MAX_OFFSET
 
 
 def test_clients_do_not_use_their_own_clock(node, observed):
     if node.vars["ntp_role"] == "client":
-        assert Tracking(observed["tracking"]).reference != ALONE
+        assert Tracking(observed["tracking"]).reference != LOCAL_CLOCK_ID
 
 
 def test_all_time_servers_answer(node, observed):
     rows = [line.split(",") for line in observed["sources"].stdout.split()]
-    answered = {row[2] for row in rows if int(row[5], 8) > 0}
-    assert set(servers(node)) <= answered
+    reachable = {row[2] for row in rows if int(row[5], 8) > 0}
+    assert set(server_addresses(node)) <= reachable
 
 
 def test_containers_do_not_set_the_clock_of_their_host(observed):
@@ -80,7 +80,7 @@ def test_containers_do_not_set_the_clock_of_their_host(observed):
 def test_time_servers_are_authenticated(node, observed):
     rows = [line.split(",") for line in observed["authentication"].stdout.split()]
     signed = {row[0] for row in rows if row[1] == "SK" and int(row[2]) > 0}
-    assert set(servers(node)) <= signed
+    assert set(server_addresses(node)) <= signed
 
 
 def test_keys_are_readable_by_the_service_only(observed):
@@ -105,18 +105,20 @@ def test_strata_are_plausible(inventory, observed_on):
 
 
 def test_at_most_one_server_uses_its_own_clock(inventory, observed_on):
-    found = {host.name: Tracking(observed_on(host.name)["tracking"]).reference for host in inventory.group("ntp")}
-    alone = [name for name, reference in found.items() if reference == ALONE]
-    assert len(alone) <= 1, f"{' and '.join(alone)} use their own clocks"
+    references = {
+        host.name: Tracking(observed_on(host.name)["tracking"]).reference for host in inventory.group("ntp")
+    }
+    on_local_clock = [name for name, reference in references.items() if reference == LOCAL_CLOCK_ID]
+    assert len(on_local_clock) <= 1, f"{' and '.join(on_local_clock)} use their own clocks"
 
 
 def test_clocks_of_all_nodes_agree(inventory, observed_on):
     if not inventory.group("ntp"):
         pytest.skip("the topology has no section `time`")
     offsets = {host.name: Tracking(observed_on(host.name)["tracking"]).offset for host in inventory.group("ntp")}
-    assert max(offsets.values()) - min(offsets.values()) < BOUND, offsets
+    assert max(offsets.values()) - min(offsets.values()) < MAX_OFFSET, offsets
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.0)
+    sandbox.check_exposure(observed["sandbox"], 3.0)
     assert observed["account"].stdout.strip() not in ("", "root")

@@ -41,12 +41,12 @@ print(json.dumps(result))
 """
 
 
-def has(part):
-    """Return a function that says whether a node is among the cache's "servers" or "sentinels" (`part`)."""
-    return lambda node: node.vars["redis_address"] in [each["address"] for each in node.vars[f"redis_{part}"]]
+def membership_test(part):
+    """Return a function that tests whether a node is among the cache's "servers" or "sentinels" (`part`)."""
+    return lambda node: node.vars["redis_address"] in [member["address"] for member in node.vars[f"redis_{part}"]]
 
 
-has_server, has_sentinel = has("servers"), has("sentinels")
+has_server, has_sentinel = membership_test("servers"), membership_test("sentinels")
 PING_WITHOUT_TLS = r"""exec 3<>"/dev/tcp/$1/$2" && echo connected && printf 'PING\r\n' >&3 && timeout 2 cat <&3"""
 UNITS = {"cluster-cache": has_server, "cluster-cache-replica": has_server, "cluster-sentinel": has_sentinel}
 
@@ -56,14 +56,14 @@ def units_of(node):
     return [unit for unit, runs in UNITS.items() if runs(node)]
 
 
-def where_it_runs(unit, command):
-    """Return a function that gives `command` for the nodes with this unit, and an empty command for others."""
+def only_with_unit(unit, command):
+    """Return a function that returns `command` for nodes with this unit, and a no-op command for other nodes."""
     return lambda node: command if unit in units_of(node) else "true"
 
 
 COLLECT = {
-    **{unit: where_it_runs(unit, units.state(unit)) for unit in UNITS},
-    **{f"{unit} sandbox": where_it_runs(unit, sandbox.ask(unit)) for unit in UNITS},
+    **{unit: only_with_unit(unit, units.state(unit)) for unit in UNITS},
+    **{f"{unit} sandbox": only_with_unit(unit, sandbox.question(unit)) for unit in UNITS},
     "client": Program(CLIENT, (KEY,)),
     "majority": "python3 -IB /usr/local/lib/cluster/redis check_sentinel",
     "files": "stat -c '%U:%G %a' /etc/cluster/redis/* | sort -u",
@@ -73,7 +73,7 @@ COLLECT = {
 }
 
 
-def answer(outcome):
+def client_result(outcome):
     """Return the result of the client."""
     assert outcome.rc == 0, outcome.stderr[-1000:]
     return json.loads(outcome.stdout)
@@ -85,15 +85,15 @@ def test_services_run_and_start_at_boot(node, observed):
 
 
 def test_a_write_reaches_every_server(node, observed):
-    found = answer(observed["client"])
-    assert found["copies"] == len(node.vars["redis_servers"]) - 1
+    result = client_result(observed["client"])
+    assert result["copies"] == len(node.vars["redis_servers"]) - 1
     if has_server(node):
-        assert found["read"] == "written"
+        assert result["read"] == "written"
 
 
 def test_clients_need_a_password_and_tls(node, observed):
     if has_server(node):
-        assert answer(observed["client"])["anonymous"].startswith("WRONGPASS")
+        assert client_result(observed["client"])["anonymous"].startswith("WRONGPASS")
         plain = observed["plain"].stdout
         assert plain.startswith("connected"), observed["plain"]
         assert "PONG" not in plain
@@ -103,9 +103,9 @@ def test_clients_need_a_password_and_tls(node, observed):
 def test_sentinels_agree_and_have_a_majority(node, inventory, observed, observed_on):
     if has_sentinel(node):
         assert observed["majority"].rc == 0, observed["majority"].stderr
-    same = [each for each in inventory.group("redis") if each.vars["redis_cache"] == node.vars["redis_cache"]]
-    verified = [found for each in same if (found := observed_on(each.name))]
-    assert len({answer(each["client"])["primary"] for each in verified}) == 1
+    peers = [item for item in inventory.group("redis") if item.vars["redis_cache"] == node.vars["redis_cache"]]
+    verified = [results for item in peers if (results := observed_on(item.name))]
+    assert len({client_result(item["client"])["primary"] for item in verified}) == 1
 
 
 def test_settings_are_readable_by_the_service_only(node, observed):
@@ -114,28 +114,28 @@ def test_settings_are_readable_by_the_service_only(node, observed):
 
 def test_services_are_sandboxed(node, observed):
     for service in units_of(node):
-        sandbox.is_limited(observed[f"{service} sandbox"], 2.0)
+        sandbox.check_exposure(observed[f"{service} sandbox"], 2.0)
 
 
-def test_load_balancers_lead_to_the_primary(pytestconfig):
+def test_load_balancers_forward_to_the_primary(pytestconfig):
     """A client connects from this machine. The certificate of the server is also valid for the virtual IP."""
     topology = pytestconfig.cluster_workspace.topology
     paths = pytestconfig.cluster_workspace.paths
-    behind = {name: each for name, each in topology.caches.items() if each.balancers}
-    if not behind:
+    balanced = {name: item for name, item in topology.caches.items() if item.balancers}
+    if not balanced:
         pytest.skip("no cache has a load balancer")
     chain = tls.root_certificate(str(paths.secrets), topology.name)
-    for name, cache in behind.items():
-        for vip in (vip for each in cache.balancers for vip in topology.load_balancers[each].virtual_ips[:1]):
+    for name, cache in balanced.items():
+        for vip in (vip for item in cache.balancers for vip in topology.load_balancers[item].virtual_ips[:1]):
             password = Secrets.open(Path(paths.secrets), topology.name).get(cache_account(name, CHECK_ACCOUNT))
             with connect(Request(str(vip.address), cache.service_port, chain=chain)) as connection:
-                assert "master" in role(connection, password), name
+                assert "master" in query_role(connection, password), name
 
 
-def role(connection: socket.socket, password: str) -> str:
-    """Return the answer to ROLE."""
+def query_role(connection: socket.socket, password: str) -> str:
+    """Log in, and return the server's reply to the ROLE command."""
     connection.sendall(f"AUTH {CHECK_ACCOUNT} {password}\r\nROLE\r\nQUIT\r\n".encode())
-    found = b""
-    while part := connection.recv(4096):
-        found += part
-    return found.decode()
+    reply = b""
+    while chunk := connection.recv(4096):
+        reply += chunk
+    return reply.decode()

@@ -41,7 +41,7 @@ COLLECT = {
     "secret": "stat --format=%a:%U /etc/cluster/replication.json",
     "datadir": "stat --format=%a:%U /var/lib/mysql",
 }
-DURABLE = {
+DURABILITY_SETTINGS = {
     "mariadb": {
         "innodb_flush_log_at_trx_commit": "3",
         "sync_binlog": "1",
@@ -67,43 +67,43 @@ DURABLE = {
         "rpl_semi_sync_replica_enabled": "ON",
     },
 }
-WAITS = {
+PRIMARY_SETTINGS = {
     "mariadb": {"rpl_semi_sync_master_enabled": "ON", "rpl_semi_sync_master_wait_no_slave": "ON"},
     "mysql": {"rpl_semi_sync_source_enabled": "ON"},
 }
-FOLLOWS = {
+REPLICA_SETTINGS = {
     "mariadb": {"rpl_semi_sync_master_enabled": "OFF", "read_only": "ON"},
     "mysql": {"rpl_semi_sync_source_enabled": "OFF", "super_read_only": "ON"},
 }
-ACKNOWLEDGES = {"mariadb": "rpl_semi_sync_slave_enabled", "mysql": "rpl_semi_sync_replica_enabled"}
-LONGEST = {
+ACK_SETTING = {"mariadb": "rpl_semi_sync_slave_enabled", "mysql": "rpl_semi_sync_replica_enabled"}
+ACK_TIMEOUT = {
     "mariadb": ("rpl_semi_sync_master_timeout", 10**15),
     "mysql": ("rpl_semi_sync_source_timeout", 2**32 - 2),
 }
-CLOSED = {
+STARTUP_OPTIONS = {
     "mariadb": ("--read_only=ON", "--rpl_semi_sync_master_enabled=OFF"),
     "mysql": ("--super_read_only=ON", "--loose_rpl_semi_sync_source_enabled=OFF"),
 }
-VERIFIED = {
+TLS_STATUS_LINES = {
     "mariadb": ("Master_SSL_Allowed: Yes", "Master_SSL_Verify_Server_Cert: Yes"),
     "mysql": ("Source_SSL_Allowed: Yes", "Source_SSL_Verify_Server_Cert: Yes"),
 }
-RIGHTS = {"mariadb": "REPLICATION SLAVE", "mysql": "REPLICATION SLAVE BACKUP_ADMIN"}
+PRIVILEGES = {"mariadb": "REPLICATION SLAVE", "mysql": "REPLICATION SLAVE BACKUP_ADMIN"}
 
 
-def table(outcome):
+def parse_show(outcome):
     """Return the names and values that SHOW VARIABLES prints."""
     return dict(line.split("\t", 1) for line in outcome.stdout.splitlines() if "\t" in line)
 
 
-def look(outcomes):
+def replication_state(outcomes):
     """Return the replication state of a node."""
     return json.loads(outcomes["look"].stdout or "{}") if "look" in outcomes else {}
 
 
-def is_replica(shown):
+def is_replica(state):
     """Return whether a node replicates without errors."""
-    return bool(shown.get("follows")) and (shown["io"], shown["sql"]) == ("Yes", "Yes")
+    return bool(state.get("follows")) and (state["io"], state["sql"]) == ("Yes", "Yes")
 
 
 def test_the_server_runs_and_starts_at_boot(observed):
@@ -115,63 +115,70 @@ def test_socket_activation_is_disabled(observed):
 
 
 def test_node_is_the_primary_or_replicates_from_it(node, databases, fences, observed):
-    shown = look(observed)
-    assert shown["running"], shown
-    if not shown.get("follows"):
-        assert shown["master"], "the node is neither a replica nor a semi-synchronous primary"
-        assert shown["clients"] > 0, "no replica acknowledges the primary's writes"
-        closed = any(node.name in databases[name].nodes for name in fences)
-        assert shown["read_only"] == closed or shown["site_primary"], (
+    state = replication_state(observed)
+    assert state["running"], state
+    if not state.get("follows"):
+        assert state["master"], "the node is neither a replica nor a semi-synchronous primary"
+        assert state["clients"] > 0, "no replica acknowledges the primary's writes"
+        is_fenced = any(node.name in databases[name].nodes for name in fences)
+        assert state["read_only"] == is_fenced or state["site_primary"], (
             "the primary is read-only without a fence, or writable despite a fence"
         )
     else:
-        assert is_replica(shown) or (shown["held"] and shown["io"] == "Yes"), shown["error"]
-        assert shown["read_only"]
-        assert shown["acknowledges"]
+        assert is_replica(state) or (state["held"] and state["io"] == "Yes"), state["error"]
+        assert state["read_only"]
+        assert state["acknowledges"]
 
 
 def test_delayed_replicas_have_their_delay(node, observed):
-    shown = look(observed)
-    if shown.get("follows"):
-        assert shown["delay"] == node.vars.get("replication_delay", 0)
+    state = replication_state(observed)
+    if state.get("follows"):
+        assert state["delay"] == node.vars.get("replication_delay", 0)
 
 
 def test_all_replicas_follow_one_primary(inventory, observed_on):
     by_database = {}
     for node in inventory.group("replication"):
-        by_database.setdefault(node.vars["replication_name"], {})[node.name] = look(observed_on(node.name))
-    for shown in by_database.values():
-        heads = [name for name, each in shown.items() if each and not each.get("follows")]
-        assert len(heads) == 1, heads
-        assert {each["follows"] for each in shown.values() if each.get("follows")} <= set(heads)
+        by_database.setdefault(node.vars["replication_name"], {})[node.name] = replication_state(
+            observed_on(node.name)
+        )
+    for states in by_database.values():
+        primaries = [name for name, state in states.items() if state and not state.get("follows")]
+        assert len(primaries) == 1, primaries
+        assert {state["follows"] for state in states.values() if state.get("follows")} <= set(primaries)
 
 
 def test_servers_start_read_only(node, observed):
-    printed = observed["at_start"].stdout.split()
-    assert set(CLOSED[node.vars["replication_engine"]]) <= set(printed)
+    options = observed["at_start"].stdout.split()
+    assert set(STARTUP_OPTIONS[node.vars["replication_engine"]]) <= set(options)
 
 
 def test_acknowledged_writes_are_on_disk_and_on_a_replica(node, observed):
-    engine, found = node.vars["replication_engine"], table(observed["variables"])
-    expected = DURABLE[engine] | (FOLLOWS if look(observed).get("follows") else WAITS)[engine]
-    if look(observed).get("site_primary"):  # this node must not acknowledge the writes of the other site
-        del expected[ACKNOWLEDGES[engine]]
-    assert {name: found[name] for name in expected} == expected
-    name, least = LONGEST[engine]
-    assert int(found[name]) > least
+    engine, variables = node.vars["replication_engine"], parse_show(observed["variables"])
+    expected = (
+        DURABILITY_SETTINGS[engine]
+        | (REPLICA_SETTINGS if replication_state(observed).get("follows") else PRIMARY_SETTINGS)[engine]
+    )
+    if replication_state(observed).get(
+        "site_primary"
+    ):  # this node must not acknowledge the writes of the other site
+        del expected[ACK_SETTING[engine]]
+    assert {name: variables[name] for name in expected} == expected
+    name, minimum = ACK_TIMEOUT[engine]
+    assert int(variables[name]) > minimum
 
 
 def test_connections_without_tls_are_refused(node, observed):
-    assert table(observed["variables"])["require_secure_transport"] == "ON"
-    assert database_accounts.managed(observed["open"].stdout, node.vars["replication_accounts"]) == []
-    if look(observed).get("follows"):
-        for line in VERIFIED[node.vars["replication_engine"]]:
+    assert parse_show(observed["variables"])["require_secure_transport"] == "ON"
+    assert database_accounts.managed_rows(observed["open"].stdout, node.vars["replication_accounts"]) == []
+    if replication_state(observed).get("follows"):
+        for line in TLS_STATUS_LINES[node.vars["replication_engine"]]:
             assert line in observed["source"].stdout
 
 
 def test_replication_account_can_only_replicate(node, observed):
     lines = [line.split(" ON *.* TO ")[0] for line in observed["grants"].stdout.splitlines()]
-    assert " ".join(line.removeprefix("GRANT ") for line in lines) == RIGHTS[node.vars["replication_engine"]]
+    assert " ".join(line.removeprefix("GRANT ") for line in lines) == PRIVILEGES[node.vars["replication_engine"]]
 
 
 def test_there_are_no_anonymous_accounts(observed):
@@ -180,10 +187,10 @@ def test_there_are_no_anonymous_accounts(observed):
 
 
 def test_all_schemas_exist(node, observed):
-    if look(observed).get("delay"):
-        return  # a new schema arrives with the delay
-    found = observed["schemas"].stdout.lower().split()  # lower_case_table_names
-    assert {each.lower() for each in node.vars["replication_schemas"]} <= set(found)
+    if replication_state(observed).get("delay"):
+        return  # a delayed replica gets a new schema only after its delay
+    schemas = observed["schemas"].stdout.lower().split()  # the server may have lower_case_table_names set
+    assert {name.lower() for name in node.vars["replication_schemas"]} <= set(schemas)
 
 
 def test_password_and_data_are_readable_by_the_server_only(observed):

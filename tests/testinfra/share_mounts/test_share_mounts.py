@@ -1,19 +1,19 @@
-"""Tests of mounted shares: what one node writes, all others can read."""
+"""Tests of mounted shares: all nodes can read a file that one node has written."""
 
 import secrets
 
 import sandbox
 import units
 
-from cluster_cli.contract.site_reports import Reports, question
+from cluster_cli.contract.site_reports import Reports, report_command
 from cluster_cli.nodes.collect import collect
 from cluster_cli.topology.site_pairs import share_pair_of
 
-NAME = f".cluster-verify-{secrets.token_hex(8)}"
+TEST_FILE = f".cluster-verify-{secrets.token_hex(8)}"
 
 COLLECT = {
     "services": units.state("cluster-shares", "cluster-share-mounts"),
-    "sandbox": sandbox.ask("cluster-share-mounts"),
+    "sandbox": sandbox.question("cluster-share-mounts"),
 }
 
 
@@ -22,13 +22,13 @@ def test_shares_are_mounted_at_boot(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 4.0)  # it must see all mounts
+    sandbox.check_exposure(observed["sandbox"], 4.0)  # it must see all mounts
 
 
 def test_a_written_file_can_be_read_on_all_nodes(inventory, pytestconfig):
-    """At the site that follows another one, writing must fail instead."""
+    """At the passive site of a share with two sites, the write must fail instead."""
     for share, (path, hosts) in mounts(inventory).items():
-        file, pair = f"{path}/{NAME}", share_pair_of(pytestconfig.cluster_workspace.topology, share)
+        file, pair = f"{path}/{TEST_FILE}", share_pair_of(pytestconfig.cluster_workspace.topology, share)
         if pair and active_site(inventory, pair) != share:
             assert "Read-only file system" in run(hosts[0], f"LC_ALL=C touch {file} 2>&1 && rm {file}; true")
             continue
@@ -38,18 +38,20 @@ def test_a_written_file_can_be_read_on_all_nodes(inventory, pytestconfig):
 
 
 def active_site(inventory, pair):
-    """Return the site of a share that takes the writes."""
-    answers = {node: collect(inventory.host(node), {"report": question(pair)})["report"] for node in pair.nodes}
-    return Reports.of(pair, answers).record.active
+    """Return the name of the share that accepts writes, out of a two-site pair."""
+    reports = {
+        node: collect(inventory.host(node), {"report": report_command(pair)})["report"] for node in pair.nodes
+    }
+    return Reports.parse(pair, reports).record.active
 
 
 def mounts(inventory):
     """Return the path and the nodes of each share."""
-    found = {}
+    by_share = {}
     for host in inventory.group("share_mounts"):
         for share in host.vars["share_mounts_list"]:
-            found.setdefault(share["name"], (share["path"], []))[1].append(host)
-    return found
+            by_share.setdefault(share["name"], (share["path"], []))[1].append(host)
+    return by_share
 
 
 def run(host, command):

@@ -1,23 +1,23 @@
-"""Tests of databases and shares with two sites: one site takes the writes, and the other follows it."""
+"""Tests of databases and shares with two sites: one site accepts writes, and the other replicates from it."""
 
 import pytest
 import sandbox
 import units
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.contract.site_reports import REPORTS, Reports
-from cluster_cli.services.sites.status import described, max_lag, problems_of_following, problems_of_writes
+from cluster_cli.contract.site_reports import REPORT_DIRECTORY, Reports
+from cluster_cli.services.sites.status import describe_pair, max_lag, replication_problems, write_problems
 from cluster_cli.topology.site_pairs import all_pairs
 
-SOURCES = """mariadb --no-defaults --skip-ssl -E -e 'SHOW ALL SLAVES STATUS' ||
+SHOW_SOURCES = """mariadb --no-defaults --skip-ssl -E -e 'SHOW ALL SLAVES STATUS' ||
     mysql --no-defaults -E -e 'SHOW REPLICA STATUS' """
 COLLECT = {
     "service": units.state("cluster-sites"),
-    "reports": f"grep -r --include='*.json' '' {REPORTS}",
-    "source": f"({SOURCES}) 2>/dev/null; true",
+    "reports": f"grep -r --include='*.json' '' {REPORT_DIRECTORY}",
+    "source": f"({SHOW_SOURCES}) 2>/dev/null; true",
     "start": "my_print_defaults mariadbd 2>/dev/null; true",
     "secret": "stat --format=%a:%U /etc/cluster/sites.json",
-    "sandbox": sandbox.ask("cluster-sites"),
+    "sandbox": sandbox.question("cluster-sites"),
 }
 
 
@@ -28,12 +28,14 @@ def rows(pytestconfig, observed_on):
     def report(node, name):
         lines = observed_on(node)["reports"].stdout.splitlines()
         return Outcome(
-            0, next((each.partition(":")[2] for each in lines if each.startswith(f"{REPORTS}/{name}.")), ""), ""
+            0,
+            next((line.partition(":")[2] for line in lines if line.startswith(f"{REPORT_DIRECTORY}/{name}.")), ""),
+            "",
         )
 
     topology = pytestconfig.cluster_workspace.topology
     return {
-        pair: described(Reports.of(pair, {node: report(node, pair.first) for node in pair.nodes}))
+        pair: describe_pair(Reports.parse(pair, {node: report(node, pair.first) for node in pair.nodes}))
         for pair in all_pairs(topology)
         if all("reports" in observed_on(node) for node in pair.nodes)
     }
@@ -43,9 +45,9 @@ def test_service_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_only_the_active_site_takes_writes(rows, fences):
+def test_only_the_active_site_accepts_writes(rows, fences):
     for pair, row in rows.items():
-        for problem in problems_of_writes(pair.first, row, fenced=row["active"] in fences):
+        for problem in write_problems(pair.first, row, fenced=row["active"] in fences):
             pytest.fail(f"{problem.text}. Next: {problem.command}", pytrace=False)
 
 
@@ -53,7 +55,7 @@ def test_the_other_site_follows(rows, pytestconfig, record_property):
     """Copying a large share takes longer than a run, so a copy in progress is only reported as a note."""
     for pair, row in rows.items():
         limit = max_lag(pytestconfig.cluster_workspace.topology, pair, row["passive"])
-        for problem in problems_of_following(row, limit):
+        for problem in replication_problems(row, limit):
             if not (pair.is_share and row["receiver"]):
                 pytest.fail(f"{problem.text}. Next: {problem.command}", pytrace=False)
             record_property("note", problem.text)
@@ -76,6 +78,6 @@ def test_password_is_readable_by_root_only(observed):
 
 
 def test_service_is_sandboxed(node, observed):
-    """To copy the files of a share, the service must mount it, and act for all owners."""
-    members = {each["name"] for pair in node.vars["sites_shares"] for each in pair["nodes"] if each["site"]}
-    sandbox.is_limited(observed["sandbox"], 4.5 if node.name in members else 2.4)
+    """To copy the files of a share, the service must mount it, and access the files of all users."""
+    members = {member["name"] for pair in node.vars["sites_shares"] for member in pair["nodes"] if member["site"]}
+    sandbox.check_exposure(observed["sandbox"], 4.5 if node.name in members else 2.4)

@@ -16,8 +16,8 @@ LOG_IN = (
 def neighbour(node):
     """Return the next node in the list. Each node thus opens and accepts one connection."""
     patterns = node.vars["ssh_trust_host_patterns"]  # for each node: its names, then its address
-    own = node.vars["ssh_trust_source_addresses"][0]
-    return patterns[(patterns.index(own) + 1) % len(patterns)]
+    address = node.vars["ssh_trust_source_addresses"][0]
+    return patterns[(patterns.index(address) + 1) % len(patterns)]
 
 
 def neighbour_login(node):
@@ -50,9 +50,11 @@ def test_host_certificate_has_all_names_of_the_node(node, observed):
 @pytest.mark.parametrize("which", ["host certificate", "user certificate"])
 def test_certificates_are_renewed_in_time(node, observed, which):
     certificate = load_ssh_public_identity(observed[which].stdout.encode())
-    life = timedelta(days=node.vars["ssh_trust_certificate_days"])
-    ends = datetime.fromtimestamp(certificate.valid_before, UTC)
-    assert ends - datetime.now(UTC) > life / 3 - timedelta(days=1), f"it expires at {ends}; `cluster up` renews it"
+    lifetime = timedelta(days=node.vars["ssh_trust_certificate_days"])
+    expiry = datetime.fromtimestamp(certificate.valid_before, UTC)
+    assert expiry - datetime.now(UTC) > lifetime / 3 - timedelta(days=1), (
+        f"it expires at {expiry}; `cluster up` renews it"
+    )
 
 
 def test_user_certificate_is_bound_to_the_addresses_of_the_node(node, observed):

@@ -7,29 +7,32 @@ import sandbox
 PROGRAM = "python3 -IB /usr/local/lib/cluster/standby"
 
 
-def for_each(command):
-    """Return a question for COLLECT: a command for each database, with a heading before each output."""
+def for_each_database(command):
+    """Return a question for COLLECT that runs a command for each database, with a heading before each output."""
     return lambda node: "; ".join(
-        f"echo '# {each['name']}'; {command.format(each['name'])}" for each in node.vars["standby_databases"]
+        f"echo '# {database['name']}'; {command.format(database['name'])}"
+        for database in node.vars["standby_databases"]
     )
 
 
 COLLECT = {
     "look": f"{PROGRAM} look",
     "masked": "systemctl is-enabled mariadb.service mariadb.socket mariadb-extra.socket",
-    "units": for_each("systemctl is-active mariadb@{0} cluster-standby@{0}"),
-    "boot": for_each("systemctl is-enabled mariadb@{0} cluster-standby@{0}"),
-    "variables": for_each(
+    "units": for_each_database("systemctl is-active mariadb@{0} cluster-standby@{0}"),
+    "boot": for_each_database("systemctl is-enabled mariadb@{0} cluster-standby@{0}"),
+    "variables": for_each_database(
         "mariadb --no-defaults --skip-ssl --socket=/run/mysqld/{}.sock -BN -e 'SHOW GLOBAL VARIABLES'"
     ),
-    "source": for_each("mariadb --no-defaults --skip-ssl --socket=/run/mysqld/{}.sock -e 'SHOW SLAVE STATUS\\G'"),
-    "places": for_each("stat --format=%a:%U /var/lib/cluster-standby/{}"),
+    "source": for_each_database(
+        "mariadb --no-defaults --skip-ssl --socket=/run/mysqld/{}.sock -e 'SHOW SLAVE STATUS\\G'"
+    ),
+    "places": for_each_database("stat --format=%a:%U /var/lib/cluster-standby/{}"),
     "secret": "stat --format=%a:%U:%G /etc/cluster/standby.json",
     "listens": "ss -Hlntp | grep mariadbd || true",
-    "follower": lambda node: sandbox.ask(f"cluster-standby@{node.vars['standby_databases'][0]['name']}"),
-    "server": lambda node: sandbox.ask(f"mariadb@{node.vars['standby_databases'][0]['name']}"),
+    "follower": lambda node: sandbox.question(f"cluster-standby@{node.vars['standby_databases'][0]['name']}"),
+    "server": lambda node: sandbox.question(f"mariadb@{node.vars['standby_databases'][0]['name']}"),
 }
-WANTED = {
+EXPECTED_SETTINGS = {
     "skip_networking": "ON",
     "read_only": "ON",
     "log_bin": "OFF",
@@ -42,24 +45,24 @@ WANTED = {
 
 def by_database(outcome):
     """Return the output lines of each database."""
-    found = {}
+    sections = {}
     for line in outcome.stdout.splitlines():
         if line.startswith("# "):
-            lines = found[line[2:]] = []
+            lines = sections[line[2:]] = []
         else:
             lines.append(line)
-    return found
+    return sections
 
 
 def test_standby_follows_with_its_delay(node, observed):
-    shown = json.loads(observed["look"].stdout)
-    assert set(shown) == {each["name"] for each in node.vars["standby_databases"]}
-    for each in node.vars["standby_databases"]:
-        row = shown[each["name"]]
+    states = json.loads(observed["look"].stdout)
+    assert set(states) == {database["name"] for database in node.vars["standby_databases"]}
+    for database in node.vars["standby_databases"]:
+        row = states[database["name"]]
         assert row["io"] == "Yes", row["why"]
         assert row["sql"] == "Yes" or row["held"], row["why"]
-        assert row["delay"] == each["delay"]
-        assert row["follows"] in {member["name"] for member in each["nodes"]}
+        assert row["delay"] == database["delay"]
+        assert row["follows"] in {member["name"] for member in database["nodes"]}
 
 
 def test_service_runs_and_starts_at_boot(observed):
@@ -75,8 +78,8 @@ def test_default_server_of_the_package_does_not_run(observed):
 
 def test_standby_is_read_only_and_replicates_asynchronously(observed):
     for name, lines in by_database(observed["variables"]).items():
-        found = dict(line.split("\t", 1) for line in lines if "\t" in line)
-        assert {key: found[key] for key in WANTED} == WANTED, name
+        variables = dict(line.split("\t", 1) for line in lines if "\t" in line)
+        assert {key: variables[key] for key in EXPECTED_SETTINGS} == EXPECTED_SETTINGS, name
 
 
 def test_standby_does_not_listen_on_the_network(observed):
@@ -97,5 +100,5 @@ def test_password_and_data_are_readable_by_the_server_only(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["follower"], 2.4)
-    sandbox.is_limited(observed["server"], 3.4)
+    sandbox.check_exposure(observed["follower"], 2.4)
+    sandbox.check_exposure(observed["server"], 3.4)

@@ -9,11 +9,11 @@ import units
 from cluster_cli.render.applications import is_managed
 
 UNITS = {"nginx": "nginx", "apache": "apache2"}
-CHECKERS = {"nginx": "nginx -t -q", "apache": "apache2 -t -f /etc/apache2/apache2.conf"}
+CONFIG_CHECKS = {"nginx": "nginx -t -q", "apache": "apache2 -t -f /etc/apache2/apache2.conf"}
 COLLECT = {
-    "sandbox": lambda node: sandbox.ask(UNITS[node.vars["web_engine"]]),
+    "sandbox": lambda node: sandbox.question(UNITS[node.vars["web_engine"]]),
     "service": lambda node: units.state(UNITS[node.vars["web_engine"]]),
-    "config": lambda node: CHECKERS[node.vars["web_engine"]],
+    "config": lambda node: CONFIG_CHECKS[node.vars["web_engine"]],
 }
 
 
@@ -25,29 +25,31 @@ def test_configuration_on_disk_is_valid(observed):
     assert observed["config"].rc == 0, observed["config"].stderr
 
 
-def pages(node):
+def http_sites(node):
     """Return all sites except those for gRPC, which might not accept HTTP/1.1."""
     return [site for site in node.vars["web_sites"] if not site["upstream"].startswith("grpc://")]
 
 
 def test_health_page_of_every_site_names_this_node(node):
-    for site in pages(node):
-        answer = client.get(node, node.address, site["port"], site["health_path"])
-        assert answer.status == 200, f"{site['name']} answers {answer.status}"
-        health = json.loads(answer.body)
+    for site in http_sites(node):
+        response = client.get(node, node.address, site["port"], site["health_path"])
+        assert response.status == 200, f"{site['name']} answers {response.status}"
+        health = json.loads(response.body)
         assert (health["status"], health["node"]) == ("ok", node.vars.get("web_node_name", node.name))
 
 
 def test_every_site_answers_and_names_its_server(node, pytestconfig, record_property):
     """A missing application is reported, and the test passes."""
-    for site in pages(node):
-        answer = client.get(node, node.address, site["port"])
-        foreign = site["upstream"] and not is_managed(pytestconfig.cluster_workspace.topology, site["upstream"])
-        assert answer.status == 200 or foreign, f"{site['name']} answers {answer.status}"
-        assert answer.server == node.vars.get("web_node_name", node.name)
-        if answer.status >= 500:
-            what = client.application_fault(answer.status)
-            record_property("note", f"web {site['name']}: the application at {site['upstream']} {what}")
+    for site in http_sites(node):
+        response = client.get(node, node.address, site["port"])
+        is_user_app = site["upstream"] and not is_managed(
+            pytestconfig.cluster_workspace.topology, site["upstream"]
+        )
+        assert response.status == 200 or is_user_app, f"{site['name']} answers {response.status}"
+        assert response.server == node.vars.get("web_node_name", node.name)
+        if response.status >= 500:
+            problem = client.application_fault(response.status)
+            record_property("note", f"web {site['name']}: the application at {site['upstream']} {problem}")
 
 
 def test_missing_pages_return_404(node):
@@ -57,5 +59,5 @@ def test_missing_pages_return_404(node):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.is_limited(observed["sandbox"], 3.0)
-    sandbox.runs_as(observed["sandbox"], "www-data")
+    sandbox.check_exposure(observed["sandbox"], 3.0)
+    sandbox.check_account(observed["sandbox"], "www-data")

@@ -1,4 +1,4 @@
-"""Destructive commands are confirmed with a name."""
+"""The user confirms a destructive command by typing a name."""
 
 import os
 import sys
@@ -13,15 +13,15 @@ from cluster_cli.base.errors import ClusterError, Exit
 
 @pytest.fixture
 def answer(monkeypatch: pytest.MonkeyPatch) -> Iterator[TextIO]:
-    """Replace standard input with a pipe, and return its writing end."""
-    reading, writing = os.pipe()
-    with os.fdopen(reading) as stdin, os.fdopen(writing, "w") as typed:
+    """Replace standard input with a pipe, and return the pipe's write end."""
+    read_fd, write_fd = os.pipe()
+    with os.fdopen(read_fd) as stdin, os.fdopen(write_fd, "w") as writer:
         monkeypatch.setattr(sys, "stdin", stdin)
-        yield typed
+        yield writer
 
 
 def test_without_a_terminal_only_the_error_is_printed(answer: TextIO, capsys: pytest.CaptureFixture[str]) -> None:
-    """A script without --yes gets the error, and no question."""
+    """A script without --yes gets the error, but no prompt."""
     answer.close()
     with pytest.raises(ClusterError, match="nothing was done") as caught:
         confirm_name("shop", "its nodes will be lost", yes=False)
@@ -49,14 +49,14 @@ def test_the_name_may_come_through_a_pipe(answer: TextIO, capsys: pytest.Capture
 
 
 @pytest.mark.usefixtures("answer")
-def test_a_user_of_an_open_pipe_gets_the_question(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A user who types into a pipe, as with `ssh host cluster down`, sees the question."""
-    questions = []
+def test_the_prompt_is_shown_if_stdin_is_an_open_pipe(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A user who types into a pipe, as with `ssh host cluster down`, sees the prompt."""
+    prompts = []
 
     def prompt(text: str, **_: object) -> str:
-        questions.append(text)
+        prompts.append(text)
         return "shop"
 
     monkeypatch.setattr("cluster_cli.base.confirmation.click.prompt", prompt)
     confirm_name("shop", "its nodes will be lost", yes=False)
-    assert questions == ["its nodes will be lost; type shop to continue"]
+    assert prompts == ["its nodes will be lost; type shop to continue"]

@@ -8,7 +8,7 @@ import pytest
 
 from cluster_cli.base import node_programs
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.node_programs import managed_files, text_of
+from cluster_cli.base.node_programs import managed_files, program_script
 
 MODULES = {
     "__init__": '"""Programs."""\n',
@@ -31,11 +31,11 @@ def package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         path = tmp_path / f"checkout/cluster_node/{name}.py"
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
-    monkeypatch.setattr(node_programs, "shipped", lambda name: tmp_path / "checkout" / name)
-    node_programs.modules.cache_clear()
+    monkeypatch.setattr(node_programs, "bundled_path", lambda name: tmp_path / "checkout" / name)
+    node_programs.program_modules.cache_clear()
 
 
-def installed(program: str, path: Path) -> subprocess.CompletedProcess[str]:
+def install_and_run(program: str, path: Path) -> subprocess.CompletedProcess[str]:
     """Install a program as the role does, and run it."""
     for file in managed_files(program, str(path)):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
@@ -43,26 +43,26 @@ def installed(program: str, path: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, "-IB", path], capture_output=True, text=True, check=False)
 
 
-def test_a_program_with_imports_is_a_directory(tmp_path: Path) -> None:
-    done = installed("logs.program", tmp_path / "installed")
-    assert (done.stdout, done.stderr, done.returncode) == ("read late\n", "", 0)
-    found = {str(path.relative_to(tmp_path / "installed")) for path in (tmp_path / "installed").rglob("*.*")}
+def test_a_program_with_imports_is_installed_as_a_directory(tmp_path: Path) -> None:
+    result = install_and_run("logs.program", tmp_path / "installed")
+    assert (result.stdout, result.stderr, result.returncode) == ("read late\n", "", 0)
+    files = {str(path.relative_to(tmp_path / "installed")) for path in (tmp_path / "installed").rglob("*.*")}
     modules = {"__init__", "base/__init__", "base/files", "logs/__init__", "logs/late", "logs/program"}
-    assert found == {"__main__.py", *(f"cluster_node/{name}.py" for name in modules)}
+    assert files == {"__main__.py", *(f"cluster_node/{name}.py" for name in modules)}
 
 
-def test_a_program_without_imports_is_one_file(tmp_path: Path) -> None:
-    done = installed("logs.single", tmp_path / "installed")
-    assert (done.stdout, done.stderr, done.returncode) == ("single\n", "", 3)
-    done = subprocess.run([sys.executable, "-"], input=text_of("logs.single"), text=True, check=False)
-    assert done.returncode == 3
+def test_a_program_without_imports_is_installed_as_one_file(tmp_path: Path) -> None:
+    result = install_and_run("logs.single", tmp_path / "installed")
+    assert (result.stdout, result.stderr, result.returncode) == ("single\n", "", 3)
+    result = subprocess.run([sys.executable, "-"], input=program_script("logs.single"), text=True, check=False)
+    assert result.returncode == 3
 
 
 def test_a_program_with_imports_cannot_be_sent_over_stdin() -> None:
     with pytest.raises(ClusterError, match=r"it imports cluster_node\.base\.files, cluster_node\.logs\.late"):
-        text_of("logs.program")
+        program_script("logs.program")
 
 
-def test_a_missing_program_is_named() -> None:
+def test_the_error_names_a_missing_program() -> None:
     with pytest.raises(ClusterError, match=r"no program or module cluster_node\.logs\.other"):
         managed_files("logs.other", "/usr/local/lib/cluster/other")

@@ -34,29 +34,29 @@ PLAY = r"""
 GATHERED = {"default_ipv4", "distribution_major_version", "hostname", "virtualization_role", "virtualization_type"}
 
 
-def results(folder, name, forks=5):
-    settings = strategy() | collections() | {"ANSIBLE_STRATEGY": name, "XDG_CACHE_HOME": str(folder)}
-    words = [Path(sys.executable).parent / "ansible-playbook", "-i", "a,b", "-c", "local", folder / "play.yml"]
-    words.append(f"--forks={forks}")
-    done = subprocess.run(words, capture_output=True, text=True, timeout=300, env=os.environ | settings)
-    assert done.returncode == 0, done.stdout + done.stderr
+def run_playbook(folder, strategy_name, forks=5):
+    settings = strategy() | collections() | {"ANSIBLE_STRATEGY": strategy_name, "XDG_CACHE_HOME": str(folder)}
+    args = [Path(sys.executable).parent / "ansible-playbook", "-i", "a,b", "-c", "local", folder / "play.yml"]
+    args.append(f"--forks={forks}")
+    process = subprocess.run(args, capture_output=True, text=True, timeout=300, env=os.environ | settings)
+    assert process.returncode == 0, process.stdout + process.stderr
     files = [folder / "a.json", folder / "b.json"]
-    found = [json.loads(path.read_text()) for path in files]
+    results = [json.loads(path.read_text()) for path in files]
     for path in files:
         path.unlink()
-    return found, done.stdout.partition("PLAY RECAP")[2]
+    return results, process.stdout.partition("PLAY RECAP")[2]
 
 
-def test_results_are_those_of_the_strategy_linear(tmp_path):
+def test_results_match_the_linear_strategy(tmp_path):
     """The same template text must be compiled twice, because YAML and files treat backslashes differently."""
     assert strategy()["ANSIBLE_STRATEGY"] == "cluster.core.accelerated", "this ansible-core is not in TESTED"
     (tmp_path / "play.yml").write_text(PLAY)
     (tmp_path / "tab.j2").write_text(r'{{ "a\tb" }}')
-    expected = results(tmp_path, "linear")
+    expected = run_playbook(tmp_path, "linear")
     assert expected[0][0][-2:] == [r"a\tb", "a\tb"]
-    assert results(tmp_path, "cluster.core.accelerated") == expected
+    assert run_playbook(tmp_path, "cluster.core.accelerated") == expected
     assert list((tmp_path / "cluster/code").iterdir())
-    assert results(tmp_path, "cluster.core.accelerated", forks=1) == expected
+    assert run_playbook(tmp_path, "cluster.core.accelerated", forks=1) == expected
 
 
 def test_roles_use_only_the_facts_that_are_gathered():

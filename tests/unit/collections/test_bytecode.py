@@ -18,20 +18,20 @@ def module(tmp_path: Path) -> Path:
     return path
 
 
-def imported(module: Path) -> tuple[str, bool]:
-    """Import the module. Return what it prints, and whether Python used its bytecode."""
-    words = [sys.executable, "-ESBv", "-c", "import shop"]
-    done = subprocess.run(words, cwd=module.parent, capture_output=True, text=True, check=True)
+def run_import(module: Path) -> tuple[str, bool]:
+    """Import the module. Return its output, and whether Python used its bytecode."""
+    args = [sys.executable, "-ESBv", "-c", "import shop"]
+    result = subprocess.run(args, cwd=module.parent, capture_output=True, text=True, check=True)
     cache = importlib.util.cache_from_source(str(module))
-    return done.stdout.strip(), f"code object from {cache!r}" in done.stderr
+    return result.stdout.strip(), f"code object from {cache!r}" in result.stderr
 
 
 def test_python_uses_the_bytecode_only_for_the_same_source(module: Path) -> None:
-    assert imported(module) == ("first", True)
+    assert run_import(module) == ("first", True)
     module.write_text("print('other')\n")
-    assert imported(module) == ("other", False)
+    assert run_import(module) == ("other", False)
     bytecode.update(str(module))
-    assert imported(module) == ("other", True)
+    assert run_import(module) == ("other", True)
 
 
 def test_only_edited_bytecode_is_written_again(module: Path) -> None:
@@ -41,7 +41,7 @@ def test_only_edited_bytecode_is_written_again(module: Path) -> None:
     assert compiled.stat().st_ino == inode
     compiled.write_bytes(compiled.read_bytes().replace(b"first", b"other"))
     bytecode.update(str(module))
-    assert imported(module) == ("first", True)
+    assert run_import(module) == ("first", True)
 
 
 def test_bytecode_causes_no_restart(module: Path) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import certificates, signing_requests
-from cluster_cli.security.certificates.authority import new_issuing, new_root, sign
+from cluster_cli.security.certificates.authority import new_issuing_ca, new_root_ca, sign
 from tests.unit.security.certificates.test_authority import NOW, SCOPE, TERMS
 
 
@@ -30,7 +30,7 @@ def install(chains: dict[str, str]) -> None:
 
 
 def test_nothing_is_installed_if_one_certificate_does_not_belong_to_its_key(folder: Path) -> None:
-    issuing = new_issuing(new_root("shop", NOW), "shop", SCOPE, NOW)
+    issuing = new_issuing_ca(new_root_ca("shop", NOW), "shop", SCOPE, NOW)
     keys = {name: str(folder.parent / f"{name}.key") for name in ("edge", "logs")}
     chains = {name: sign(issuing, signing_requests.create_request(key), TERMS, NOW) for name, key in keys.items()}
     with pytest.raises(ValueError, match="certificate logs does not belong to its key"):

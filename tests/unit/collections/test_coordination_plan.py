@@ -8,15 +8,15 @@ from ansible_collections.cluster.core.plugins.plugin_utils.coordination_plan imp
 )
 
 MEMBERS = ["n1", "n2", "n3"]
-EMPTY, HOLDS, VOTES = NodeState(), NodeState(holds=True), NodeState(holds=True, votes=True, cluster=True)
+EMPTY, HAS_DATA, VOTING = NodeState(), NodeState(holds=True), NodeState(holds=True, votes=True, cluster=True)
 
 
 @pytest.mark.parametrize(
     ("states", "expected"),
     [
         ([EMPTY, EMPTY, EMPTY], True),
-        ([VOTES, VOTES, NodeState(cluster=True)], False),  # the third one joins
-        ([HOLDS, EMPTY, EMPTY], False),  # never a new cluster beside existing data
+        ([VOTING, VOTING, NodeState(cluster=True)], False),  # the third node joins
+        ([HAS_DATA, EMPTY, EMPTY], False),  # a new cluster never starts if a node has data
     ],
 )
 def test_a_cluster_is_new_only_if_no_node_has_data(states: list[NodeState], expected: bool) -> None:

@@ -25,8 +25,8 @@ def test_the_text_stays_the_same() -> None:
     assert sandbox("AF_INET AF_UNIX") == ALL
 
 
-def test_a_unit_can_adjust_single_restrictions() -> None:
+def test_a_unit_can_adjust_individual_restrictions() -> None:
     hidden = "ProtectHostname=yes\nProtectProc=invisible\nProcSubset=pid\n"
     expected = ALL.replace("RemoveIPC=yes\n", "").replace("@system-service", "@system-service chroot")
-    found = sandbox("AF_INET AF_UNIX", ["RemoveIPC"], "chroot", hide_processes=True)
-    assert found == expected.replace("ProtectHostname=yes\n", hidden)
+    text = sandbox("AF_INET AF_UNIX", ["RemoveIPC"], "chroot", hide_processes=True)
+    assert text == expected.replace("ProtectHostname=yes\n", hidden)

@@ -8,12 +8,12 @@ import pytest
 from ansible_collections.cluster.core.plugins.modules import firewall
 
 
-def rule(**other: Any) -> dict[str, Any]:
-    return {"protocol": "tcp", "port": 22, "addresses": [], "sources": ["10.0.0.0/24"], **other}
+def rule(**overrides: Any) -> dict[str, Any]:
+    return {"protocol": "tcp", "port": 22, "addresses": [], "sources": ["10.0.0.0/24"], **overrides}
 
 
 class RefusedError(Exception):
-    """What fail_json raises here."""
+    """Raised by the fake `fail_json`."""
 
 
 class Module:
@@ -43,7 +43,7 @@ class Module:
 def test_the_caller_is_accepted_only_if_a_rule_matches_or_it_is_local(
     caller: str, rules: list[dict[str, Any]], inside: bool
 ) -> None:
-    assert firewall.accepts(rules, caller) is inside
+    assert firewall.rules_accept(rules, caller) is inside
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_the_caller_is_accepted_only_if_a_rule_matches_or_it_is_local(
         ("10.0.0.7 5 10.0.0.11 22", [rule(addresses=["10.1.0.11"])], "`ssh: {host: 10.1.0.11}`"),
     ],
 )
-def test_the_error_shows_the_line_for_the_topology(
+def test_the_error_shows_the_line_to_add_to_the_topology(
     monkeypatch: pytest.MonkeyPatch, caller: str, rules: list[dict[str, Any]], line: str
 ) -> None:
     monkeypatch.setattr(firewall, "client_connection", lambda: caller)
@@ -74,7 +74,7 @@ class Node:
     """A node on which the module runs.
 
     Attributes:
-        failing: The first words of the commands that fail.
+        failing: The prefixes of the commands that fail.
         nft: Whether nft is installed.
     """
 
@@ -84,8 +84,8 @@ class Node:
         self.failing, self.nft = failing, nft
         self.params = {"content": "new", "unit": "unit", "state": "present", "rules": [], **params}
 
-    def run_command(self, words: list[str]) -> tuple[int, str, str]:
-        failed = " ".join(words).startswith(self.failing or ("none",))
+    def run_command(self, args: list[str]) -> tuple[int, str, str]:
+        failed = " ".join(args).startswith(self.failing or ("none",))
         return int(failed), "", "reason" if failed else ""
 
     def get_bin_path(self, _name: str) -> str | None:
@@ -141,7 +141,7 @@ def test_rules_are_loaded_only_if_something_is_outdated(
         (files / name).write_text(text)
     monkeypatch.setattr(firewall, "client_connection", lambda: "")
     monkeypatch.setattr(firewall.firewall_rollback, "loaded_table", lambda _: "table" * (outdated != "table"))
-    monkeypatch.setattr(firewall, "as_listed", lambda *_: "table")
+    monkeypatch.setattr(firewall, "render_table", lambda *_: "table")
     if outdated == "BOOT_LINK":
         (files / outdated).unlink()
     elif outdated in texts:

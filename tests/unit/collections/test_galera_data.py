@@ -23,11 +23,11 @@ def test_partial_data_never_looks_complete(data: Path, monkeypatch: pytest.Monke
     states: list[set[str]] = []
     rename: Callable[[str, str], None] = os.rename
 
-    def recorded(source: str, target: str) -> None:
+    def rename_and_record(source: str, target: str) -> None:
         rename(source, target)
         states.append({path.name for path in data.iterdir()} & ENTRIES)
 
-    monkeypatch.setattr(os, "rename", recorded)
+    monkeypatch.setattr(os, "rename", rename_and_record)
     galera_data.restore_data(galera_data.set_aside())
     assert set() in states
     assert states[-1] == ENTRIES

@@ -1,4 +1,4 @@
-"""The node that starts a Galera group. All nodes must answer, and the most advanced one is chosen."""
+"""The node that starts a Galera group. All nodes must respond, and the most advanced one is chosen."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -6,8 +6,8 @@ from hypothesis import strategies as st
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.galera_plan import (
     NodeState,
     Plan,
-    conflict,
-    plan,
+    find_conflict,
+    plan_bootstrap,
     replaces_data,
 )
 
@@ -21,47 +21,47 @@ def stopped(seqno: int, group: str = GROUP) -> NodeState:
 
 
 def test_a_new_group_starts_on_the_first_node() -> None:
-    assert plan(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
+    assert plan_bootstrap(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
 
 
 def test_a_running_group_is_not_started_again() -> None:
     alive = NodeState(running=True, status="Primary", group=GROUP)
-    assert plan({"db2": alive, "db3": stopped(9)}, MEMBERS) == Plan()
+    assert plan_bootstrap({"db2": alive, "db3": stopped(9)}, MEMBERS) == Plan()
 
 
 def test_a_group_starts_on_its_most_advanced_node() -> None:
-    assert plan({"db1": stopped(7), "db2": stopped(12), "db3": stopped(12)}, MEMBERS).first == "db2"
+    assert plan_bootstrap({"db1": stopped(7), "db2": stopped(12), "db3": stopped(12)}, MEMBERS).first == "db2"
 
 
 def test_a_new_node_does_not_prevent_the_start() -> None:
-    assert plan({"db1": NEW, "db2": stopped(3), "db3": stopped(1)}, MEMBERS).first == "db2"
+    assert plan_bootstrap({"db1": NEW, "db2": stopped(3), "db3": stopped(1)}, MEMBERS).first == "db2"
 
 
-def test_a_silent_node_prevents_the_start() -> None:
-    found = plan({"db1": stopped(7), "db3": stopped(12)}, MEMBERS)
-    assert found.first == ""
-    assert "db2 did not answer" in found.refused
-    assert f"db3 is at {GROUP}:12" in found.refused
+def test_an_unreachable_node_prevents_the_start() -> None:
+    result = plan_bootstrap({"db1": stopped(7), "db3": stopped(12)}, MEMBERS)
+    assert result.first == ""
+    assert "db2 did not respond" in result.refused
+    assert f"db3 is at {GROUP}:12" in result.refused
 
 
 def test_a_new_group_needs_all_nodes() -> None:
-    assert "db3 did not answer" in plan({"db1": NEW, "db2": NEW}, MEMBERS).refused
+    assert "db3 did not respond" in plan_bootstrap({"db1": NEW, "db2": NEW}, MEMBERS).refused
 
 
 def test_data_of_two_groups_prevents_the_start() -> None:
     other = "99999999-2222-3333-4444-555555555555"
     assert (
         "different groups"
-        in plan({"db1": stopped(7), "db2": stopped(8, other), "db3": stopped(7)}, MEMBERS).refused
+        in plan_bootstrap({"db1": stopped(7), "db2": stopped(8, other), "db3": stopped(7)}, MEMBERS).refused
     )
 
 
 @given(st.dictionaries(st.sampled_from(MEMBERS), st.integers(-1, 50), min_size=1))
 def test_the_first_node_has_all_writes(seqnos: dict[str, int]) -> None:
-    found = plan({name: stopped(seqno) for name, seqno in seqnos.items()}, MEMBERS)
-    if found.first:
+    result = plan_bootstrap({name: stopped(seqno) for name, seqno in seqnos.items()}, MEMBERS)
+    if result.first:
         assert set(seqnos) == set(MEMBERS)
-        assert seqnos[found.first] == max(seqnos.values())
+        assert seqnos[result.first] == max(seqnos.values())
     else:
         assert set(seqnos) != set(MEMBERS)
 
@@ -72,28 +72,28 @@ RUNNING = NodeState(running=True, status="Primary", group=GROUP)
 
 def test_a_group_starts_on_the_node_with_existing_databases() -> None:
     """The node's position in the list of members does not matter."""
-    looks = {"db1": NEW, "db2": IN_USE, "db3": NEW}
-    assert [conflict(name, looks) for name in looks] == ["", "", ""]
-    assert plan(looks, MEMBERS) == Plan(first="db2")
-    assert not replaces_data("db1", looks, "db2")
+    states = {"db1": NEW, "db2": IN_USE, "db3": NEW}
+    assert [find_conflict(name, states) for name in states] == ["", "", ""]
+    assert plan_bootstrap(states, MEMBERS) == Plan(first="db2")
+    assert not replaces_data("db1", states, "db2")
 
 
 def test_different_databases_prevent_the_start() -> None:
     """The error names the databases of each node."""
-    looks = {"db1": NEW, "db2": IN_USE, "db3": NodeState(running=False, data="wiki (1 MB)")}
-    assert all("db2 has shop (17 MB); db3 has wiki (1 MB)" in conflict(name, looks) for name in looks)
+    states = {"db1": NEW, "db2": IN_USE, "db3": NodeState(running=False, data="wiki (1 MB)")}
+    assert all("db2 has shop (17 MB); db3 has wiki (1 MB)" in find_conflict(name, states) for name in states)
 
 
 def test_a_node_with_its_own_databases_does_not_join() -> None:
     """Only that node fails. The members of the group continue."""
-    looks = {"db1": RUNNING, "db2": RUNNING, "db3": IN_USE}
-    assert [bool(conflict(name, looks)) for name in looks] == [False, False, True]
+    states = {"db1": RUNNING, "db2": RUNNING, "db3": IN_USE}
+    assert [bool(find_conflict(name, states)) for name in states] == [False, False, True]
 
 
 def test_data_of_an_old_group_is_set_aside() -> None:
     """In contrast, a node that is merely behind keeps its data."""
     lost = NodeState(running=False, data="the data of a database", joined=True)
-    late = NodeState(running=False, group=GROUP, seqno=3, data="the data of a database", joined=True)
-    looks = {"db1": RUNNING, "db2": lost, "db3": late}
-    assert not any(conflict(name, looks) for name in looks)
-    assert [replaces_data(name, looks, "") for name in looks] == [False, True, False]
+    lagging = NodeState(running=False, group=GROUP, seqno=3, data="the data of a database", joined=True)
+    states = {"db1": RUNNING, "db2": lost, "db3": lagging}
+    assert not any(find_conflict(name, states) for name in states)
+    assert [replaces_data(name, states, "") for name in states] == [False, True, False]

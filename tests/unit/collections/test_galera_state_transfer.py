@@ -1,4 +1,4 @@
-"""The function that replaces the fixed pause of a Galera donor. Tests with nodes cover the real script."""
+"""The shell function that replaces a Galera donor's fixed sleep. Tests on real nodes cover the full script."""
 
 import subprocess
 
@@ -21,11 +21,11 @@ PLAIN = "socat -u stdio TCP:10.0.0.2:4444"
 def test_the_pause_is_skipped_only_if_socat_retries_instead(tmp_path, command, seconds, expected):
     (tmp_path / "sleep").write_text('#!/bin/sh\necho "slept $1"\n')
     (tmp_path / "sleep").chmod(0o755)
-    variables = {
+    env = {
         "BASH_ENV": str(ROOT / "roles/galera/templates/state-transfer.bash.j2"),
         "PATH": f"{tmp_path}:/usr/bin:/bin",
     }
     (tmp_path / "donor").write_text('set -ue; REMOTEIP=10.0.0.2 SST_PORT=4444 tcmd=$1; sleep "$2"; echo "$tcmd"')
-    words = ["bash", str(tmp_path / "donor"), command, seconds]
-    done = subprocess.run(words, env=variables, capture_output=True, text=True, check=True)
-    assert done.stdout.splitlines() == expected
+    args = ["bash", str(tmp_path / "donor"), command, seconds]
+    result = subprocess.run(args, env=env, capture_output=True, text=True, check=True)
+    assert result.stdout.splitlines() == expected

@@ -1,4 +1,4 @@
-"""The node that starts a MySQL group. All nodes must answer, and one must have all transactions."""
+"""The node that starts a MySQL group. All nodes must respond, and one must have all transactions."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -8,7 +8,7 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_uti
     Plan,
     copy_receivers,
     extra_transactions,
-    plan,
+    plan_bootstrap,
 )
 
 MEMBERS = ["db1", "db2", "db3"]
@@ -16,8 +16,8 @@ GROUP, OTHER = "11111111-2222-3333-4444-555555555555", "99999999-2222-3333-4444-
 NEW = NodeState("OFFLINE", new=True)
 
 
-def stopped(has: str) -> NodeState:
-    return NodeState("OFFLINE", has=has)
+def stopped(gtids: str) -> NodeState:
+    return NodeState("OFFLINE", has=gtids)
 
 
 def up_to(number: int) -> NodeState:
@@ -25,52 +25,58 @@ def up_to(number: int) -> NodeState:
 
 
 def test_a_new_group_starts_on_the_first_node() -> None:
-    assert plan(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
+    assert plan_bootstrap(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
 
 
 def test_a_running_group_is_not_started_again() -> None:
-    assert plan({"db2": NodeState("ONLINE", live=True, has=f"{GROUP}:1-9"), "db3": up_to(12)}, MEMBERS) == Plan()
+    assert (
+        plan_bootstrap({"db2": NodeState("ONLINE", live=True, has=f"{GROUP}:1-9"), "db3": up_to(12)}, MEMBERS)
+        == Plan()
+    )
 
 
 def test_a_group_starts_on_its_most_advanced_node() -> None:
-    assert plan({"db1": up_to(7), "db2": up_to(12), "db3": up_to(12)}, MEMBERS).first == "db2"
+    assert plan_bootstrap({"db1": up_to(7), "db2": up_to(12), "db3": up_to(12)}, MEMBERS).first == "db2"
 
 
 def test_a_new_node_does_not_prevent_the_start() -> None:
-    assert plan({"db1": NEW, "db2": up_to(3), "db3": up_to(1)}, MEMBERS).first == "db2"
+    assert plan_bootstrap({"db1": NEW, "db2": up_to(3), "db3": up_to(1)}, MEMBERS).first == "db2"
 
 
 def test_a_node_with_existing_databases_starts_the_group_only_if_no_other_node_has_data() -> None:
     """Existing databases were written without GTIDs, so the data of two nodes cannot be compared."""
     foreign = NodeState("OFFLINE", foreign=True)
-    assert plan({"db1": NEW, "db2": foreign, "db3": NEW}, MEMBERS).first == "db2"
-    assert "db2 and db3 have databases" in plan({"db1": NEW, "db2": foreign, "db3": foreign}, MEMBERS).refused
-    assert "db2 has databases" in plan({"db1": up_to(7), "db2": foreign, "db3": NEW}, MEMBERS).refused
+    assert plan_bootstrap({"db1": NEW, "db2": foreign, "db3": NEW}, MEMBERS).first == "db2"
+    assert (
+        "db2 and db3 have databases"
+        in plan_bootstrap({"db1": NEW, "db2": foreign, "db3": foreign}, MEMBERS).refused
+    )
+    assert "db2 has databases" in plan_bootstrap({"db1": up_to(7), "db2": foreign, "db3": NEW}, MEMBERS).refused
 
 
-def test_a_silent_node_prevents_the_start() -> None:
-    found = plan({"db1": up_to(7), "db3": up_to(12)}, MEMBERS)
-    assert found.first == ""
-    assert "db2 did not answer" in found.refused
-    assert f"db3 has {GROUP}:1-12" in found.refused
-    assert "cluster recover" in found.refused
+def test_an_unreachable_node_prevents_the_start() -> None:
+    result = plan_bootstrap({"db1": up_to(7), "db3": up_to(12)}, MEMBERS)
+    assert result.first == ""
+    assert "db2 did not respond" in result.refused
+    assert f"db3 has {GROUP}:1-12" in result.refused
+    assert "cluster recover" in result.refused
 
 
 def test_diverged_nodes_prevent_the_start() -> None:
-    looks = {"db1": stopped(f"{GROUP}:1-7, {OTHER}:1"), "db2": up_to(8), "db3": up_to(7)}
-    found = plan(looks, MEMBERS)
-    assert found.first == ""
-    assert f"db1 lacks {GROUP}:8" in found.refused
-    assert f"db2 lacks {OTHER}:1" in found.refused
+    states = {"db1": stopped(f"{GROUP}:1-7, {OTHER}:1"), "db2": up_to(8), "db3": up_to(7)}
+    result = plan_bootstrap(states, MEMBERS)
+    assert result.first == ""
+    assert f"db1 lacks {GROUP}:8" in result.refused
+    assert f"db2 lacks {OTHER}:1" in result.refused
 
 
 def test_transactions_that_only_one_node_has_are_found() -> None:
     alive = NodeState("ONLINE", live=True, has=f"{GROUP}:1-9")
-    strange = stopped(f"{GROUP}:1-4, {OTHER}:1-2")
-    looks = {"db1": alive, "db2": strange, "db3": NEW}
-    assert str(extra_transactions(strange, looks)) == f"{OTHER}:1-2"
-    assert not extra_transactions(up_to(9), looks).parts
-    assert not extra_transactions(NEW, looks).parts
+    diverged = stopped(f"{GROUP}:1-4, {OTHER}:1-2")
+    states = {"db1": alive, "db2": diverged, "db3": NEW}
+    assert str(extra_transactions(diverged, states)) == f"{OTHER}:1-2"
+    assert not extra_transactions(up_to(9), states).parts
+    assert not extra_transactions(NEW, states).parts
 
 
 SETS = st.sets(st.integers(1, 6)).map(lambda found: ", ".join(f"{GROUP}:{number}" for number in sorted(found)))
@@ -78,19 +84,19 @@ SETS = st.sets(st.integers(1, 6)).map(lambda found: ", ".join(f"{GROUP}:{number}
 
 @given(st.dictionaries(st.sampled_from(MEMBERS), SETS, min_size=1))
 def test_the_first_node_has_all_transactions(sets: dict[str, str]) -> None:
-    looks = {name: stopped(has) for name, has in sets.items()}
-    found = plan(looks, MEMBERS)
-    if found.first:
+    states = {name: stopped(gtids) for name, gtids in sets.items()}
+    result = plan_bootstrap(states, MEMBERS)
+    if result.first:
         assert set(sets) == set(MEMBERS)
-        assert all(look.transactions <= looks[found.first].transactions for look in looks.values())
+        assert all(state.transactions <= states[result.first].transactions for state in states.values())
     else:
-        apart = not any(all(b.transactions <= a.transactions for b in looks.values()) for a in looks.values())
-        assert set(sets) != set(MEMBERS) or apart
+        diverged = not any(all(b.transactions <= a.transactions for b in states.values()) for a in states.values())
+        assert set(sets) != set(MEMBERS) or diverged
 
 
 def test_nodes_without_data_receive_copies_in_order() -> None:
     """In a new group, there is nothing to copy."""
-    looks = {"db1": NEW, "db2": up_to(3), "db3": NEW}
-    assert copy_receivers(looks, Plan(first="db2"), MEMBERS) == ["db1", "db3"]
+    states = {"db1": NEW, "db2": up_to(3), "db3": NEW}
+    assert copy_receivers(states, Plan(first="db2"), MEMBERS) == ["db1", "db3"]
     assert copy_receivers({"db2": NodeState("ONLINE", live=True), "db3": NEW}, Plan(), MEMBERS) == ["db3"]
     assert copy_receivers(dict.fromkeys(MEMBERS, NEW), Plan(first="db1"), MEMBERS) == []

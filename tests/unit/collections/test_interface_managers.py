@@ -26,27 +26,27 @@ iface eno3 inet manual
 """
 
 
-def test_interfaces_of_ifupdown_are_found() -> None:
+def test_ifupdown_interfaces_are_found() -> None:
     assert interface_managers.configured_interfaces(FILE) == {"eno1", "eno2", "eno3"}
     assert interface_managers.configured_interfaces("iface eno1:0 inet static") == {"eno1"}
 
 
 def test_other_interfaces_are_not_changed() -> None:
-    assert interface_managers.without_interfaces(FILE, ["eno9"]) == FILE
+    assert interface_managers.remove_interfaces(FILE, ["eno9"]) == FILE
 
 
 def test_all_lines_of_an_interface_are_removed() -> None:
-    assert interface_managers.without_interfaces(FILE, ["eno1", "eno2"]) == (
+    assert interface_managers.remove_interfaces(FILE, ["eno1", "eno2"]) == (
         "# The loopback\nauto lo\niface lo inet loopback\n\nallow-hotplug eno3\niface eno3 inet manual\n"
     )
 
 
 def test_included_files_are_found(tmp_path: Path) -> None:
     (tmp_path / "interfaces.d").mkdir()
-    main, beside = tmp_path / "interfaces", tmp_path / "interfaces.d" / "eno1"
+    main, included = tmp_path / "interfaces", tmp_path / "interfaces.d" / "eno1"
     main.write_text(f"source {tmp_path}/interfaces.d/*\nsource-directory interfaces.d\n")
-    beside.write_text("iface eno1 inet dhcp\n")
-    assert interface_managers.ifupdown_files(str(main)) == [str(main), str(beside)]
+    included.write_text("iface eno1 inet dhcp\n")
+    assert interface_managers.ifupdown_files(str(main)) == [str(main), str(included)]
     assert interface_managers.ifupdown_files(str(tmp_path / "none")) == []
 
 
@@ -57,14 +57,14 @@ def test_included_files_are_found(tmp_path: Path) -> None:
         ("network:\n  renderer: networkd\n", {}),
     ],
 )
-def test_interfaces_of_netplan_are_found(
+def test_netplan_interfaces_are_found(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, text: str, found: dict[str, str]
 ) -> None:
     (tmp_path / "50-cloud-init.yaml").write_text(text)
     monkeypatch.setattr(interface_managers, "NETPLAN", str(tmp_path))
-    assert interface_managers.by_netplan(["eno1", "eno2"]) == found
+    assert interface_managers.managed_by_netplan(["eno1", "eno2"]) == found
 
 
-def test_interfaces_of_network_manager_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_network_manager_interfaces_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(interface_managers, "run", lambda *_: "eno1:connected\neno2:unmanaged\nlo:unmanaged\n")
-    assert interface_managers.by_network_manager(["eno1", "eno2"]) == {"eno1": "NetworkManager"}
+    assert interface_managers.managed_by_network_manager(["eno1", "eno2"]) == {"eno1": "NetworkManager"}

@@ -41,13 +41,13 @@ def secrets(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Secrets:
 
 
 def run_playbook(secrets: Secrets, *options: str) -> dict[str, object]:
-    """Return the values that a playbook gets."""
-    out, book = secrets.path.with_name("out"), secrets.path.with_name("book.yml")
-    book.write_text(PLAY.format(path=secrets.path, out=out, python=sys.executable))
+    """Run a playbook, and return the values that its lookups produced."""
+    out, playbook = secrets.path.with_name("out"), secrets.path.with_name("book.yml")
+    playbook.write_text(PLAY.format(path=secrets.path, out=out, python=sys.executable))
     env = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(PACKAGE / "collections")}
-    words = [str(PLAYBOOK), "-i", "localhost,", "-c", "local", *options, str(book)]
-    done = subprocess.run(words, capture_output=True, text=True, env=env, cwd=secrets.path.parent, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    args = [str(PLAYBOOK), "-i", "localhost,", "-c", "local", *options, str(playbook)]
+    result = subprocess.run(args, capture_output=True, text=True, env=env, cwd=secrets.path.parent, check=False)
+    assert result.returncode == 0, result.stdout + result.stderr
     return json.loads(out.read_text()) if out.exists() else {}
 
 

@@ -38,21 +38,21 @@ PLAY = """\
 def run_playbook(folder: Path, text: str) -> subprocess.CompletedProcess[str]:
     (folder / "play.yml").write_text(text)
     environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": str(PACKAGE / "collections"), "ANSIBLE_NOCOLOR": "1"}
-    words = [PLAYBOOK, "-i", "localhost,", "-c", "local", folder / "play.yml"]
-    return subprocess.run(words, capture_output=True, text=True, timeout=60, check=False, env=environment)
+    args = [PLAYBOOK, "-i", "localhost,", "-c", "local", folder / "play.yml"]
+    return subprocess.run(args, capture_output=True, text=True, timeout=60, check=False, env=environment)
 
 
-def test_the_result_is_that_of_ansibles_template_lookup(tmp_path: Path) -> None:
+def test_the_result_matches_the_builtin_template_lookup(tmp_path: Path) -> None:
     (tmp_path / "templates").mkdir()
     (tmp_path / "templates/a.j2").write_text(TEMPLATE)
-    done = run_playbook(tmp_path, PLAY.format(python=sys.executable, out=tmp_path / "out"))
-    assert done.returncode == 0, done.stdout + done.stderr
-    found = json.loads((tmp_path / "out").read_text())
-    assert found["ours"] == found["theirs"]
-    assert found["ours"] == "# balancer, 3\n  1,\n  2\nback\\slash balancer\n"
+    result = run_playbook(tmp_path, PLAY.format(python=sys.executable, out=tmp_path / "out"))
+    assert result.returncode == 0, result.stdout + result.stderr
+    rendered = json.loads((tmp_path / "out").read_text())
+    assert rendered["ours"] == rendered["theirs"]
+    assert rendered["ours"] == "# balancer, 3\n  1,\n  2\nback\\slash balancer\n"
 
 
 def test_the_error_names_a_missing_template(tmp_path: Path) -> None:
-    done = run_playbook(tmp_path, PLAY.format(python=sys.executable, out=tmp_path / "out"))
-    assert done.returncode != 0
-    assert "there is no template a.j2" in done.stdout + done.stderr
+    result = run_playbook(tmp_path, PLAY.format(python=sys.executable, out=tmp_path / "out"))
+    assert result.returncode != 0
+    assert "there is no template a.j2" in result.stdout + result.stderr

@@ -31,14 +31,14 @@ class Server:
 
 
 def statements_for(server: Server, *accounts: dict[str, Any], schemas: tuple[str, ...] = ("shop",)) -> list[str]:
-    return list(module.statements(server, schemas, accounts))
+    return list(module.needed_statements(server, schemas, accounts))
 
 
 def description_of(account: dict[str, Any]) -> tuple[str, list[str]]:
-    clause = module.authentication_clause([module.native_hash(each) for each in account["passwords"]])
-    who = f"`{account['name']}`@`%`"
+    clause = module.authentication_clause([module.native_hash(password) for password in account["passwords"]])
+    account_name = f"`{account['name']}`@`%`"
     return f"CREATE USER `shop`@`%` IDENTIFIED VIA {clause} REQUIRE SSL", list(
-        grant_statements(who, module.privileges_of(account))
+        grant_statements(account_name, module.privileges_of(account))
     )
 
 
@@ -49,17 +49,17 @@ def test_a_correct_server_is_not_changed() -> None:
     assert statements_for(Server({"shop"}, DOORBELL | {("shop", "%"): description_of(SHOP)}), SHOP) == []
 
 
-def test_the_hash_is_that_of_mariadb() -> None:
+def test_the_password_hash_matches_mariadb() -> None:
     assert module.native_hash("password") == "*2470C0C06DEE42FD1618BB99005ADCA2EC9D1E19"
 
 
 def test_a_new_server_gets_accounts_and_loses_insecure_defaults() -> None:
-    found = statements_for(Server({"test"}, {("", "localhost"): ("", [])}), SHOP)
-    assert found[0] == "CREATE SCHEMA `shop` CHARACTER SET utf8mb4"
-    assert "DROP SCHEMA test" in found
-    assert "DROP USER ''@'localhost'" in found
-    assert any(each.startswith("CREATE USER `shop`@`%`") and each.endswith("REQUIRE SSL") for each in found)
-    assert any(each.endswith("ON `shop`.* TO `shop`@`%`") for each in found)
+    statements = statements_for(Server({"test"}, {("", "localhost"): ("", [])}), SHOP)
+    assert statements[0] == "CREATE SCHEMA `shop` CHARACTER SET utf8mb4"
+    assert "DROP SCHEMA test" in statements
+    assert "DROP USER ''@'localhost'" in statements
+    assert any(sql.startswith("CREATE USER `shop`@`%`") and sql.endswith("REQUIRE SSL") for sql in statements)
+    assert any(sql.endswith("ON `shop`.* TO `shop`@`%`") for sql in statements)
 
 
 def test_a_schema_named_test_with_tables_is_kept() -> None:
@@ -69,32 +69,34 @@ def test_a_schema_named_test_with_tables_is_kept() -> None:
 
 
 def test_two_passwords_are_valid_during_a_rotation() -> None:
-    two = SHOP | {"passwords": ["one", "two"]}
-    found = statements_for(Server({"shop"}, DOORBELL | {("shop", "%"): description_of(SHOP)}), two)
-    assert len(found) == 1
-    assert found[0].count("mysql_native_password") == 2
+    rotating = SHOP | {"passwords": ["one", "two"]}
+    statements = statements_for(Server({"shop"}, DOORBELL | {("shop", "%"): description_of(SHOP)}), rotating)
+    assert len(statements) == 1
+    assert statements[0].count("mysql_native_password") == 2
 
 
 def test_the_replication_account_has_only_the_replication_privilege() -> None:
     follower = {**module.REPLICATION_ACCOUNT, "passwords": ["one"]}
-    who, whole = "`cluster_replication`@`%`", ("cluster_replication", "%")
+    account, key = "`cluster_replication`@`%`", ("cluster_replication", "%")
     new = statements_for(Server({"shop"}, DOORBELL), follower)
-    assert [each.split(" IDENTIFIED")[0] for each in new] == [
-        f"CREATE USER {who}",
-        f"GRANT REPLICATION SLAVE ON *.* TO {who}",
+    assert [sql.split(" IDENTIFIED")[0] for sql in new] == [
+        f"CREATE USER {account}",
+        f"GRANT REPLICATION SLAVE ON *.* TO {account}",
     ]
     created, grants = description_of(follower)
-    assert statements_for(Server({"shop"}, DOORBELL | {whole: (created, grants)}), follower) == []
-    more = [f"GRANT REPLICATION SLAVE, SUPER ON *.* TO {who}"]
-    found = statements_for(Server({"shop"}, DOORBELL | {whole: (created, more)}), follower)
-    assert found == [f"REVOKE SUPER ON *.* FROM {who}"]
+    assert statements_for(Server({"shop"}, DOORBELL | {key: (created, grants)}), follower) == []
+    with_extras = [f"GRANT REPLICATION SLAVE, SUPER ON *.* TO {account}"]
+    statements = statements_for(Server({"shop"}, DOORBELL | {key: (created, with_extras)}), follower)
+    assert statements == [f"REVOKE SUPER ON *.* FROM {account}"]
 
 
 def test_tls_is_required_and_locked_accounts_are_unlocked() -> None:
     created, grants = description_of(SHOP)
     for other in (created.removesuffix(" REQUIRE SSL"), created + " ACCOUNT LOCK"):
-        found = statements_for(Server({"shop"}, DOORBELL | {("shop", "%"): (other, grants)}), SHOP)
-        assert [each.startswith("ALTER USER") and "REQUIRE SSL ACCOUNT UNLOCK" in each for each in found] == [True]
+        statements = statements_for(Server({"shop"}, DOORBELL | {("shop", "%"): (other, grants)}), SHOP)
+        assert [sql.startswith("ALTER USER") and "REQUIRE SSL ACCOUNT UNLOCK" in sql for sql in statements] == [
+            True
+        ]
 
 
 class ServerWithMonitoring(Server):
@@ -109,18 +111,21 @@ class ServerWithMonitoring(Server):
 
 
 def test_the_monitoring_account_uses_the_socket_and_reads_no_data() -> None:
-    found = list(module.statements(Server({"shop"}, DOORBELL), (), (), "prometheus"))
-    assert found == [
+    statements = list(module.needed_statements(Server({"shop"}, DOORBELL), (), (), "prometheus"))
+    assert statements == [
         "CREATE USER `prometheus`@localhost IDENTIFIED VIA unix_socket",
         "GRANT BINLOG MONITOR, PROCESS, SLAVE MONITOR ON *.* TO `prometheus`@localhost",
     ]
 
 
 def test_a_correct_monitoring_account_is_not_changed() -> None:
-    right = "GRANT PROCESS, BINLOG MONITOR, SLAVE MONITOR ON *.* TO `prometheus`@`localhost`"
-    assert list(module.statements(ServerWithMonitoring(right), (), (), "prometheus")) == []
-    assert len(list(module.statements(ServerWithMonitoring("GRANT USAGE ON *.* TO x"), (), (), "prometheus"))) == 1
+    grants = "GRANT PROCESS, BINLOG MONITOR, SLAVE MONITOR ON *.* TO `prometheus`@`localhost`"
+    assert list(module.needed_statements(ServerWithMonitoring(grants), (), (), "prometheus")) == []
+    assert (
+        len(list(module.needed_statements(ServerWithMonitoring("GRANT USAGE ON *.* TO x"), (), (), "prometheus")))
+        == 1
+    )
 
 
 def test_no_monitoring_account_is_created_if_monitoring_is_off() -> None:
-    assert list(module.statements(Server({"shop"}, DOORBELL), (), ())) == []
+    assert list(module.needed_statements(Server({"shop"}, DOORBELL), (), ())) == []

@@ -15,21 +15,21 @@ ACCOUNT = "`shop`@`%`"
 ALTER_USER = f"ALTER USER {ACCOUNT} IDENTIFIED WITH caching_sha2_password BY"
 
 
-def stored(password: str) -> bytes:
+def stored_hash(password: str) -> bytes:
     return b"$A$005$" + SALT + mysql_passwords.sha256_crypt(password.encode(), SALT, 5000).encode()
 
 
-def test_the_digest_is_that_of_sha_crypt() -> None:
-    """The second example of Ulrich Drepper's specification."""
-    found = mysql_passwords.sha256_crypt(b"Hello world!", b"saltstringsaltst", 10000)
-    assert found == "3xv.VbSHBb41AL9AvLeujZkZRBAwqFMz2.opqey6IcA"
+def test_the_digest_matches_the_sha_crypt_specification() -> None:
+    """This is the second example in Ulrich Drepper's specification."""
+    digest = mysql_passwords.sha256_crypt(b"Hello world!", b"saltstringsaltst", 10000)
+    assert digest == "3xv.VbSHBb41AL9AvLeujZkZRBAwqFMz2.opqey6IcA"
 
 
 def test_a_stored_hash_matches_only_its_password() -> None:
-    assert mysql_passwords.matches(stored("one"), "one")
-    assert not mysql_passwords.matches(stored("one"), "two")
-    assert not mysql_passwords.matches(b"", "")
-    assert not mysql_passwords.matches(b"*94BDCEBE19083CE2A1F959FD02F964C7AF4CFC29", "test")
+    assert mysql_passwords.hash_matches(stored_hash("one"), "one")
+    assert not mysql_passwords.hash_matches(stored_hash("one"), "two")
+    assert not mysql_passwords.hash_matches(b"", "")
+    assert not mysql_passwords.hash_matches(b"*94BDCEBE19083CE2A1F959FD02F964C7AF4CFC29", "test")
 
 
 @pytest.mark.parametrize(
@@ -49,29 +49,29 @@ def test_a_stored_hash_matches_only_its_password() -> None:
 def test_passwords_are_added_and_removed(
     kept: tuple[bytes, bytes], wanted: list[str], expected: list[str]
 ) -> None:
-    texts = tuple(stored(each.decode()) if each else b"" for each in kept)
-    assert list(mysql_passwords.password_statements(ACCOUNT, texts, wanted)) == expected
+    hashes = tuple(stored_hash(password.decode()) if password else b"" for password in kept)
+    assert list(mysql_passwords.password_statements(ACCOUNT, hashes, wanted)) == expected
 
 
 def test_a_new_account_requires_tls() -> None:
-    found = list(mysql_passwords.password_statements(ACCOUNT, (), ["it's", "b\\c"]))
-    assert found[0] == f"CREATE USER {ACCOUNT} IDENTIFIED WITH caching_sha2_password BY 'it''s' REQUIRE SSL"
-    assert found[1] == f"{ALTER_USER} 'b\\\\c' RETAIN CURRENT PASSWORD"
+    statements = list(mysql_passwords.password_statements(ACCOUNT, (), ["it's", "b\\c"]))
+    assert statements[0] == f"CREATE USER {ACCOUNT} IDENTIFIED WITH caching_sha2_password BY 'it''s' REQUIRE SSL"
+    assert statements[1] == f"{ALTER_USER} 'b\\\\c' RETAIN CURRENT PASSWORD"
 
 
 def test_a_query_returns_none_if_the_mysql_client_is_not_installed() -> None:
     """`cluster plan` runs the module before MySQL is installed."""
 
-    def run_command(words: list[str], **_: object) -> None:
-        raise FileNotFoundError(words[0])
+    def run_command(args: list[str], **_: object) -> None:
+        raise FileNotFoundError(args[0])
 
     assert mysql_server.Server(SimpleNamespace(run_command=run_command)).try_query("SELECT 1") is None
 
 
 def test_passwords_are_masked_in_reported_statements() -> None:
-    masked = mysql_server.masked(f"{ALTER_USER} 'it''s' RETAIN CURRENT PASSWORD")
+    masked = mysql_server.mask_password(f"{ALTER_USER} 'it''s' RETAIN CURRENT PASSWORD")
     assert masked == f"{ALTER_USER} '...' RETAIN CURRENT PASSWORD"
-    assert mysql_server.masked("DROP SCHEMA test") == "DROP SCHEMA test"
+    assert mysql_server.mask_password("DROP SCHEMA test") == "DROP SCHEMA test"
 
 
 class Server:
@@ -81,25 +81,27 @@ class Server:
         self.grants = grants
 
     def query(self, _sql: str) -> list[list[str]]:
-        return [[each] for each in self.grants]
+        return [[grant] for grant in self.grants]
 
 
 def test_the_backup_account_gets_missing_privileges_and_keeps_others() -> None:
-    who = "`mysql`@`localhost`"
+    account = "`mysql`@`localhost`"
     new = list(mysql_accounts.system_account_statements(Server(), {}, "mysql", mysql_accounts.BACKUP_PRIVILEGES))
-    assert new[0] == f"CREATE USER {who} IDENTIFIED WITH auth_socket"
-    assert new[2] == f"GRANT BACKUP_ADMIN ON *.* TO {who}"
-    there = {("mysql", "localhost"): (False, False, "auth_socket")}
-    static = f"GRANT SELECT, RELOAD, PROCESS, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {who}"
-    whole = Server(static, f"GRANT BACKUP_ADMIN ON *.* TO {who}", f"GRANT EXECUTE ON `a`.* TO {who}")
+    assert new[0] == f"CREATE USER {account} IDENTIFIED WITH auth_socket"
+    assert new[2] == f"GRANT BACKUP_ADMIN ON *.* TO {account}"
+    existing = {("mysql", "localhost"): (False, False, "auth_socket")}
+    static = f"GRANT SELECT, RELOAD, PROCESS, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {account}"
+    complete = Server(static, f"GRANT BACKUP_ADMIN ON *.* TO {account}", f"GRANT EXECUTE ON `a`.* TO {account}")
     assert (
-        list(mysql_accounts.system_account_statements(whole, there, "mysql", mysql_accounts.BACKUP_PRIVILEGES))
+        list(
+            mysql_accounts.system_account_statements(complete, existing, "mysql", mysql_accounts.BACKUP_PRIVILEGES)
+        )
         == []
     )
     assert (
         list(
             mysql_accounts.system_account_statements(
-                Server(static), there, "mysql", mysql_accounts.BACKUP_PRIVILEGES
+                Server(static), existing, "mysql", mysql_accounts.BACKUP_PRIVILEGES
             )
         )
         == new[1:]

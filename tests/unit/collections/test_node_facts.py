@@ -1,4 +1,4 @@
-"""The module `node_facts` gives the roles what they would get from `setup`."""
+"""The module `node_facts` gives the roles the same facts as Ansible's `setup` module."""
 
 import json
 from types import SimpleNamespace
@@ -14,16 +14,16 @@ ADDRESSES = [
 LINKS = [{"ifname": "br-lan", "addr_info": ADDRESSES}, {"ifname": "eth1", "addr_info": []}]
 
 
-def node(route):
-    def run_command(words):
-        found = route if "route" in words else LINKS
-        return (0, json.dumps(found), "") if found else (2, "", "Network is unreachable")
+def fake_module(route):
+    def run_command(args):
+        data = route if "route" in args else LINKS
+        return (0, json.dumps(data), "") if data else (2, "", "Network is unreachable")
 
     return SimpleNamespace(get_bin_path=str, run_command=run_command)
 
 
 def test_interfaces_have_all_their_addresses():
-    assert node_facts.network(node([{"dev": "br-lan", "prefsrc": "10.0.0.5"}])) == {
+    assert node_facts.network_facts(fake_module([{"dev": "br-lan", "prefsrc": "10.0.0.5"}])) == {
         "br_lan": {
             "device": "br-lan",
             "ipv4": {"address": "10.0.0.5"},
@@ -36,7 +36,7 @@ def test_interfaces_have_all_their_addresses():
 
 
 def test_a_node_needs_no_default_route():
-    assert node_facts.network(node(None))["default_ipv4"] == {}
+    assert node_facts.network_facts(fake_module(None))["default_ipv4"] == {}
 
 
 @pytest.mark.parametrize(
@@ -46,4 +46,4 @@ def test_containers_are_detected(tmp_path, monkeypatch, manager, role, kind):
     monkeypatch.setattr(node_facts, "CONTAINER", tmp_path / "container")
     if manager:
         (tmp_path / "container").write_text(f"{manager}\n")
-    assert node_facts.virtualization() == {"virtualization_role": role, "virtualization_type": kind}
+    assert node_facts.virtualization_facts() == {"virtualization_role": role, "virtualization_type": kind}

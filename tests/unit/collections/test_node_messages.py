@@ -20,9 +20,9 @@ def messages(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str],
     return lambda node: NodeMessages("haproxy", {"inventory_hostname": node, "ansible_play_hosts": NODES})
 
 
-def wait_in_thread(holder: NodeMessages, usage: int = 1) -> threading.Thread:
-    """Return a thread in which the node waits."""
-    thread = threading.Thread(target=holder.wait_for_less_used_nodes, args=(usage,), daemon=True)
+def wait_in_thread(node: NodeMessages, usage: int = 1) -> threading.Thread:
+    """Start and return a thread in which the node waits for less busy nodes."""
+    thread = threading.Thread(target=node.wait_for_less_used_nodes, args=(usage,), daemon=True)
     thread.start()
     return thread
 
@@ -82,7 +82,7 @@ def test_a_failure_ends_the_wait(messages: Callable[[str], NodeMessages]) -> Non
     assert messages("lb1").senders("failed") == ["lb2"]
 
 
-def test_the_wait_for_a_silent_node_is_limited(
+def test_the_wait_for_an_unresponsive_node_times_out(
     messages: Callable[[str], NodeMessages], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(module, "ANSWER_SECONDS", 0.2)

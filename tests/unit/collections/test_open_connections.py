@@ -1,6 +1,6 @@
 """Connections that a node opened before it had a firewall are detected, so that the firewall keeps them open."""
 
-from ansible_collections.cluster.core.plugins.module_utils.open_connections import outgoing
+from ansible_collections.cluster.core.plugins.module_utils.open_connections import parse_outgoing
 
 LISTING = """\
 LISTEN    0 128  *:3306                   *:*
@@ -14,5 +14,7 @@ SYN-SENT  0 1    [fe80::2]%eth0:45000     [fe80::1]:443
 
 
 def test_only_outgoing_connections_are_tracked() -> None:
-    found = [(str(local[0]), local[1], str(remote[0]), remote[1]) for local, remote in outgoing(LISTING)]
-    assert found == [("10.0.0.2", 44000, "10.0.0.1", 3306), ("fe80::2", 45000, "fe80::1", 443)]
+    connections = [
+        (str(local[0]), local[1], str(remote[0]), remote[1]) for local, remote in parse_outgoing(LISTING)
+    ]
+    assert connections == [("10.0.0.2", 44000, "10.0.0.1", 3306), ("fe80::2", 45000, "fe80::1", 443)]

@@ -74,7 +74,7 @@ def test_the_error_includes_the_errors_of_the_installation_and_of_the_update():
 
 @pytest.mark.parametrize(
     "files",
-    [{}, {"policy": "the user's"}, {"saved": "the user's", "policy": apt.NO_START}],
+    [{}, {"policy": "the user's"}, {"saved": "the user's", "policy": apt.NO_START_POLICY}],
     ids=["no policy", "user's policy", "after an interrupted installation"],
 )
 def test_services_are_kept_stopped_only_during_the_installation(tmp_path, files):
@@ -82,6 +82,6 @@ def test_services_are_kept_stopped_only_during_the_installation(tmp_path, files)
         (tmp_path / name).write_text(text)
     node = Node()
     packages.install(node, ["haproxy"])
-    assert node.policies == [apt.NO_START]
+    assert node.policies == [apt.NO_START_POLICY]
     remaining = {path.name: path.read_text() for path in tmp_path.iterdir()}
     assert remaining == ({"policy": "the user's"} if files else {})

@@ -12,7 +12,7 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.action.replication import ActionModule
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.node_messages import wait
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.node_messages import wait_until
 
 MEMBERS = ["db1", "db2", "db3"]
 BLANK = {"running": True, "blank": True}
@@ -22,7 +22,7 @@ REPLICA = {"running": True, "blank": False, "follows": "db1", "io": "Yes", "sql"
 REPLICA |= {"position": "7-1-9", "history": "7-1-9", "received": "7-1-9"}
 DIVERGED = REPLICA | {"io": "No", "position": "7-3-12", "history": "7-3-12", "received": "7-3-12"}
 
-Answer = Callable[[], dict[str, Any]]
+StepResult = Callable[[], dict[str, Any]]
 
 
 @dataclass
@@ -31,13 +31,13 @@ class Nodes:
 
     Attributes:
         states: The state of each node.
-        answers: The answers to the steps that do not succeed.
-        did: All steps that were run, as "NODE: STEP".
+        overrides: Functions that replace the default, successful result of a step.
+        executed: All steps that were run, as "NODE: STEP".
     """
 
     states: Mapping[str, dict[str, Any]]
-    answers: Mapping[str, Answer] = field(default_factory=dict)
-    did: list[str] = field(default_factory=list)
+    overrides: Mapping[str, StepResult] = field(default_factory=dict)
+    executed: list[str] = field(default_factory=list)
 
     def run(self, **arguments: Any) -> dict[str, dict[str, Any]]:
         """Return the result of each node. The result of an unreachable node has only the key `unreachable`."""
@@ -49,8 +49,8 @@ class Nodes:
     def result(self, node: str, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the result of one node."""
         action = ActionModule.__new__(ActionModule)
-        own = {name: value(node) if callable(value) else value for name, value in arguments.items()}
-        args = {"name": "main", "members": MEMBERS, "timeout": 20, **own}
+        node_args = {name: value(node) if callable(value) else value for name, value in arguments.items()}
+        args = {"name": "main", "members": MEMBERS, "timeout": 20, **node_args}
         action._task = SimpleNamespace(args=args, _uuid="1", check_mode=False)
         action._execute_module = lambda module_args, **_: self.step(node, module_args["step"])
         try:
@@ -59,12 +59,12 @@ class Nodes:
             return {"unreachable": True}
 
     def step(self, node: str, step: Sequence[str]) -> dict[str, Any]:
-        """Return the answer of a node to a step."""
+        """Return the result of a step on a node."""
         if step[0] == "look":
             return {"answer": self.states[node]}
         name = f"{node}: {' '.join(step)}"
-        self.did.append(name)
-        return self.answers[name]() if name in self.answers else succeed()
+        self.executed.append(name)
+        return self.overrides[name]() if name in self.overrides else succeed()
 
 
 @pytest.fixture(autouse=True)
@@ -83,22 +83,22 @@ def refuse() -> dict[str, Any]:
     return {"failed": True, "msg": "no space", "refused": True}
 
 
-def failed(results: Mapping[str, dict[str, Any]]) -> list[str]:
+def failed_nodes(results: Mapping[str, dict[str, Any]]) -> list[str]:
     """Return the nodes whose task failed."""
     return [node for node, result in results.items() if result.get("failed") or result.get("unreachable")]
 
 
 def test_a_diverged_replica_does_not_stop_the_repair_of_others(tmp_path: Path) -> None:
     def succeed_later() -> dict[str, Any]:
-        wait(lambda: any(tmp_path.glob("*.failed.db3")), 10)
-        wait(lambda: any(tmp_path.glob("*.failed.db2")), 0.5)  # db2 must not fail
+        wait_until(lambda: any(tmp_path.glob("*.failed.db3")), 10)
+        wait_until(lambda: any(tmp_path.glob("*.failed.db2")), 0.5)  # db2 must not fail
         return succeed()
 
     nodes = Nodes(
         {"db1": PRIMARY, "db2": REPLICA | {"io": "No"}, "db3": DIVERGED}, {"db1: account": succeed_later}
     )
-    assert failed(nodes.run()) == ["db3"]
-    assert "db2: follow db1" in nodes.did
+    assert failed_nodes(nodes.run()) == ["db3"]
+    assert "db2: follow db1" in nodes.executed
 
 
 def test_a_failed_copy_does_not_stop_the_next_one() -> None:
@@ -106,15 +106,15 @@ def test_a_failed_copy_does_not_stop_the_next_one() -> None:
     nodes = Nodes(
         {"db1": PRIMARY, "db2": BLANK, "db3": BLANK}, {"db1: give db2": refuse, "db2: receive db1 db1": refuse}
     )
-    assert failed(nodes.run()) == ["db2"]
-    assert "db3: receive db1 db1" in nodes.did
+    assert failed_nodes(nodes.run()) == ["db2"]
+    assert "db3: receive db1 db1" in nodes.executed
 
 
-def test_a_primary_without_replicas_says_what_each_node_reported(tmp_path: Path) -> None:
-    """db2 is still copying when the time is up, and the connection to db3 is lost."""
+def test_a_primary_without_replicas_reports_the_error_of_each_node(tmp_path: Path) -> None:
+    """db2 is still copying at the timeout, and the connection to db3 is lost."""
 
     def copy_slowly() -> dict[str, Any]:
-        wait(lambda: any(tmp_path.glob("*.failed.db1")), 10)
+        wait_until(lambda: any(tmp_path.glob("*.failed.db1")), 10)
         return succeed()
 
     nodes = Nodes(
@@ -127,13 +127,15 @@ def test_a_primary_without_replicas_says_what_each_node_reported(tmp_path: Path)
 
 
 def lose_connection() -> dict[str, Any]:
-    """Lose the connection, while the program on the node continues."""
+    """Simulate a lost connection. The program on the node would keep running."""
     raise ConnectionError("the connection was lost")
 
 
 @pytest.mark.parametrize(("answer", "opens"), [(refuse, True), (lose_connection, False)])
-def test_the_old_primary_takes_writes_again_only_if_the_new_one_does_not(answer: Answer, opens: bool) -> None:
+def test_the_old_primary_accepts_writes_again_only_if_the_new_one_does_not(
+    answer: StepResult, opens: bool
+) -> None:
     nodes = Nodes({"db1": PRIMARY, "db2": REPLICA, "db3": REPLICA}, {"db2: promote 7-1-9 5": answer})
     results = nodes.run(replace_primary=lambda node: node == "db1")
-    assert ("db1: open" in nodes.did) is opens
-    assert ("unknown whether db2 takes writes" in results["db1"]["msg"]) is not opens
+    assert ("db1: open" in nodes.executed) is opens
+    assert ("unknown whether db2 accepts writes" in results["db1"]["msg"]) is not opens

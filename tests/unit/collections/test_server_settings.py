@@ -3,10 +3,10 @@
 import pytest
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.running_settings import (
-    difference,
-    normalized,
-    options,
-    statement,
+    diff_settings,
+    normalize_value,
+    parse_options,
+    set_statement,
 )
 
 
@@ -22,21 +22,21 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_uti
     ],
 )
 def test_values_are_converted_to_sql(value: object, sql: str) -> None:
-    assert statement("x", value) == f"SET GLOBAL x = {sql}"
+    assert set_statement("x", value) == f"SET GLOBAL x = {sql}"
 
 
 def test_only_changed_settings_are_applied() -> None:
-    assert difference({"a": "1", "b": "2"}, {"a": "1", "b": "3"}) == {"b": "3"}
-    assert difference({"a": "1"}, {}) == {"a": None}
-    assert difference({}, {"a": "1"}) == {"a": "1"}
+    assert diff_settings({"a": "1", "b": "2"}, {"a": "1", "b": "3"}) == {"b": "3"}
+    assert diff_settings({"a": "1"}, {}) == {"a": None}
+    assert diff_settings({}, {"a": "1"}) == {"a": "1"}
 
 
 @pytest.mark.parametrize(("shown", "written"), [("0", "OFF"), ("1", "on"), ("67108864", "64M"), ("ROW", "row")])
 def test_different_spellings_of_a_value_are_equal(shown: str, written: str) -> None:
-    assert normalized(shown) == normalized(written)
-    assert normalized(shown) != normalized("7")
+    assert normalize_value(shown) == normalize_value(written)
+    assert normalize_value(shown) != normalize_value("7")
 
 
 def test_options_of_a_configuration_file_are_parsed() -> None:
     text = "# a = 1\n[mariadbd]\nplugin-load-add = one\nplugin_load_add = two\nskip-log-error\nb = 'x=y'\n"
-    assert options(text) == {"plugin_load_add": "one\ntwo", "skip_log_error": "", "b": "'x=y'"}
+    assert parse_options(text) == {"plugin_load_add": "one\ntwo", "skip_log_error": "", "b": "'x=y'"}

@@ -18,12 +18,12 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_uti
 DROP_IN = "/etc/systemd/system/haproxy.service.d/40-sandbox.conf"
 
 
-def calls(state: dict[str, str], files: list[str]) -> list[str]:
+def systemctl_calls(state: dict[str, str], files: list[str]) -> list[str]:
     """Return the calls of systemctl that prepare a unit in this state."""
     called: list[str] = []
 
-    def run(words: list[str], **_: Any) -> tuple[int, str, str]:
-        called.append(" ".join(words[1:]))
+    def run(args: list[str], **_: Any) -> tuple[int, str, str]:
+        called.append(" ".join(args[1:]))
         return 0, "\n".join(f"{key}={value}" for key, value in state.items()), ""
 
     params = {"service": "haproxy", "config": files, "restart_config": [], "enabled": True}
@@ -43,7 +43,7 @@ def calls(state: dict[str, str], files: list[str]) -> list[str]:
     ],
 )
 def test_daemon_reload_runs_at_most_once(state: str, files: list[str], expected: list[str]) -> None:
-    assert calls({"UnitFileState": state, "NeedDaemonReload": "no"}, files) == expected
+    assert systemctl_calls({"UnitFileState": state, "NeedDaemonReload": "no"}, files) == expected
 
 
 @pytest.mark.parametrize(
@@ -56,11 +56,11 @@ def test_daemon_reload_runs_at_most_once(state: str, files: list[str], expected:
 )
 def test_a_reload_skips_daemon_reload_if_the_units_are_unchanged(monkeypatch, record, outdated, expected):
     called = []
-    monkeypatch.setattr(service_config.Service, "recorded", lambda _: record)
-    monkeypatch.setattr(service_config.Service, "outdated", lambda _: outdated)
+    monkeypatch.setattr(service_config.Service, "read_record", lambda _: record)
+    monkeypatch.setattr(service_config.Service, "outdated_lists", lambda _: outdated)
     params = {"service": "haproxy", "config": [], "restart_config": [DROP_IN]}
     params |= {"enabled": True, "restart_existing": True}
-    module = SimpleNamespace(params=params, run_command=lambda words: called.append(words[1]) or (0, "", ""))
+    module = SimpleNamespace(params=params, run_command=lambda args: called.append(args[1]) or (0, "", ""))
     assert service_config.Service(module).apply("reload") == ""
     assert called == ["show", *expected]
 
@@ -68,7 +68,7 @@ def test_a_reload_skips_daemon_reload_if_the_units_are_unchanged(monkeypatch, re
 @pytest.mark.parametrize(
     ("known", "restarts_existing", "expected"),
     [
-        ({}, False, "reload"),  # the service ran before the cluster was set up
+        ({}, False, "reload"),  # the service was running before the cluster was set up
         ({"taken_over": ["haproxy"]}, False, "restart"),  # the cluster has already changed it once
         ({"services": ["haproxy"]}, False, "restart"),  # the cluster started it
         ({}, True, "restart"),
@@ -79,18 +79,18 @@ def test_a_service_that_predates_the_cluster_is_only_reloaded_the_first_time(
 ) -> None:
     ledger = {"services": [], "taken_over": []} | known
     monkeypatch.setattr(service_config.ledger, "read", lambda: ledger)
-    monkeypatch.setattr(service_config.Service, "outdated", lambda _: {"config", "restart"})
+    monkeypatch.setattr(service_config.Service, "outdated_lists", lambda _: {"config", "restart"})
     params = {"service": "haproxy", "restart_existing": restarts_existing, "reload": True}
     module = SimpleNamespace(params=params, run_command=lambda *_, **__: (0, "ActiveState=active", ""))
     assert service_config.Service(module).needed_action() == expected
 
 
-def test_a_service_that_ended_before_its_reload_is_started(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_service_that_exited_before_its_reload_is_started(monkeypatch: pytest.MonkeyPatch) -> None:
     called: list[str] = []
 
-    def run(words: list[str], **_: Any) -> tuple[int, str, str]:
-        called.append(" ".join(words[1:3]))
-        return int(words[1] in ("reload", "is-active")), "ActiveState=active", ""
+    def run(args: list[str], **_: Any) -> tuple[int, str, str]:
+        called.append(" ".join(args[1:3]))
+        return int(args[1] in ("reload", "is-active")), "ActiveState=active", ""
 
     monkeypatch.setattr(service_config.ledger, "read", lambda: {"services": ["haproxy"], "taken_over": []})
     params = {"service": "haproxy", "config": [], "restart_config": [], "enabled": True, "restart_existing": True}
@@ -129,10 +129,10 @@ def test_a_new_node_starts_only_after_the_other_nodes_changed_successfully(
     monkeypatch.setattr(ActionBase, "run", lambda *_: {})
     holder = NodeMessages("keepalived-", {"inventory_hostname": "lb1"})
     holder.publish("state", "1")
-    done: list[str] = []
+    actions: list[str] = []
 
     def execute(module_args: dict[str, Any], **_: Any) -> dict[str, Any]:
-        done.extend(() if module_args["look"] else ("start",))
+        actions.extend(() if module_args["look"] else ("start",))
         return {"action": "start", "usage": 0}
 
     action = ActionModule.__new__(ActionModule)
@@ -142,7 +142,7 @@ def test_a_new_node_starts_only_after_the_other_nodes_changed_successfully(
     thread = threading.Thread(target=action.run, args=(None, variables), daemon=True)
     thread.start()
     thread.join(0.2)
-    assert not done
+    assert not actions
     holder.publish(verdict)
     thread.join(5)
-    assert (done, thread.is_alive()) == (expected, False)
+    assert (actions, thread.is_alive()) == (expected, False)

@@ -14,7 +14,7 @@ from ansible_collections.cluster.core.plugins.modules import service_config
 
 
 class Failed(Exception):  # noqa: N818
-    """The module ended with fail_json."""
+    """The module called `fail_json`."""
 
 
 class Node:
@@ -33,24 +33,24 @@ class Node:
         }  # fmt: skip
 
     def run_command(self, command: str | list[str], **_: Any) -> tuple[int, str, str]:
-        words = command if isinstance(command, str) else " ".join(command[:2])
-        if words in ("systemctl reload", "systemctl restart"):
-            self.calls.append(words.split()[1])
+        prefix = command if isinstance(command, str) else " ".join(command[:2])
+        if prefix in ("systemctl reload", "systemctl restart"):
+            self.calls.append(prefix.split()[1])
             self.used = self.config.read_text()
-        if words == "check":
+        if prefix == "check":
             return int("invalid" in self.config.read_text()), "", "syntax error"
-        if words == "parts":
+        if prefix == "parts":
             return 0, f"{'down' if 'lost' in self.used else 'up'} servers of shop/web1\n", ""
-        if words.startswith("systemctl show"):
+        if prefix.startswith("systemctl show"):
             return 0, "ActiveState=active\nInvocationID=1", ""
-        return int("good" not in self.used) if "health" in words or "is-active" in words else 0, "", "no answer"
+        return int("good" not in self.used) if "health" in prefix or "is-active" in prefix else 0, "", "no answer"
 
     def fail_json(self, msg: str, **_: Any) -> None:
         raise Failed(msg)
 
     def change(self, text: str) -> str:
-        """Write a configuration and apply it as the two modules do. Return the error; empty for success."""
-        previous_files.keep([str(self.config)])
+        """Write a configuration and apply it as the two modules do. Return the error, or "" on success."""
+        previous_files.back_up([str(self.config)])
         self.config.write_text(text)
         try:
             service_config.Service(self).change("reload")
@@ -72,8 +72,8 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
     return Node(tmp_path)
 
 
-def kept(node: Node) -> list[str]:
-    return previous_files.kept([str(node.config.parent)])
+def saved_files(node: Node) -> list[str]:
+    return previous_files.list_backed_up([str(node.config.parent)])
 
 
 def test_the_previous_configuration_is_restored_after_each_failed_change(node: Node) -> None:
@@ -83,16 +83,16 @@ def test_the_previous_configuration_is_restored_after_each_failed_change(node: N
         assert f"The change of {node.config} was undone, and web is healthy" in error
         assert (node.config.read_text(), node.used) == ("good 1", "good 1")
         assert node.config.stat().st_mode & 0o777 == 0o640
-        assert kept(node) == []
+        assert saved_files(node) == []
     assert node.calls == ["reload", "reload"] * 2
 
 
 def test_a_healthy_configuration_remains(node: Node) -> None:
     assert node.change("good 2") == ""
-    assert (node.used, kept(node)) == ("good 2", [])
+    assert (node.used, saved_files(node)) == ("good 2", [])
 
 
-def test_a_balancer_that_loses_all_servers_is_not_healthy(node: Node) -> None:
+def test_a_load_balancer_that_loses_all_servers_is_not_healthy(node: Node) -> None:
     error = node.change("good but lost")
     assert "all servers of shop are down" in error
     assert node.used == "good 1"
@@ -104,7 +104,7 @@ def test_a_change_is_not_undone_if_the_service_was_already_unhealthy(node: Node)
     assert "was not undone, because web was not healthy before either: no answer" in error
     assert node.used == "bad"
     assert node.change("good 3") == ""
-    assert kept(node) == []
+    assert saved_files(node) == []
 
 
 def test_an_invalid_previous_configuration_is_not_restored(node: Node) -> None:
@@ -117,16 +117,16 @@ def test_an_invalid_previous_configuration_is_not_restored(node: Node) -> None:
 def test_a_new_file_is_removed_again(node: Node) -> None:
     new = node.config.with_name("new.conf")
     node.params["config"] = [str(node.config.parent)]
-    previous_files.keep([str(new)])
+    previous_files.back_up([str(new)])
     new.write_text("secret")
     assert f"{new}, {node.config} was undone" in node.change("bad")
     assert not new.exists()
 
 
 def test_kept_files_are_private(node: Node) -> None:
-    previous_files.keep([str(node.config)])
+    previous_files.back_up([str(node.config)])
     assert Path(previous_files.FOLDER).stat().st_mode & 0o777 == 0o700
-    assert Path(previous_files.place("replaced", str(node.config))).stat().st_mode & 0o777 == 0o640
+    assert Path(previous_files.backup_path("replaced", str(node.config))).stat().st_mode & 0o777 == 0o640
 
 
 @pytest.mark.parametrize(
@@ -142,7 +142,7 @@ def test_kept_files_are_private(node: Node) -> None:
     ],
 )
 def test_a_backend_needs_one_working_server(states: dict[str, str], expired: bool, expected: str) -> None:
-    assert service_health.lost_group({"a/1", "a/2"}, states, expired) == expected
+    assert service_health.check_groups({"a/1", "a/2"}, states, expired) == expected
 
 
 def test_services_without_roll_back_keep_the_new_files(node: Node) -> None:
@@ -151,16 +151,16 @@ def test_services_without_roll_back_keep_the_new_files(node: Node) -> None:
     assert node.config.read_text() == "bad"
 
 
-def test_an_answer_of_the_old_process_does_not_count(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_response_from_the_old_process_does_not_count(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     """A web server starts its new processes some time after the reload."""
     run = node.run_command
 
     def slow(command: str | list[str], **options: Any) -> tuple[int, str, str]:
         used = node.used
-        answer = run(command, **options)
+        result = run(command, **options)
         if command[1:2] == ["reload"] and "bad" in node.used:
             node.used = used
-        return answer
+        return result
 
     def sleep(_: float) -> None:
         node.used = node.config.read_text()
@@ -173,7 +173,7 @@ def test_an_answer_of_the_old_process_does_not_count(node: Node, monkeypatch: py
 def test_there_is_no_wait_for_old_processes_if_they_fail_the_check(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The health checks of load balancers ask for the mark of the new configuration."""
+    """The health checks of load balancers look for a marker that only the new configuration has."""
     pauses: list[float] = []
     monkeypatch.setattr(service_config.time, "sleep", pauses.append)
     node.used = "another mark"

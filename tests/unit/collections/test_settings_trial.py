@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.action.settings_trial import least_used
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.action.settings_trial import least_used_node
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import settings_trial
 
 MEMBERS = ["db1", "db2", "db3"]
@@ -28,12 +28,12 @@ def state(usage: int, *, able: bool = True) -> dict[str, Any]:
     ],
 )
 def test_the_node_that_clients_use_least_is_first(states: dict[str, dict[str, Any]], chosen: str) -> None:
-    assert least_used(states, MEMBERS) == chosen
+    assert least_used_node(states, MEMBERS) == chosen
 
 
 def test_the_message_names_the_settings_and_not_their_values() -> None:
     message = settings_trial.failure_message(
-        "mariadb", ["tmpdir", "innodb_page_size"], "Plugin 'InnoDB' failed", runs=True
+        "mariadb", ["tmpdir", "innodb_page_size"], "Plugin 'InnoDB' failed", is_healthy=True
     )
     assert message.startswith(
         "mariadb does not work with the new innodb_page_size, tmpdir: Plugin 'InnoDB' failed. "

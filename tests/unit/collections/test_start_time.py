@@ -21,7 +21,7 @@ def settings_are_unknown(module: Any) -> bool:
 
 
 def service_is_outdated(module: Any) -> bool:
-    return bool(service_config.Service(module).outdated())
+    return bool(service_config.Service(module).outdated_lists())
 
 
 def group_member_is_outdated(module: Any) -> bool:
@@ -35,13 +35,13 @@ def test_files_are_compared_with_the_beginning_of_the_start(
     path = tmp_path / "settings.cnf"
     path.write_text("[mysqld]\n")
 
-    def show(began: float) -> Callable[..., tuple[int, str, str]]:
-        times = {"InactiveExitTimestamp": began, "ActiveEnterTimestamp": began + RECOVERY}
+    def show(start_time: float) -> Callable[..., tuple[int, str, str]]:
+        times = {"InactiveExitTimestamp": start_time, "ActiveEnterTimestamp": start_time + RECOVERY}
         texts = {name: f"{datetime.fromtimestamp(at, UTC):%a %F %T.%f} UTC" for name, at in times.items()}
 
-        def run_command(words: list[str], **_: Any) -> tuple[int, str, str]:
-            if "--value" in words:
-                return 0, texts[words[-2]] + "\n", ""
+        def run_command(args: list[str], **_: Any) -> tuple[int, str, str]:
+            if "--value" in args:
+                return 0, texts[args[-2]] + "\n", ""
             return 0, "InvocationID=x\n" + "".join(f"{name}={text}\n" for name, text in texts.items()), ""
 
         return run_command

@@ -1,6 +1,6 @@
 """The time zones that a database server loads."""
 
-from ansible_collections.cluster.core.plugins.module_utils.time_zones import without_unused
+from ansible_collections.cluster.core.plugins.module_utils.time_zones import remove_unused_zones
 
 
 def zone(name: str) -> str:
@@ -13,5 +13,5 @@ def zone(name: str) -> str:
 
 def test_duplicate_zones_and_leap_second_zones_are_left_out() -> None:
     begin, end = "START TRANSACTION;\n", "COMMIT;\n"
-    every = begin + zone("Asia/Tokyo") + zone("posix/Asia/Tokyo") + zone("UTC") + zone("right/UTC") + end
-    assert without_unused(every) == begin + zone("Asia/Tokyo") + zone("UTC") + end
+    all_zones = begin + zone("Asia/Tokyo") + zone("posix/Asia/Tokyo") + zone("UTC") + zone("right/UTC") + end
+    assert remove_unused_zones(all_zones) == begin + zone("Asia/Tokyo") + zone("UTC") + end

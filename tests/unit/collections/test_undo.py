@@ -28,12 +28,12 @@ class Systemd:
     """A fake Ansible module that reports all units as existing. It records the calls of systemctl."""
 
     def __init__(self, **states: str) -> None:
-        self.states, self.asked = states, []  # type: ignore[var-annotated]
+        self.states, self.calls = states, []  # type: ignore[var-annotated]
 
-    def run_command(self, words: list[str]) -> tuple[int, str, str]:
-        verb, name = words[1], words[-1]
+    def run_command(self, args: list[str]) -> tuple[int, str, str]:
+        verb, name = args[1], args[-1]
         if verb in ("enable", "disable", "start", "stop", "mask", "unmask"):
-            self.asked.append(" ".join(words[1:]))
+            self.calls.append(" ".join(args[1:]))
         return (
             0,
             {"show": "loaded", "is-enabled": self.states.get(name.partition(".")[0], "enabled")}.get(verb, ""),
@@ -58,35 +58,38 @@ def test_the_initial_state_is_recorded_once(tmp_path: Path, monkeypatch: pytest.
 
 
 def test_units_that_ran_before_are_restored() -> None:
-    """They are enabled as before, and started if they ran."""
-    known = {"active": ["haproxy.service"], "enabled": {"haproxy.service": "enabled", "nginx.service": "disabled"}}
+    """Each unit is enabled or disabled as before, and is started if it was running."""
+    initial = {
+        "active": ["haproxy.service"],
+        "enabled": {"haproxy.service": "enabled", "nginx.service": "disabled"},
+    }
     systemd = Systemd(haproxy="disabled")
-    found = units.Units(systemd, CHANGES, known, ["nginx.service"])
-    assert found.installed == ["cluster-metrics.service"]
-    assert found.changed == ["chrony.service", "haproxy.service", "nginx.service"]
-    assert found.restore(found.changed) == (["haproxy.service"], [])
+    tracked = units.Units(systemd, CHANGES, initial, ["nginx.service"])
+    assert tracked.installed == ["cluster-metrics.service"]
+    assert tracked.changed == ["chrony.service", "haproxy.service", "nginx.service"]
+    assert tracked.restore(tracked.changed) == (["haproxy.service"], [])
     stop = "stop chrony.service haproxy.service nginx.service"
-    assert systemd.asked == ["enable haproxy.service", "disable nginx.service", stop, "start haproxy.service"]
+    assert systemd.calls == ["enable haproxy.service", "disable nginx.service", stop, "start haproxy.service"]
 
 
 def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
     """An old keepalived would claim the virtual IP, even after a reboot. System services like chrony restart."""
     changes = CHANGES | {"created": [], "services": ["keepalived", "chrony"]}
-    known = {"active": ["keepalived.service", "chrony.service"], "enabled": {"keepalived.service": "enabled"}}
+    initial = {"active": ["keepalived.service", "chrony.service"], "enabled": {"keepalived.service": "enabled"}}
     systemd = Systemd()
-    found = units.Units(systemd, changes, known, ["apache2.service"], restart_previous=False)
-    running, kept = found.restore(found.changed)
+    tracked = units.Units(systemd, changes, initial, ["apache2.service"], restart_previous=False)
+    running, kept = tracked.restore(tracked.changed)
     assert running == ["chrony.service"]
     assert [text.partition(",")[0] for text in kept] == ["keepalived.service ran before the installation"]
-    assert systemd.asked[1:] == ["disable apache2.service", "disable keepalived.service", "start chrony.service"]
+    assert systemd.calls[1:] == ["disable apache2.service", "disable keepalived.service", "start chrony.service"]
 
 
 def test_units_are_restored_without_a_recorded_state() -> None:
-    """Older versions recorded only the services that they started, so other configured units ran before."""
+    """Older versions recorded only the services that they started, so the other units were already running."""
     systemd = Systemd()
-    found = units.Units(systemd, CHANGES, None, [])
-    assert found.restore(found.changed)[0] == ["haproxy.service"]
-    assert systemd.asked[-1:] == ["start haproxy.service"]
+    tracked = units.Units(systemd, CHANGES, None, [])
+    assert tracked.restore(tracked.changed)[0] == ["haproxy.service"]
+    assert systemd.calls[-1:] == ["start haproxy.service"]
 
 
 @pytest.mark.parametrize(
@@ -168,10 +171,10 @@ def test_modes_are_restored(tmp_path: Path) -> None:
 class Node(Systemd):
     """A node on which apt-get would also remove a package of the user."""
 
-    def run_command(self, words: list[str], **_: object) -> tuple[int, str, str]:
-        if "purge" in words:
+    def run_command(self, args: list[str], **_: object) -> tuple[int, str, str]:
+        if "purge" in args:
             return 0, "Purg haproxy [2.6]\nRemv shop-proxy [1.0]\n", ""
-        return super().run_command(words)
+        return super().run_command(args)
 
     def fail_json(self, msg: str) -> None:
         raise RuntimeError(msg)
@@ -182,7 +185,7 @@ def test_services_run_again_if_packages_cannot_be_removed(initial: dict[str, Any
     node, changes = Node(), CHANGES | {"packages": ["haproxy"]}
     with pytest.raises(RuntimeError, match="shop-proxy would be removed, too"):
         undo.restore_services(node, units.Units(node, changes, initial, []), changes)
-    assert node.asked[-1] == "start haproxy.service"
+    assert node.calls[-1] == "start haproxy.service"
 
 
 def test_only_accounts_that_the_cluster_created_are_locked(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,4 +1,4 @@
-"""The result of `cluster adopt`, as users see it."""
+"""The output and exit code of `cluster adopt`."""
 
 from pathlib import Path
 
@@ -7,7 +7,7 @@ from click.testing import CliRunner
 
 from cluster_cli.commands.adopt import command
 from cluster_cli.operations.adopt import adopt
-from cluster_cli.operations.adopt.source import Left, SourceLine
+from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 
 
 @pytest.mark.parametrize(
@@ -17,8 +17,10 @@ from cluster_cli.operations.adopt.source import Left, SourceLine
 def test_the_exit_code_is_1_if_the_adopted_topology_is_invalid(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, problems: tuple[str, ...], code: int, following: str
 ) -> None:
-    left = tuple(Left(SourceLine(node, "/etc/localtime", 0), "Asia/Tokyo", "why") for node in ("lb1", "lb2"))
-    monkeypatch.setattr(adopt, "adopt", lambda *_: adopt.Adopted("name: office\n", left, problems))
+    skipped = tuple(
+        ReviewNote(SourceLine(node, "/etc/localtime", 0), "Asia/Tokyo", "why") for node in ("lb1", "lb2")
+    )
+    monkeypatch.setattr(adopt, "adopt", lambda *_: adopt.AdoptResult("name: office\n", skipped, problems))
     result = CliRunner().invoke(command, ["-C", str(tmp_path / "office"), "lb1"])
     assert result.exit_code == code
     assert "lb1, lb2:/etc/localtime: Asia/Tokyo\n    why" in result.output

@@ -1,4 +1,4 @@
-"""`cluster bench` names what it can measure, and refuses everything else before any load."""
+"""`cluster bench` lists the targets that it can measure, and refuses other targets before it sends any load."""
 
 import json
 from pathlib import Path
@@ -40,8 +40,8 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def bench(folder: Path, *words: str) -> Result:
-    return CliRunner().invoke(cluster, ["bench", "-C", str(folder), *words], obj=Session())
+def bench(folder: Path, *args: str) -> Result:
+    return CliRunner().invoke(cluster, ["bench", "-C", str(folder), *args], obj=Session())
 
 
 def test_the_list_says_why_a_target_cannot_be_measured(folder: Path) -> None:
@@ -58,7 +58,7 @@ def test_the_list_says_why_a_target_cannot_be_measured(folder: Path) -> None:
 @pytest.mark.parametrize(
     ("words", "what", "hint"),
     [
-        (("edge/shp",), "no frontend or database edge/shp", "edge/shop, web/intern, database/main"),
+        (("edge/shp",), "no frontend or database named edge/shp", "edge/shop, web/intern, database/main"),
         (("edge/plain",), "cannot be measured", "edge/shop"),
         (("edge/shop", "--clients-on", "web2"), "web2 cannot send the load", "--clients-on db1"),
         (("database/main", "--clients-on", "lb1"), "lb1 cannot send the load", "--clients-on web1"),

@@ -1,4 +1,4 @@
-"""`cluster certs authority` says when it has created the CA."""
+"""`cluster certs authority` prints a warning if it has just created the CA."""
 
 from pathlib import Path
 
@@ -14,8 +14,8 @@ def test_only_a_new_authority_gets_a_warning(tmp_path: Path, monkeypatch: pytest
     (tmp_path / "topology.yml").write_text(
         "name: shop\nprovider: podman\nnodes: {a: {}}\nmonitoring: {nodes: [a]}\n"
     )
-    words = ["certs", "authority", "-C", str(tmp_path)]
-    first, second = (CliRunner().invoke(cluster, words, obj=Session()) for _ in range(2))
+    args = ["certs", "authority", "-C", str(tmp_path)]
+    first, second = (CliRunner().invoke(cluster, args, obj=Session()) for _ in range(2))
     assert first.stdout.startswith("-----BEGIN CERTIFICATE-----")
     assert first.stdout == second.stdout
     assert "this CA is new" in first.stderr

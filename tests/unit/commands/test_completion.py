@@ -1,4 +1,4 @@
-"""Completion of the command line."""
+"""Shell completion."""
 
 from pathlib import Path
 
@@ -10,11 +10,11 @@ from cluster_cli.commands.main import Session, cluster
 TEXT = "name: shop\nnodes: {lb1: {}, db1: {}, db2: {}}\ndatabases: {main: {nodes: [db1, db2]}}\n"
 
 
-def offered(folder: Path, *words: str) -> list[str]:
+def completions(folder: Path, *args: str) -> list[str]:
     """Return the suggestions for the last word."""
     (folder / "topology.yml").write_text(TEXT)
     shell = ShellComplete(cluster, {"obj": Session()}, "cluster", "_CLUSTER_COMPLETE")
-    return [item.value for item in shell.get_completions(list(words[:-1]), words[-1])]
+    return [item.value for item in shell.get_completions(list(args[:-1]), args[-1])]
 
 
 @pytest.mark.parametrize(
@@ -22,19 +22,19 @@ def offered(folder: Path, *words: str) -> list[str]:
 )
 def test_names_of_nodes_are_offered(tmp_path: Path, words: tuple[str, ...]) -> None:
     """Nodes are completed for an argument and for an option, wherever the cluster is named."""
-    assert offered(tmp_path, *(word.format(tmp_path) for word in words)) == ["db1", "db2"]
+    assert completions(tmp_path, *(word.format(tmp_path) for word in words)) == ["db1", "db2"]
 
 
 def test_names_of_databases_are_offered(tmp_path: Path) -> None:
     """Databases are completed for a command that takes one."""
-    assert offered(tmp_path, "switchover", "-C", str(tmp_path), "") == ["main"]
+    assert completions(tmp_path, "switchover", "-C", str(tmp_path), "") == ["main"]
 
 
 def test_a_broken_topology_offers_nothing(tmp_path: Path) -> None:
-    """No error disturbs the command line."""
-    assert offered(tmp_path, "ssh", "-C", str(tmp_path / "missing.yml"), "") == []
+    """Completion prints no error into the user's command line."""
+    assert completions(tmp_path, "ssh", "-C", str(tmp_path / "missing.yml"), "") == []
 
 
-def test_verbs_are_offered_for_help(tmp_path: Path) -> None:
+def test_commands_are_offered_for_help(tmp_path: Path) -> None:
     """Commands are completed after `cluster help`."""
-    assert offered(tmp_path, "help", "ver") == ["verify", "version"]
+    assert completions(tmp_path, "help", "ver") == ["verify", "version"]

@@ -1,4 +1,4 @@
-"""`cluster drill` refuses contradictions before anything happens, and chooses other random drills each time."""
+"""`cluster drill` refuses conflicting options before it acts, and chooses different random drills each time."""
 
 import json
 from collections.abc import Sequence
@@ -30,8 +30,8 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def drill(folder: Path, *words: str) -> Result:
-    return CliRunner().invoke(cluster, ["drill", "-C", str(folder), *words], obj=Session())
+def drill(folder: Path, *args: str) -> Result:
+    return CliRunner().invoke(cluster, ["drill", "-C", str(folder), *args], obj=Session())
 
 
 def test_the_list_says_why_a_drill_cannot_run(folder: Path) -> None:
@@ -47,14 +47,14 @@ def test_a_node_limits_the_drills_to_its_services(folder: Path) -> None:
     rows = json.loads(drill(folder, "--node", "d", "-o", "json").output)["drills"]
     assert {row["drill"].rpartition("/")[0] for row in rows} == {"web/shop"}
     assert "d is not a node of database/main" in str(drill(folder, "database/main", "--node", "d").exception)
-    assert "no drill can hit e" in str(drill(folder, "--all", "--node", "e").exception)
+    assert "no drill can target e" in str(drill(folder, "--all", "--node", "e").exception)
 
 
 @pytest.mark.parametrize("words", [("--all", "--random", "3"), ("database/main", "--all")])
 def test_only_one_choice_is_accepted(folder: Path, words: tuple[str, ...]) -> None:
-    done = drill(folder, *words)
-    assert isinstance(done.exception, ClusterError)
-    assert "use only one of" in done.exception.what
+    result = drill(folder, *words)
+    assert isinstance(result.exception, ClusterError)
+    assert "use only one of" in result.exception.what
 
 
 @pytest.mark.parametrize(("words", "expected"), [((), "not healthy"), (("--force",), "confirmation")])
@@ -66,7 +66,7 @@ def test_an_unhealthy_cluster_needs_force(
 
     monkeypatch.setattr(consent, "is_down", lambda _: False)
     monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"]})
-    monkeypatch.setattr(consent, "confirm", confirm)
+    monkeypatch.setattr(consent, "confirm_drills", confirm)
     assert expected in str(drill(folder, "database/main/node-killed", *words).exception)
 
 
@@ -84,12 +84,12 @@ def test_even_force_does_not_hide_the_data_of_an_unhealthy_cluster(
 def test_random_drills_differ_without_a_seed(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     seeds: list[int] = []
 
-    def drawn(known: Sequence[Drill], _number: int, seed: int) -> list[Drill]:
+    def fake_draw(drills: Sequence[Drill], _number: int, seed: int) -> list[Drill]:
         seeds.append(seed)
-        return [drill for drill in known if drill.usual]
+        return [drill for drill in drills if drill.runs_by_default]
 
-    monkeypatch.setattr(catalogue, "drawn", drawn)
-    for words in ((), (), ("--seed", "7")):
-        assert "is down" in str(drill(folder, "--random", "3", *words).exception)
+    monkeypatch.setattr(catalogue, "random_drills", fake_draw)
+    for args in ((), (), ("--seed", "7")):
+        assert "is down" in str(drill(folder, "--random", "3", *args).exception)
     assert seeds[0] != seeds[1]
     assert seeds[2] == 7

@@ -18,19 +18,23 @@ def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def execute(shop: Path, *words: str) -> Result:
-    return CliRunner().invoke(cluster, ["exec", "-C", str(shop), "--no-sudo", "-o", "json", *words], obj=Session())
+def execute(shop: Path, *args: str) -> Result:
+    return CliRunner().invoke(cluster, ["exec", "-C", str(shop), "--no-sudo", "-o", "json", *args], obj=Session())
 
 
 def test_output_before_a_timeout_is_shown(shop: Path) -> None:
-    done = execute(shop, "--node", "a", "--timeout", "1", "echo begun; printf stuck >&2; exec sleep 30")
-    answer = json.loads(done.stdout)["nodes"]["a"]
-    assert (answer["rc"], answer["out"], answer["err"]) == (124, "begun\n", "stuck\nno answer within 1 s")
-    assert done.exit_code == 1
+    result = execute(shop, "--node", "a", "--timeout", "1", "echo begun; printf stuck >&2; exec sleep 30")
+    node_result = json.loads(result.stdout)["nodes"]["a"]
+    assert (node_result["rc"], node_result["out"], node_result["err"]) == (
+        124,
+        "begun\n",
+        "stuck\nno answer within 1 s",
+    )
+    assert result.exit_code == 1
 
 
 def test_a_group_is_ignored_with_a_warning_if_nodes_are_named(shop: Path) -> None:
-    done = execute(shop, "--node", "b", "-g", "base", "true")
-    assert list(json.loads(done.stdout)["nodes"]) == ["b"]
-    assert "--group is ignored" in done.stderr
+    result = execute(shop, "--node", "b", "-g", "base", "true")
+    assert list(json.loads(result.stdout)["nodes"]) == ["b"]
+    assert "--group is ignored" in result.stderr
     assert "ignored" not in execute(shop, "--node", "b", "true").stderr

@@ -19,22 +19,22 @@ def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def verify(shop: Path, *words: str) -> Result:
-    return CliRunner().invoke(cluster, ["history", str(shop), "--verify", "-o", "json", *words], obj=Session())
+def verify(shop: Path, *args: str) -> Result:
+    return CliRunner().invoke(cluster, ["history", str(shop), "--verify", "-o", "json", *args], obj=Session())
 
 
 def test_a_changed_history_gives_one_document(shop: Path) -> None:
     chain.history_path(Workspace.open(shop).paths.state).write_text("edited\n")
-    done = verify(shop)
-    assert done.exit_code == 5, "a raised error would be printed as a second document"
-    assert json.loads(done.stdout)["fault"]["n"] == 1
-    assert "record 1 does not match" in done.stderr
+    result = verify(shop)
+    assert result.exit_code == 5, "a raised error would be printed as a second document"
+    assert json.loads(result.stdout)["fault"]["n"] == 1
+    assert "record 1 does not match" in result.stderr
 
 
-def test_a_journal_that_cannot_be_read_is_not_taken_as_empty(shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    answers = {"a": {"heads": Outcome(0, "", "")}, "b": {"heads": Outcome(124, "", "no answer within 60 s")}}
-    monkeypatch.setattr(past_runs, "collect_all", lambda _: answers)
-    done = verify(shop, "--nodes")
-    assert done.exit_code == 4
-    document = json.loads(done.stdout)
+def test_an_unreadable_journal_is_not_treated_as_empty(shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    outcomes = {"a": {"heads": Outcome(0, "", "")}, "b": {"heads": Outcome(124, "", "no answer within 60 s")}}
+    monkeypatch.setattr(past_runs, "collect_all", lambda _: outcomes)
+    result = verify(shop, "--nodes")
+    assert result.exit_code == 4
+    document = json.loads(result.stdout)
     assert (document["nodes"], document["silent"]) == ({"a": 0}, {"b": "no answer within 60 s"})

@@ -1,4 +1,4 @@
-"""`cluster node add --inventory` adds new machines of a list, and removes none."""
+"""`cluster node add --inventory` adds the new machines in an inventory, and removes none."""
 
 import json
 from pathlib import Path
@@ -40,26 +40,26 @@ def office(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def add(folder: Path, *words: str, source: str = "hosts.ini") -> Result:
-    given = ["node", "add", *words, "--inventory", str(folder / source), "--no-apply", "-C", str(folder)]
-    return CliRunner().invoke(cluster, given, obj=Session())
+def add(folder: Path, *args: str, source: str = "hosts.ini") -> Result:
+    argv = ["node", "add", *args, "--inventory", str(folder / source), "--no-apply", "-C", str(folder)]
+    return CliRunner().invoke(cluster, argv, obj=Session())
 
 
 def test_new_machines_are_added_and_none_is_removed(office: Path) -> None:
-    done = add(office, "web", "--like", "web1")
-    assert done.exit_code == 0, (done.output, done.exception)
+    result = add(office, "web", "--like", "web1")
+    assert result.exit_code == 0, (result.output, result.exception)
     text, topology = (office / "topology.yml").read_text(), load(office / "topology.yml")
     assert "# the first one" in text
     assert topology.web["shop"].nodes == ("web1", "web2", "web3")
     assert topology.nodes["web2"].ssh.model_dump(exclude_none=True) == {"port": 2222}
     assert topology.nodes["web3"].ssh.model_dump(exclude_none=True) == {"user": "root"}
-    done = add(office)
-    assert "and kept: old" in done.output
+    result = add(office)
+    assert "but kept in the topology: old" in result.output
     assert load(office / "topology.yml").nodes["db1"].ssh.jump == "me@bastion"
     assert "every machine" in add(office).output
 
 
-def test_a_list_that_is_missing_or_empty_changes_nothing(office: Path) -> None:
+def test_a_missing_or_empty_inventory_changes_nothing(office: Path) -> None:
     (office / "terraform.tfstate").write_text(json.dumps({"terraform_version": "1.9.0", "resources": []}))
     assert isinstance(add(office, source="terraform.tfstate").exception, ClusterError)
     assert add(office, source="nowhere").exit_code == 2
@@ -71,23 +71,23 @@ def test_an_inventory_is_refused_for_a_lab(office: Path) -> None:
     assert "a lab creates its own nodes" in str(add(office).exception)
 
 
-def test_ssh_settings_that_the_list_lacks_are_copied_from_the_like_node(office: Path) -> None:
+def test_ssh_settings_that_the_inventory_lacks_are_copied_from_the_like_node(office: Path) -> None:
     (key := office / "key").touch(0o600)
     (office / "topology.yml").write_text(TOPOLOGY.replace("10.0.0.1}", f"10.0.0.1, ssh: {{key: {key}}}}}"))
     (office / "hosts.ini").write_text(
         "web2 ansible_host=10.0.0.2 ansible_user=deploy\nweb3 ansible_host=10.0.0.3\n"
     )
     assert add(office, "--like", "web1").exit_code == 0
-    found = {
-        name: each.ssh.model_dump(exclude_none=True) for name, each in load(office / "topology.yml").nodes.items()
+    settings = {
+        name: node.ssh.model_dump(exclude_none=True) for name, node in load(office / "topology.yml").nodes.items()
     }
-    assert (found["web2"], found["web3"]) == ({"user": "deploy", "key": str(key)}, {"key": str(key)})
+    assert (settings["web2"], settings["web3"]) == ({"user": "deploy", "key": str(key)}, {"key": str(key)})
 
 
 def test_a_repeated_command_applies_the_topology(office: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert add(office).exit_code == 0
     applied = []
-    monkeypatch.setattr(node_changes, "apply_topology", lambda *given: applied.append(given))
-    words = ["node", "add", "--inventory", str(office / "hosts.ini"), "-C", str(office), "-o", "json"]
-    done = CliRunner().invoke(cluster, words, obj=Session())
-    assert (done.exit_code, len(applied), json.loads(done.stdout)["nodes"]) == (0, 1, [])
+    monkeypatch.setattr(node_changes, "apply_topology", lambda *call_args: applied.append(call_args))
+    args = ["node", "add", "--inventory", str(office / "hosts.ini"), "-C", str(office), "-o", "json"]
+    result = CliRunner().invoke(cluster, args, obj=Session())
+    assert (result.exit_code, len(applied), json.loads(result.stdout)["nodes"]) == (0, 1, [])

@@ -25,38 +25,40 @@ def own_state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
 
 
-def node(folder: Path, *words: str, text: str = LAB) -> Result:
-    """Run `cluster node` on a topology, which is written if it is missing."""
+def run_node_command(folder: Path, *args: str, text: str = LAB) -> Result:
+    """Run `cluster node`. If the folder has no topology yet, first write `text` as its topology."""
     path = folder / "topology.yml"
     if not path.exists():
         path.write_text(text)
-    return CliRunner().invoke(cluster, ["node", *words, "-C", str(folder)], obj=Session())
+    return CliRunner().invoke(cluster, ["node", *args, "-C", str(folder)], obj=Session())
 
 
-def reason(result: Result) -> str:
+def error_message(result: Result) -> str:
     assert isinstance(result.exception, ClusterError), result
     return str(result.exception)
 
 
 def test_with_no_apply_only_the_file_changes_and_the_opposite_command_restores_it(tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
-    done = node(tmp_path, "drain", "web1", "--no-apply")
-    assert done.exit_code == 0, done.output
-    assert "+  web1: {address: 10.89.40.21, drained: true}" in done.output
-    assert f"to undo it: cluster node undrain web1 -C {tmp_path}" in done.output
+    result = run_node_command(tmp_path, "drain", "web1", "--no-apply")
+    assert result.exit_code == 0, result.output
+    assert "+  web1: {address: 10.89.40.21, drained: true}" in result.output
+    assert f"to undo it: cluster node undrain web1 -C {tmp_path}" in result.output
     assert parse(path.read_text()).nodes["web1"].drained
-    assert node(tmp_path, "undrain", "web1", "--no-apply").exit_code == 0
+    assert run_node_command(tmp_path, "undrain", "web1", "--no-apply").exit_code == 0
     assert path.read_text() == LAB
-    assert node(tmp_path, "remove", "web3", "--no-apply").exit_code == 0
+    assert run_node_command(tmp_path, "remove", "web3", "--no-apply").exit_code == 0
     assert "web3" not in path.read_text()
-    again = ("add", "web3", "--like", "web2", "--address", "10.89.40.23", "--no-apply")
-    assert node(tmp_path, *again).exit_code == 0
+    add_args = ("add", "web3", "--like", "web2", "--address", "10.89.40.23", "--no-apply")
+    assert run_node_command(tmp_path, *add_args).exit_code == 0
     assert path.read_text() == LAB
 
 
 def test_a_dry_run_changes_nothing(tmp_path: Path) -> None:
-    done = node(tmp_path, "add", "web4", "web5", "--like", "web3", "--dry-run", "--no-apply", "-o", "json")
-    document = json.loads(done.stdout)
+    result = run_node_command(
+        tmp_path, "add", "web4", "web5", "--like", "web3", "--dry-run", "--no-apply", "-o", "json"
+    )
+    document = json.loads(result.stdout)
     assert (document["code"], document["verb"], document["up"]) == (0, "add", None)
     assert "[web1, web2, web3, web4, web5]" in document["difference"]
     assert (tmp_path / "topology.yml").read_text() == LAB
@@ -77,31 +79,35 @@ def test_a_dry_run_changes_nothing(tmp_path: Path) -> None:
     ],
 )
 def test_an_invalid_result_is_refused(tmp_path: Path, words: tuple[str, ...], expected: str) -> None:
-    found = reason(node(tmp_path, *words, "--no-apply"))
-    assert expected in found
-    assert "next:" in found
+    message = error_message(run_node_command(tmp_path, *words, "--no-apply"))
+    assert expected in message
+    assert "next:" in message
     assert (tmp_path / "topology.yml").read_text() == LAB
 
 
 def test_a_machine_needs_an_address(tmp_path: Path) -> None:
-    found = reason(node(tmp_path, "add", "web4", "--like", "web3", "--no-apply", text=OFFICE))
-    assert "an existing machine needs its address" in found
-    assert "--address" in found
+    message = error_message(run_node_command(tmp_path, "add", "web4", "--like", "web3", "--no-apply", text=OFFICE))
+    assert "an existing machine needs its address" in message
+    assert "--address" in message
 
 
 class Steps(list[str]):
     """The steps of a removal, which are recorded instead of carried out."""
 
-    def __init__(self, monkeypatch: pytest.MonkeyPatch, silent: tuple[str, ...] = ()) -> None:
+    def __init__(self, monkeypatch: pytest.MonkeyPatch, unreachable: tuple[str, ...] = ()) -> None:
         super().__init__()
-        monkeypatch.setattr(node_removal, "refuse_writers", lambda *_, **__: None)
-        monkeypatch.setattr(node_removal, "silent_machines", lambda *_: dict.fromkeys(silent, "no route"))
+        monkeypatch.setattr(node_removal, "refuse_primaries", lambda *_, **__: None)
+        monkeypatch.setattr(
+            node_removal, "unreachable_machines", lambda *_: dict.fromkeys(unreachable, "no route")
+        )
         monkeypatch.setattr(node_removal, "apply_topology", self.apply)
         monkeypatch.setattr(node_removal, "uninstall", self.uninstall)
 
     def apply(self, options: node_changes.Options, *_: object, **request: Any) -> Outcome:
-        found = parse((options.cluster / "topology.yml").read_text())
-        state = "listed" if "web3" in found.web["shop"].nodes else "idle" if "web3" in found.nodes else "gone"
+        topology = parse((options.cluster / "topology.yml").read_text())
+        state = (
+            "listed" if "web3" in topology.web["shop"].nodes else "idle" if "web3" in topology.nodes else "gone"
+        )
         self.append(f"up {' '.join(request.get('only', ()))}: {state}")
         return Outcome()
 
@@ -114,8 +120,8 @@ def test_a_machine_is_uninstalled_after_others_have_taken_over(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     steps = Steps(monkeypatch)
-    done = node(tmp_path, "remove", "web3", "-y", text=OFFICE)
-    assert done.exit_code == 0, done.output
+    result = run_node_command(tmp_path, "remove", "web3", "-y", text=OFFICE)
+    assert result.exit_code == 0, result.output
     assert steps == ["up load_balancer: idle", "up : idle", "uninstall web3", "up : gone"]
 
 
@@ -124,10 +130,10 @@ def test_a_load_balancer_of_a_lab_gives_up_its_addresses_first(
 ) -> None:
     """Otherwise, two nodes would hold an address until the end of the run."""
     steps = Steps(monkeypatch)
-    node(tmp_path, "remove", "lb2", "-y", text=LAB.replace("[lb1, lb2]", "[lb1, lb2, ops1]"))
+    run_node_command(tmp_path, "remove", "lb2", "-y", text=LAB.replace("[lb1, lb2]", "[lb1, lb2, ops1]"))
     assert len(steps) == 2
     steps.clear()
-    assert node(tmp_path, "remove", "web3", "-y").exit_code == 0
+    assert run_node_command(tmp_path, "remove", "web3", "-y").exit_code == 0
     assert steps == ["up : gone"]
 
 
@@ -144,66 +150,68 @@ def test_a_node_of_a_cache_stops_before_it_leaves_a_lab(tmp_path: Path, monkeypa
     steps: list[bool] = []
 
     def apply(options: node_changes.Options, *_: object, **__: object) -> Outcome:
-        found = parse((options.cluster / "topology.yml").read_text())
-        steps.append("c4" in found.nodes)
-        assert "c4" not in found.caches["sessions"].nodes
+        topology = parse((options.cluster / "topology.yml").read_text())
+        steps.append("c4" in topology.nodes)
+        assert "c4" not in topology.caches["sessions"].nodes
         return Outcome()
 
     Steps(monkeypatch)
     monkeypatch.setattr(node_removal, "apply_topology", apply)
-    done = node(tmp_path, "remove", "c4", "-y", text=CACHE)
-    assert done.exit_code == 0, done.output
+    result = run_node_command(tmp_path, "remove", "c4", "-y", text=CACHE)
+    assert result.exit_code == 0, result.output
     assert steps == [True, False]
-    assert "to add it again, without its data: " in done.output
+    assert "to add it again, without its data: " in result.output
 
 
 def test_a_node_that_is_needed_for_a_majority_is_replaced_first(tmp_path: Path) -> None:
     text = CACHE.replace("caches: {sessions: {nodes", "coordination: {locks: {nodes").replace('[1:4]"]', '[1:3]"]')
-    found = reason(node(tmp_path, "remove", "c2", "--no-apply", text=text))
-    assert "replace it in `coordination.locks.nodes` by another node, run `cluster up`" in found
+    message = error_message(run_node_command(tmp_path, "remove", "c2", "--no-apply", text=text))
+    assert "replace it in `coordination.locks.nodes` with another node, run `cluster up`" in message
 
 
-def test_a_silent_machine_is_left_as_it_is(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    steps = Steps(monkeypatch, silent=("web3",))
-    done = node(tmp_path, "remove", "web3", "-y", text=OFFICE)
+def test_an_unreachable_machine_is_left_unchanged(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    steps = Steps(monkeypatch, unreachable=("web3",))
+    result = run_node_command(tmp_path, "remove", "web3", "-y", text=OFFICE)
     assert steps == ["up : gone"]
-    assert "web3 did not answer, so nothing was removed from it. It still has: " in done.output
-    assert "nginx" in done.output
+    assert "web3 did not answer, so nothing was removed from it. It still has: " in result.output
+    assert "nginx" in result.output
 
 
 def test_an_interrupted_removal_continues(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     steps = Steps(monkeypatch)
     monkeypatch.setattr(node_removal, "uninstall", lambda *_: False)
-    node(tmp_path, "remove", "web3", "-y", text=OFFICE)
+    run_node_command(tmp_path, "remove", "web3", "-y", text=OFFICE)
     assert steps == ["up load_balancer: idle", "up : idle"]
     steps.clear()
     monkeypatch.setattr(node_removal, "uninstall", steps.uninstall)
-    node(tmp_path, "remove", "web3", "-y")
+    run_node_command(tmp_path, "remove", "web3", "-y")
     assert steps == ["up : idle", "uninstall web3", "up : gone"]
-    assert 'there is no node "web3"' in reason(node(tmp_path, "remove", "web3", "-y"))
-    monkeypatch.setattr(node_removal, "removed_before", lambda *_: True)
+    assert 'there is no node "web3"' in error_message(run_node_command(tmp_path, "remove", "web3", "-y"))
+    monkeypatch.setattr(node_removal, "were_removed_earlier", lambda *_: True)
     steps.clear()
-    assert node(tmp_path, "remove", "web3", "-y").exit_code == 0
+    assert run_node_command(tmp_path, "remove", "web3", "-y").exit_code == 0
     assert steps == ["up : gone"]
 
 
 def test_the_node_with_the_only_tested_backups_cannot_be_removed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A second backup node is empty at first: it does not copy the backups of the other."""
+    """A second backup node is empty at first, because it does not copy the backups of the first node."""
     text = f"{LAB}\nbackup: {{nodes: [web2, web3], files: {{pages: {{nodes: [web1], paths: [/srv/pages]}}}}}}\n"
-    steps, made, never = Steps(monkeypatch), {"at": "2026-12-01"}, {"at": None}
-    runs = {"web2": {"copies": made, "proof": never}, "web3": {"copies": made, "proof": made}}
+    steps, recent, never = Steps(monkeypatch), {"at": "2026-12-01"}, {"at": None}
+    runs = {"web2": {"copies": recent, "proof": never}, "web3": {"copies": recent, "proof": recent}}
     document = status_document(parse(text)) | {"backups": {"main": runs}}
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: document)
-    assert "web3 cannot be removed now" in reason(node(tmp_path, "remove", "web3", "-y", text=text))
+    assert "web3 cannot be removed now" in error_message(
+        run_node_command(tmp_path, "remove", "web3", "-y", text=text)
+    )
     assert steps == []
-    runs["web2"]["proof"] = made
-    assert node(tmp_path, "remove", "web3", "-y").exit_code == 0
+    runs["web2"]["proof"] = recent
+    assert run_node_command(tmp_path, "remove", "web3", "-y").exit_code == 0
 
 
 def test_nodes_leave_a_cache_one_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The service `locks` cannot have four nodes, so they leave it together."""
+    """The service `locks` cannot have four nodes, so both nodes leave it together."""
     applied = []
 
     def apply(*_: object, only: tuple[str, ...] = (), **__: object) -> Outcome:
@@ -215,6 +223,6 @@ def test_nodes_leave_a_cache_one_at_a_time(tmp_path: Path, monkeypatch: pytest.M
     Steps(monkeypatch)
     monkeypatch.setattr(node_removal, "apply_topology", apply)
     text = CACHE.replace("[1:4]", "[1:5]") + 'coordination: {locks: {nodes: ["c[1:5]"]}}\n'
-    done = node(tmp_path, "remove", "c4", "c5", "-y", text=text)
-    assert done.exit_code == 0, (done.output, done.exception)
+    result = run_node_command(tmp_path, "remove", "c4", "c5", "-y", text=text)
+    assert result.exit_code == 0, (result.output, result.exception)
     assert applied == [(4, 5), (3, 3), (3, 3)]

@@ -1,4 +1,4 @@
-"""`cluster node replace` refuses what would lose data, and asks before it deletes a node."""
+"""`cluster node replace` refuses a replacement that would lose data, and asks before it deletes a node."""
 
 import json
 from collections.abc import Callable
@@ -11,7 +11,7 @@ from cluster_cli.base.errors import Exit
 from cluster_cli.commands import new_machine, node_changes, node_replacement
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_turns import Turn
+from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
@@ -30,33 +30,33 @@ def turns(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setattr(node_replacement, "gather", lambda *_: document("db3"))
     monkeypatch.setattr(new_machine, "build_images", lambda *_: None)
-    monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.Answer(host.name, 0, "", ""))
+    monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.CommandResult(host.name, 0, "", ""))
     monkeypatch.setattr(ssh, "close_all", lambda _: None)
-    found: list[str] = []
+    nodes: list[str] = []
 
-    def take(turns: list[Turn], *_: object) -> None:
-        found.extend(turn.node for turn in turns)
+    def take(turns: list[NodeChange], *_: object) -> None:
+        nodes.extend(turn.node for turn in turns)
 
-    monkeypatch.setattr(node_replacement, "take_turns", take)
-    return found
+    monkeypatch.setattr(node_replacement, "change_nodes", take)
+    return nodes
 
 
-def replace(folder: Path, *words: str, text: str = LAB) -> Result:
+def run_replace(folder: Path, *args: str, text: str = LAB) -> Result:
     (folder / "topology.yml").write_text(text)
-    return CliRunner().invoke(cluster, ["node", "replace", *words, "-C", str(folder)], obj=Session())
+    return CliRunner().invoke(cluster, ["node", "replace", *args, "-C", str(folder)], obj=Session())
 
 
 def test_a_node_gets_another_release(tmp_path: Path, turns: list[str]) -> None:
-    done = replace(tmp_path, "web1", "--release", "bookworm", "-y", "-o", "json")
-    assert done.exit_code == 0, done.output
-    assert "+  web1: {release: bookworm}" in json.loads(done.stdout)["difference"]
+    result = run_replace(tmp_path, "web1", "--release", "bookworm", "-y", "-o", "json")
+    assert result.exit_code == 0, result.output
+    assert "+  web1: {release: bookworm}" in json.loads(result.stdout)["difference"]
     assert turns == ["web1"]
 
 
 def test_a_dry_run_changes_nothing(tmp_path: Path, turns: list[str]) -> None:
-    done = replace(tmp_path, "db3", "--dry-run")
-    assert (done.exit_code, turns) == (0, [])
-    assert done.stderr == "clients: notice nothing\nnext: the same command without --dry-run\n"
+    result = run_replace(tmp_path, "db3", "--dry-run")
+    assert (result.exit_code, turns) == (0, [])
+    assert result.stderr == "clients: notice nothing\nnext: the same command without --dry-run\n"
 
 
 @pytest.mark.parametrize(
@@ -72,15 +72,15 @@ def test_a_dry_run_changes_nothing(tmp_path: Path, turns: list[str]) -> None:
 def test_impossible_replacements_are_refused(
     tmp_path: Path, turns: list[str], words: list[str], text: str, why: str
 ) -> None:
-    assert why in str(replace(tmp_path, *words, text=text).exception)
+    assert why in str(run_replace(tmp_path, *words, text=text).exception)
     assert turns == []
 
 
 def test_a_machine_must_be_new(tmp_path: Path, turns: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(contact, "offered_key", lambda _: OLD_KEY)
     monkeypatch.setattr(contact, "fingerprints", lambda *_: [contact.fingerprint(OLD_KEY.split()[1])])
-    assert "web1 is still the old machine" in str(replace(tmp_path, "web1", "-y", text=MACHINES).exception)
-    assert replace(tmp_path, "web1", "--address", "10.89.44.31", "-y", text=MACHINES).exit_code == 0
+    assert "web1 is still the old machine" in str(run_replace(tmp_path, "web1", "-y", text=MACHINES).exception)
+    assert run_replace(tmp_path, "web1", "--address", "10.89.44.31", "-y", text=MACHINES).exit_code == 0
     assert turns == ["web1"]
 
 
@@ -88,7 +88,7 @@ WITH_KEY = MACHINES.replace("10.89.44.13}", f"10.89.44.13, ssh: {{user: ops, hos
 NEW_KEY = OLD_KEY.replace("OldOldOld", "NewNewNew")
 
 
-def key_of(folder: Path) -> str | None:
+def host_key_of(folder: Path) -> str | None:
     return Workspace.open(folder).topology.nodes["web1"].ssh.host_key
 
 
@@ -97,29 +97,31 @@ def test_a_reinstalled_machine_gets_its_new_host_key_at_once(
 ) -> None:
     """Otherwise, SSH would reject the new key. Repeating the command works although the key is now known."""
     monkeypatch.setattr(contact, "offered_key", lambda _: NEW_KEY)
-    assert replace(tmp_path, "web1", "-y", text=WITH_KEY).exit_code == 0
-    assert key_of(tmp_path) == NEW_KEY
+    assert run_replace(tmp_path, "web1", "-y", text=WITH_KEY).exit_code == 0
+    assert host_key_of(tmp_path) == NEW_KEY
     assert Workspace.open(tmp_path).topology.nodes["web1"].ssh.user == "ops"
-    again = replace(tmp_path, "web1", "-y", text=(tmp_path / "topology.yml").read_text())
-    assert (again.exception, turns) == (None, ["web1", "web1"])
+    repeated = run_replace(tmp_path, "web1", "-y", text=(tmp_path / "topology.yml").read_text())
+    assert (repeated.exception, turns) == (None, ["web1", "web1"])
 
 
 def test_the_new_machine_is_tested_before_the_old_one_stops(
     tmp_path: Path, turns: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(contact, "offered_key", lambda _: NEW_KEY)
-    monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.Answer(host.name, 255, "", "Permission denied"))
-    done = replace(tmp_path, "web1", "--address", "10.89.44.31", "-y", text=WITH_KEY)
-    assert "the new machine of web1 cannot be used" in str(done.exception)
-    assert (turns, key_of(tmp_path)) == ([], OLD_KEY)
+    monkeypatch.setattr(
+        ssh, "run", lambda host, *_, **__: ssh.CommandResult(host.name, 255, "", "Permission denied")
+    )
+    result = run_replace(tmp_path, "web1", "--address", "10.89.44.31", "-y", text=WITH_KEY)
+    assert "the new machine of web1 cannot be used" in str(result.exception)
+    assert (turns, host_key_of(tmp_path)) == ([], OLD_KEY)
 
 
 def test_ssh_must_reach_the_new_machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(contact, "offered_key", lambda _: NEW_KEY)
     text = WITH_KEY.replace("user: ops", "user: ops, host: 192.0.2.13")
-    words = ("web1", "--address", "10.89.44.31", "-y")
-    assert "SSH would still reach the old machine" in str(replace(tmp_path, *words, text=text).exception)
-    assert replace(tmp_path, *words, "--ssh-host", "192.0.2.31", text=text).exit_code == 0
+    args = ("web1", "--address", "10.89.44.31", "-y")
+    assert "SSH would still reach the old machine" in str(run_replace(tmp_path, *args, text=text).exception)
+    assert run_replace(tmp_path, *args, "--ssh-host", "192.0.2.31", text=text).exit_code == 0
 
 
 @pytest.mark.parametrize("silent", [False, True])
@@ -137,19 +139,21 @@ def test_the_old_machine_gives_up_its_services_first(
 
         return record
 
-    monkeypatch.setattr(node_replacement, "silent_machines", lambda *_: {"web1": "no route"} if silent else {})
+    monkeypatch.setattr(
+        node_replacement, "unreachable_machines", lambda *_: {"web1": "no route"} if silent else {}
+    )
     monkeypatch.setattr(node_replacement, "uninstall", step("uninstall"))
-    monkeypatch.setattr(node_replacement, "apply_all", step("apply"))
-    monkeypatch.setattr(node_replacement.system_tables, "adapt", lambda *_: None)
+    monkeypatch.setattr(node_replacement, "apply_unverified", step("apply"))
+    monkeypatch.setattr(node_replacement.system_tables, "upgrade_system_tables", lambda *_: None)
     options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
     result = node_changes.Result("replace", ["web1"])
     settings = {"address": "10.89.44.31", "host_key": NEW_KEY}
-    turn = node_replacement.replacement("web1", settings, options, result)
-    turn.work(Workspace.open(tmp_path))
+    turn = node_replacement.replacement_change("web1", settings, options, result)
+    turn.action(Workspace.open(tmp_path))
     assert steps == [*([] if silent else ["uninstall at 10.89.44.13"]), "apply at 10.89.44.31"]
-    assert (key_of(tmp_path), list(result.remaining)) == (NEW_KEY, ["web1"] if silent else [])
+    assert (host_key_of(tmp_path), list(result.remaining)) == (NEW_KEY, ["web1"] if silent else [])
     steps.clear()
-    turn.work(Workspace.open(tmp_path))  # after an interruption: the new machine is not uninstalled
+    turn.action(Workspace.open(tmp_path))  # after an interruption: the new machine is not uninstalled
     assert steps == ["apply at 10.89.44.31"]
 
 
@@ -161,10 +165,10 @@ def test_an_interrupted_uninstallation_counts_as_an_interruption_and_keeps_the_o
         return False
 
     (tmp_path / "topology.yml").write_text(WITH_KEY)
-    monkeypatch.setattr(node_replacement, "silent_machines", lambda *_: {})
+    monkeypatch.setattr(node_replacement, "unreachable_machines", lambda *_: {})
     monkeypatch.setattr(node_replacement, "uninstall", uninstall)
     options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
-    turn = node_replacement.replacement("web1", {"address": "10.89.44.31"}, options)
+    turn = node_replacement.replacement_change("web1", {"address": "10.89.44.31"}, options)
     with pytest.raises(KeyboardInterrupt):
-        turn.work(Workspace.open(tmp_path))
+        turn.action(Workspace.open(tmp_path))
     assert str(Workspace.open(tmp_path).topology.nodes["web1"].address) == "10.89.44.13"

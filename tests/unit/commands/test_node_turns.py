@@ -12,14 +12,14 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands import node_traffic, node_turns
 from cluster_cli.commands.apply import Request
 from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_traffic import apply_all
-from cluster_cli.commands.node_turns import Turn, take_turns
+from cluster_cli.commands.node_traffic import apply_unverified
+from cluster_cli.commands.node_turns import NodeChange, change_nodes
 from cluster_cli.commands.timeline import Timeline
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.runner import Converged
+from cluster_cli.runs.runner import ConvergeResult
 from tests.paths import ROOT
 
 
@@ -39,12 +39,12 @@ class Cluster(list[str]):
 
         for name, value in {
             "gather": lambda *_: {},
-            "refuse_needed": lambda *_, **__: None,
-            "movable_writes": lambda *_: [],
-            "answers": lambda *_: True,
+            "refuse_needed_node": lambda *_, **__: None,
+            "services_to_switch_over": lambda *_: [],
+            "is_node_healthy": lambda *_: True,
             "direct_traffic": self.direct,
-            "recorded": recorded,
-            "check": self.check,
+            "record_run": recorded,
+            "check_node": self.check,
         }.items():
             monkeypatch.setattr(node_turns, name, value)
 
@@ -57,12 +57,14 @@ class Cluster(list[str]):
         if node in self.broken:
             raise ClusterError(f"{node}: check failed")
 
-    def turn(self, node: str, *, reversible: bool = True) -> Turn:
-        def back(_: Workspace) -> None:
+    def turn(self, node: str, *, reversible: bool = True) -> NodeChange:
+        def roll_back(_: Workspace) -> None:
             self.append(f"put back {node}")
             self.broken.discard(node)
 
-        return Turn(node, "changes", lambda _: self.append(f"change {node}"), back if reversible else None)
+        return NodeChange(
+            node, "changes", lambda _: self.append(f"change {node}"), roll_back if reversible else None
+        )
 
 
 @pytest.fixture
@@ -71,10 +73,10 @@ def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
 
 
 def test_a_node_serves_again_before_the_next_one_changes(cluster: Cluster) -> None:
-    take_turns([cluster.turn(node) for node in ("web1", "web2", "ops1")], cluster.options, Timeline())
+    change_nodes([cluster.turn(node) for node in ("web1", "web2", "ops1")], cluster.options, Timeline())
     web1, web2 = (["change " + node, "check " + node] for node in ("web1", "web2"))
     assert cluster == ["drained: web1", *web1, "drained: web2", *web2, "drained: ", "change ops1", "check ops1"]
-    assert not progress.unfinished(Workspace.open(cluster.options.cluster))
+    assert not progress.unfinished_nodes(Workspace.open(cluster.options.cluster))
 
 
 def test_a_new_machine_is_tested_at_its_new_address(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -84,19 +86,19 @@ def test_a_new_machine_is_tested_at_its_new_address(cluster: Cluster, monkeypatc
 
     tested: list[str] = []
     monkeypatch.setattr(
-        node_turns, "check", lambda run, node: tested.append(str(run.topology.nodes[node].address))
+        node_turns, "check_node", lambda run, node: tested.append(str(run.topology.nodes[node].address))
     )
-    take_turns([Turn("web1", "gets a new machine", work)], cluster.options, Timeline())
+    change_nodes([NodeChange("web1", "gets a new machine", work)], cluster.options, Timeline())
     assert tested == ["10.89.40.99"]
 
 
-def test_a_failure_puts_the_node_back_and_ends_the_upgrade(
+def test_a_failure_rolls_the_node_back_and_stops_the_upgrade(
     cluster: Cluster, capsys: pytest.CaptureFixture[str]
 ) -> None:
     cluster.broken.add("web2")
     timeline = Timeline()
     with pytest.raises(ClusterError):
-        take_turns([cluster.turn(node) for node in ("web1", "web2", "web3")], cluster.options, timeline)
+        change_nodes([cluster.turn(node) for node in ("web1", "web2", "web3")], cluster.options, timeline)
     assert cluster[-6:] == [
         "drained: web2",
         "change web2",
@@ -105,7 +107,7 @@ def test_a_failure_puts_the_node_back_and_ends_the_upgrade(
         "check web2",
         "drained: ",
     ]
-    assert timeline.rows[-1]["text"] == "works as before the change"
+    assert timeline.rows[-1]["text"] == "was rolled back and is healthy"
     assert capsys.readouterr().err.endswith("done: web1\nnot completed: web2\nnot started: web3\n")
 
 
@@ -114,34 +116,34 @@ def test_a_partial_rollback_names_the_packages_that_were_not_downgraded(cluster:
     cluster.broken.add("web1")
     timeline = Timeline()
     with pytest.raises(ClusterError):
-        take_turns([replace(cluster.turn("web1"), remains=["openssl"])], cluster.options, timeline)
-    assert timeline.rows[-1]["text"] == "works with its old packages, except for openssl"
+        change_nodes([replace(cluster.turn("web1"), irreversible_packages=["openssl"])], cluster.options, timeline)
+    assert timeline.rows[-1]["text"] == "is healthy; its packages were rolled back, except for openssl"
 
 
-def test_a_node_that_cannot_be_put_back_stays_drained(cluster: Cluster) -> None:
+def test_a_node_that_cannot_be_rolled_back_stays_drained(cluster: Cluster) -> None:
     cluster.broken.add("web1")
     timeline = Timeline()
     with pytest.raises(ClusterError):
-        take_turns([cluster.turn("web1", reversible=False)], cluster.options, timeline)
+        change_nodes([cluster.turn("web1", reversible=False)], cluster.options, timeline)
     assert cluster == ["drained: web1", "change web1", "check web1"]
     assert timeline.rows[-1]["text"] == "gets no new requests until its change is completed"
-    assert progress.unfinished(Workspace.open(cluster.options.cluster)) == ("web1",)
+    assert progress.unfinished_nodes(Workspace.open(cluster.options.cluster)) == ("web1",)
 
 
-def test_an_interruption_is_no_failure(
+def test_an_interruption_is_not_a_failure(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(node_turns, "check", interrupt)
+    monkeypatch.setattr(node_turns, "check_node", interrupt)
     timeline = Timeline()
     with pytest.raises(KeyboardInterrupt):
-        take_turns([cluster.turn("web1")], cluster.options, timeline)
+        change_nodes([cluster.turn("web1")], cluster.options, timeline)
     assert timeline.rows[-1]["text"] == "interrupted; to continue, repeat the command"
     assert cluster == ["drained: web1", "change web1"]
     assert "not completed: web1 (gets no new requests)" in capsys.readouterr().err
-    assert progress.unfinished(Workspace.open(cluster.options.cluster)) == ("web1",)
+    assert progress.unfinished_nodes(Workspace.open(cluster.options.cluster)) == ("web1",)
 
 
 def test_a_failed_node_gets_no_requests_while_others_change(
@@ -149,17 +151,17 @@ def test_a_failed_node_gets_no_requests_while_others_change(
 ) -> None:
     """The record of the failed node is kept even if another node then cannot be changed."""
     workspace = Workspace.open(cluster.options.cluster)
-    progress.begin(workspace, "web1")
-    take_turns([cluster.turn("web2")], cluster.options, Timeline())
+    progress.mark_started(workspace, "web1")
+    change_nodes([cluster.turn("web2")], cluster.options, Timeline())
     assert cluster == ["drained: web1 web2", "change web2", "check web2", "drained: web1"]
 
     def refuse(*_: object, **__: object) -> None:
         raise ClusterError("web2 cannot be changed now")
 
-    monkeypatch.setattr(node_turns, "refuse_needed", refuse)
+    monkeypatch.setattr(node_turns, "refuse_needed_node", refuse)
     with pytest.raises(ClusterError):
-        take_turns([cluster.turn("web2")], cluster.options, Timeline())
-    assert progress.unfinished(workspace) == ("web1",)
+        change_nodes([cluster.turn("web2")], cluster.options, Timeline())
+    assert progress.unfinished_nodes(workspace) == ("web1",)
 
 
 def test_an_interruption_while_the_load_balancers_change_is_recorded(
@@ -170,19 +172,19 @@ def test_an_interruption_while_the_load_balancers_change_is_recorded(
 
     monkeypatch.setattr(node_turns, "direct_traffic", interrupt)
     with pytest.raises(KeyboardInterrupt):
-        take_turns([cluster.turn("web1")], cluster.options, Timeline())
-    assert progress.unfinished(Workspace.open(cluster.options.cluster)) == ("web1",)
+        change_nodes([cluster.turn("web1")], cluster.options, Timeline())
+    assert progress.unfinished_nodes(Workspace.open(cluster.options.cluster)) == ("web1",)
 
 
 def test_an_unreachable_node_is_an_error_only_if_it_is_needed(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    silent = ClusterError("ops1: does not answer", why="no route", code=Exit.UNREACHABLE)
+    error = ClusterError("ops1: does not answer", why="no route", code=Exit.UNREACHABLE)
     requests: list[Request] = []
 
     def apply(_: object, __: object, request: Request) -> tuple[None, Outcome]:
         requests.append(request)
-        return None, Outcome(unreachable=[silent])
+        return None, Outcome(unreachable=[error])
 
     monkeypatch.setattr(node_traffic, "apply", apply)
     workspace = Workspace.open(cluster.options.cluster)
@@ -190,18 +192,18 @@ def test_an_unreachable_node_is_an_error_only_if_it_is_needed(
     assert set(requests[0].nodes) == {"lb1", "lb2"}
     assert "not changed: ops1: does not answer (no route)" in capsys.readouterr().err
     with pytest.raises(ClusterError, match="ops1: does not answer"):
-        apply_all(workspace, cluster.options, needed=["ops1"])
+        apply_unverified(workspace, cluster.options, required=["ops1"])
 
 
 def test_an_interrupted_run_stops_the_whole_command(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    outcome = Outcome(converged=Converged(interrupted=True))
+    outcome = Outcome(converged=ConvergeResult(interrupted=True))
     monkeypatch.setattr(node_traffic, "apply", lambda *_: (None, outcome))
     with pytest.raises(KeyboardInterrupt):
-        apply_all(Workspace.open(cluster.options.cluster), cluster.options)
+        apply_unverified(Workspace.open(cluster.options.cluster), cluster.options)
 
 
 def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The interruption comes while web1 gets its requests back, and web2 gives them up."""
+    """The command is interrupted while web1 is undrained and web2 is drained."""
 
     def direct(workspace: Workspace, options: Options) -> None:
         if workspace.topology.nodes["web2"].drained:
@@ -210,11 +212,11 @@ def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytes
 
     monkeypatch.setattr(node_turns, "direct_traffic", direct)
     with pytest.raises(KeyboardInterrupt):
-        take_turns([cluster.turn("web1"), cluster.turn("web2")], cluster.options, Timeline())
+        change_nodes([cluster.turn("web1"), cluster.turn("web2")], cluster.options, Timeline())
     workspace = Workspace.open(cluster.options.cluster)
-    assert progress.to_repeat(workspace) == ("web2",)
+    assert progress.nodes_to_repeat(workspace) == ("web2",)
     monkeypatch.setattr(node_turns, "direct_traffic", cluster.direct)
     cluster.clear()
-    take_turns([cluster.turn("web2")], cluster.options, Timeline())
+    change_nodes([cluster.turn("web2")], cluster.options, Timeline())
     assert cluster == ["drained: web2", "change web2", "check web2", "drained: "]
-    assert not progress.unfinished(workspace)
+    assert not progress.unfinished_nodes(workspace)

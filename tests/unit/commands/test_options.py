@@ -1,4 +1,7 @@
-"""The cluster is an argument or -C, which must agree. Options of a subcommand override those of its group."""
+"""The cluster is given as an argument or with -C, and both must agree.
+
+The options of a subcommand override the options of its group.
+"""
 
 from pathlib import Path
 
@@ -8,7 +11,7 @@ from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.options import (
-    VARIABLE,
+    CLUSTER_ENV_VAR,
     cluster_argument,
     cluster_option,
     group_cluster_option,
@@ -43,12 +46,12 @@ def show(cluster: Path, name: str) -> None:
     click.echo(f"{name} of {cluster}")
 
 
-def output_of(command: click.Command, *words: str, environment: str = "") -> str:
-    return run(command, *words, environment=environment).output.strip()
+def output_of(command: click.Command, *args: str, environment: str = "") -> str:
+    return run(command, *args, environment=environment).output.strip()
 
 
-def run(command: click.Command, *words: str, environment: str = "") -> Result:
-    return CliRunner().invoke(command, list(words), env={VARIABLE: environment or None})
+def run(command: click.Command, *args: str, environment: str = "") -> Result:
+    return CliRunner().invoke(command, list(args), env={CLUSTER_ENV_VAR: environment or None})
 
 
 @pytest.mark.parametrize("words", [["shop"], ["-C", "shop"], ["--cluster", "shop"], ["shop", "-C", "shop/"]])
@@ -62,9 +65,9 @@ def test_a_directory_and_its_topology_are_the_same_cluster() -> None:
 
 
 def test_two_clusters_are_refused() -> None:
-    done = run(either, "shop", "-C", "other")
-    assert done.exit_code == 2
-    assert "CLUSTER is shop, but --cluster is other; give only one" in done.output
+    result = run(either, "shop", "-C", "other")
+    assert result.exit_code == 2
+    assert "CLUSTER is shop, but --cluster is other; give only one" in result.output
 
 
 def test_the_environment_variable_is_the_default(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,4 +1,4 @@
-"""`cluster report` shows a past run with the nodes that it had."""
+"""`cluster report` shows a past run with the nodes that the cluster had at that time."""
 
 import json
 from pathlib import Path
@@ -25,8 +25,8 @@ def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def report(shop: Path, *words: str) -> Result:
-    return CliRunner().invoke(cluster, ["report", str(shop), *words], obj=Session())
+def report(shop: Path, *args: str) -> Result:
+    return CliRunner().invoke(cluster, ["report", str(shop), *args], obj=Session())
 
 
 def test_a_changed_topology_does_not_change_a_past_report(shop: Path) -> None:

@@ -1,4 +1,4 @@
-"""Options of `cluster restore` that do not go together."""
+"""Options of `cluster restore` that cannot be combined."""
 
 import pytest
 from click.testing import CliRunner
@@ -7,7 +7,7 @@ from cluster_cli.commands.main import Session, cluster
 
 
 @pytest.mark.parametrize("option", ["--undo", "--delete-previous", "--discard"])
-def test_an_option_that_has_no_dry_run_refuses_it(option: str) -> None:
-    done = CliRunner().invoke(cluster, ["restore", "main", option, "--dry-run", "--yes"], obj=Session())
-    assert done.exit_code == 2
-    assert "--dry-run cannot be used" in done.output
+def test_dry_run_is_refused_with_options_that_do_not_support_it(option: str) -> None:
+    result = CliRunner().invoke(cluster, ["restore", "main", option, "--dry-run", "--yes"], obj=Session())
+    assert result.exit_code == 2
+    assert "--dry-run cannot be used" in result.output

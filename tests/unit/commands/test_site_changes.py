@@ -43,7 +43,7 @@ def test_only_a_promotion_continues_after_a_failure(monkeypatch, verb, code, exp
         if request.database == "main-west":
             raise ClusterError("the hook failed", hint="fix it", code=code)
 
-    monkeypatch.setattr(operation, "operate", operate)
+    monkeypatch.setattr(operation, "run_operation", operate)
     error = CliRunner().invoke(command, [verb, "west"], obj=Session()).exception
     assert tried == expected
     assert (error.code, error.hint) == (code, "fix it")
@@ -51,9 +51,9 @@ def test_only_a_promotion_continues_after_a_failure(monkeypatch, verb, code, exp
 
 
 @pytest.mark.parametrize(("code", "warns"), [(255, True), (0, False)])
-def test_saved_writes_name_the_nodes_that_may_have_newer_ones(monkeypatch, code, warns):
-    answers = {"east1": Outcome(code, "", ""), "east2": Outcome(0, f"100 {json.dumps(SAVED)}\n", "")}
-    monkeypatch.setattr(extra_writes, "outcomes", lambda *_: answers)
+def test_a_warning_names_unreachable_nodes_that_may_have_newer_saved_writes(monkeypatch, code, warns):
+    outcomes = {"east1": Outcome(code, "", ""), "east2": Outcome(0, f"100 {json.dumps(SAVED)}\n", "")}
+    monkeypatch.setattr(extra_writes, "collect_outcomes", lambda *_: outcomes)
     monkeypatch.setattr(extra_writes, "print_file", lambda *_: 0)
     result = CliRunner().invoke(command, ["writes", "main", "--sql"], obj=Session())
     assert (result.exit_code, result.stdout) == (0, "")

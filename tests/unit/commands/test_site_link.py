@@ -1,4 +1,4 @@
-"""`cluster site cut` and `cluster site reconnect` refuse wrong requests before they contact a node."""
+"""`cluster site cut` and `cluster site reconnect` refuse invalid requests before they contact a node."""
 
 from pathlib import Path
 
@@ -26,7 +26,7 @@ LAB = MACHINES + "provider: podman\n"
     ],
     ids=["cut machines", "reconnect machines", "unknown site", "one site", "no site"],
 )
-def test_wrong_requests_are_refused(tmp_path: Path, text: str, words: str, message: str) -> None:
+def test_invalid_requests_are_refused(tmp_path: Path, text: str, words: str, message: str) -> None:
     (tmp_path / "topology.yml").write_text(text)
     error = CliRunner().invoke(command, [*words.split(), "-C", str(tmp_path)]).exception
     assert isinstance(error, ClusterError)

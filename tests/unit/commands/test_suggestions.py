@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster_cli.commands.suggestions import with_cluster
+from cluster_cli.commands.suggestions import add_cluster_option
 
 
 @pytest.mark.parametrize(
@@ -17,10 +17,13 @@ from cluster_cli.commands.suggestions import with_cluster
     ],
 )
 def test_a_suggested_command_names_the_cluster(hint: str, added: str) -> None:
-    assert with_cluster(hint, "/srv/my shop") == hint + added
-    assert with_cluster(hint, "") == hint
+    assert add_cluster_option(hint, "/srv/my shop") == hint + added
+    assert add_cluster_option(hint, "") == hint
 
 
 def test_other_forms_of_the_path_are_recognized(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    assert with_cluster("see: cluster status shop", f"{tmp_path}/shop/topology.yml") == "see: cluster status shop"
+    assert (
+        add_cluster_option("see: cluster status shop", f"{tmp_path}/shop/topology.yml")
+        == "see: cluster status shop"
+    )

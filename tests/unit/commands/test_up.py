@@ -26,20 +26,20 @@ TOPOLOGY = "name: shop\nprovider: podman\nnodes: {a: {}}\n"
 def test_options_give_consent_in_advance(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, words: list[str], removes: bool, replaces: bool
 ) -> None:
-    """-y agrees to both questions, and each long option to one."""
+    """-y confirms both prompts. --remove-nodes and --replace-services each confirm one."""
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
-    answers: list[bool] = []
+    consents: list[bool] = []
 
     def to_remove(*_: object, agreed: bool, **__: object) -> list[str]:
-        answers.append(agreed)
+        consents.append(agreed)
         return []
 
     def begin(_run: object, consent: Consent, **_: Any) -> None:
-        answers.append(consent.everything)
+        consents.append(consent.everything)
         raise ClusterError("far enough")
 
     monkeypatch.setattr("cluster_cli.commands.show.removed_nodes.nodes_to_remove", to_remove)
     monkeypatch.setattr("cluster_cli.commands.show.replaced.run_with_consent", begin)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     CliRunner().invoke(cluster, ["up", str(tmp_path), *words], obj=Session())
-    assert answers == [removes, replaces]
+    assert consents == [removes, replaces]

@@ -1,4 +1,4 @@
-"""`cluster upgrade` shows what it will do, and refuses what is not possible."""
+"""`cluster upgrade` shows its plan, and refuses impossible upgrades."""
 
 import json
 from contextlib import nullcontext
@@ -12,10 +12,10 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands import node_turns, package_upgrade, release_upgrade, upgrade_steps
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_turns import Turn
+from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.upgrade import packages, progress
-from cluster_cli.operations.upgrade.packages import System, Update
+from cluster_cli.operations.upgrade.packages import NodeUpdates, Update
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 from tests.unit.operations.upgrade.three_tier import document
@@ -32,34 +32,34 @@ HELD = Update("haproxy", "2.6.12-1", "2.6.12-2", security=True, held=True)
 
 @pytest.fixture(autouse=True)
 def running(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Fake the nodes' answers: lb1 and web1 have updates."""
+    """Fake the nodes, so that lb1 and web1 have updates."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     updates = {"lb1": [SECURITY, HELD], "web1": [SECURITY, OTHER]}
     monkeypatch.setattr(
         packages,
-        "available",
-        lambda hosts: {host.name: System("bookworm", updates.get(host.name, [])) for host in hosts},
+        "query_updates",
+        lambda hosts: {host.name: NodeUpdates("bookworm", updates.get(host.name, [])) for host in hosts},
     )
     for module in (package_upgrade, release_upgrade):
         monkeypatch.setattr(module, "gather", lambda *_: document())
 
 
-def upgrade(folder: Path, *words: str, text: str = OLD) -> Result:
+def upgrade(folder: Path, *args: str, text: str = OLD) -> Result:
     (folder / "topology.yml").write_text(text)
-    return CliRunner().invoke(cluster, ["upgrade", *words, "-C", str(folder)], obj=Session())
+    return CliRunner().invoke(cluster, ["upgrade", *args, "-C", str(folder)], obj=Session())
 
 
 def test_the_plan_shows_versions_order_and_effects(tmp_path: Path) -> None:
-    done = upgrade(tmp_path, "--dry-run")
-    assert done.exit_code == 0, done.output
-    assert done.stderr.splitlines()[:8] == [
+    result = upgrade(tmp_path, "--dry-run")
+    assert result.exit_code == 0, result.output
+    assert result.stderr.splitlines()[:8] == [
         "1. web1: 1 package",
         "     openssl  3.0.15 -> 3.0.17",
         "     clients: notice nothing",
         "2. lb1: 1 package",
         "     openssl  3.0.15 -> 3.0.17",
         "     on hold: haproxy stays at 2.6.12-1",
-        "     clients: 10.89.44.100 moves to another node, which ends long-lived connections",
+        "     clients: 10.89.44.100 moves to another node, so long-lived connections are closed",
         "point of no return: none; the package mirrors still have the old versions",
     ]
 
@@ -67,35 +67,36 @@ def test_the_plan_shows_versions_order_and_effects(tmp_path: Path) -> None:
 def test_nodes_that_cannot_change_are_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """One dead node does not prevent security updates of the others."""
     monkeypatch.setattr(package_upgrade, "gather", lambda *_: document("db3"))
-    asked: list[str] = []
+    queried: list[str] = []
 
-    def available(hosts: list[Host]) -> dict[str, System]:
-        asked.extend(host.name for host in hosts)
-        return {host.name: System("bookworm", [HELD] if host.name == "lb2" else []) for host in hosts}
+    def available(hosts: list[Host]) -> dict[str, NodeUpdates]:
+        queried.extend(host.name for host in hosts)
+        return {host.name: NodeUpdates("bookworm", [HELD] if host.name == "lb2" else []) for host in hosts}
 
-    monkeypatch.setattr(packages, "available", available)
-    done = upgrade(tmp_path)
-    assert done.stderr.splitlines() == [
+    monkeypatch.setattr(packages, "query_updates", available)
+    result = upgrade(tmp_path)
+    assert result.stderr.splitlines() == [
         "not changed: db3, it does not answer",
         "not changed: lb2, on hold: haproxy",
         "there is nothing to upgrade",
     ]
-    assert "db3" not in asked
+    assert "db3" not in queried
 
 
 def test_the_plan_is_available_as_json(tmp_path: Path) -> None:
-    found = json.loads(upgrade(tmp_path, "nginx", "--dry-run", "-o", "json").stdout)
-    assert (found["schema_version"], found["verb"], found["code"]) == (1, "upgrade", 0)
-    assert [(each["node"], [row["new"] for row in each["updates"]]) for each in found["nodes"]] == [
+    plan = json.loads(upgrade(tmp_path, "nginx", "--dry-run", "-o", "json").stdout)
+    assert (plan["schema_version"], plan["verb"], plan["code"]) == (1, "upgrade", 0)
+    assert [(entry["node"], [row["new"] for row in entry["updates"]]) for entry in plan["nodes"]] == [
         ("web1", ["1.22.1-10"])
     ]
 
 
 def test_a_new_release_names_the_point_of_no_return(tmp_path: Path) -> None:
-    done = upgrade(tmp_path, "--release", "trixie", "--dry-run")
-    assert "5. db1: Debian 12 -> Debian 13, MariaDB 10.11 -> 11.8" in done.stderr
+    result = upgrade(tmp_path, "--release", "trixie", "--dry-run")
+    assert "5. db1: Debian 12 -> Debian 13, MariaDB 10.11 -> 11.8" in result.stderr
     assert (
-        "point of no return: the change of db1, the last node of database main with the old Maria" in done.stderr
+        "point of no return: the upgrade of db1, the last node of database main with the old Maria"
+        in result.stderr
     )
     assert "point of no return: none" in upgrade(tmp_path, "--release", "trixie", "--dry-run", "-n", "db1").stderr
     assert "there is nothing to upgrade" in upgrade(tmp_path, "--release", "trixie", text=TEXT).stderr
@@ -105,15 +106,15 @@ def test_only_nodes_without_a_database_can_return_to_the_old_release(tmp_path: P
     (tmp_path / "topology.yml").write_text(OLD)
     options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
     work = release_upgrade.ReleaseUpgrade(Workspace.open(tmp_path), options, [], "trixie")
-    turns = [work.turn(each) for each in work.plan().nodes]
-    assert [turn.node for turn in turns if turn.put_back] == ["web1", "web2", "lb2", "lb1"]
+    turns = [work.node_change(entry) for entry in work.plan().nodes]
+    assert [turn.node for turn in turns if turn.rollback] == ["web1", "web2", "lb2", "lb1"]
 
 
 @pytest.mark.parametrize(
     ("words", "why"),
     [
-        (["ngnix"], "there is no update of ngnix on these nodes"),
-        (["--release", "bookworm"], "lb1 has trixie, and cannot get bookworm"),
+        (["ngnix"], "there is no update for ngnix on these nodes"),
+        (["--release", "bookworm"], "lb1 runs trixie, and cannot be upgraded to bookworm"),
         (["-n", "web9"], 'there is no node "web9"'),
     ],
 )
@@ -122,63 +123,65 @@ def test_impossible_upgrades_are_refused(tmp_path: Path, words: list[str], why: 
 
 
 def test_a_machine_gets_all_updates_before_a_new_release(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    words = ("--release", "trixie", "--dry-run")
-    assert "lb1 cannot get a new release yet" in str(upgrade(tmp_path, *words, text=MACHINES).exception)
+    args = ("--release", "trixie", "--dry-run")
+    assert "lb1 cannot be upgraded to a new release yet" in str(upgrade(tmp_path, *args, text=MACHINES).exception)
     monkeypatch.setattr(
-        packages, "available", lambda hosts: {host.name: System("bookworm", [HELD]) for host in hosts}
+        packages, "query_updates", lambda hosts: {host.name: NodeUpdates("bookworm", [HELD]) for host in hosts}
     )
-    done = upgrade(tmp_path, *words, text=MACHINES)
-    assert (
-        "point of no return: the first node; a machine can only be rolled back from its own backup" in done.stderr
-    )
+    result = upgrade(tmp_path, *args, text=MACHINES)
+    assert "point of no return: the first node; to roll a machine back, you need its own backup" in result.stderr
 
 
 def test_an_interrupted_release_upgrade_is_completed_first(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The node's files already name the new release, so only a separate record shows the incomplete upgrade."""
-    systems = {"web1": System("trixie", [OTHER], upgrading="trixie")}
+    systems = {"web1": NodeUpdates("trixie", [OTHER], upgrading="trixie")}
     monkeypatch.setattr(
         packages,
-        "available",
-        lambda hosts: {host.name: systems.get(host.name, System("trixie", [])) for host in hosts},
+        "query_updates",
+        lambda hosts: {host.name: systems.get(host.name, NodeUpdates("trixie", [])) for host in hosts},
     )
     assert "web1 has packages of two Debian releases" in str(upgrade(tmp_path, text=MACHINES).exception)
-    done = upgrade(tmp_path, "--release", "trixie", "--dry-run", text=MACHINES)
-    assert done.stderr.startswith("1. web1: Debian 13 (continues an interrupted change)\n"), done.stderr
-    assert "2. " not in done.stderr
+    result = upgrade(tmp_path, "--release", "trixie", "--dry-run", text=MACHINES)
+    assert result.stderr.startswith("1. web1: Debian 13 (continues an interrupted change)\n"), result.stderr
+    assert "2. " not in result.stderr
 
 
-def test_reboots_are_named_even_if_another_node_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_needed_reboots_are_reported_even_if_another_node_fails(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """web1 has no more updates, so a repeated command would skip it and never mention its reboot."""
 
-    def fail(turns: list[Turn], *_: object) -> None:
-        turns[0].work(Workspace.open(tmp_path))
+    def fail(turns: list[NodeChange], *_: object) -> None:
+        turns[0].action(Workspace.open(tmp_path))
         raise ClusterError("lb1 failed")
 
-    monkeypatch.setattr(upgrade_steps, "take_turns", fail)
+    monkeypatch.setattr(upgrade_steps, "change_nodes", fail)
     monkeypatch.setattr(
-        package_upgrade, "recorded", lambda *_, **__: nullcontext(SimpleNamespace(stage=lambda *_: nullcontext()))
+        package_upgrade,
+        "record_run",
+        lambda *_, **__: nullcontext(SimpleNamespace(stage=lambda *_: nullcontext())),
     )
     monkeypatch.setattr(packages, "install", lambda *_: True)
-    done = upgrade(tmp_path, "--yes")
-    assert str(done.exception) == "lb1 failed"
-    assert "web1 needs a reboot" in done.stderr
+    result = upgrade(tmp_path, "--yes")
+    assert str(result.exception) == "lb1 failed"
+    assert "web1 needs a reboot" in result.stderr
 
 
 def test_an_upgrade_needs_a_confirmation(tmp_path: Path) -> None:
     assert "nothing was done" in str(upgrade(tmp_path).exception)
 
 
-def test_the_last_node_gets_its_requests_back(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_last_node_is_undrained_after_an_interruption(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The upgrade was interrupted after the last node had passed its test."""
     (tmp_path / "topology.yml").write_text(TEXT)
     workspace, directed = Workspace.open(tmp_path), []
-    progress.record(workspace, ["lb1"], ["lb1"])
+    progress.write_progress(workspace, ["lb1"], ["lb1"])
     monkeypatch.setattr(node_turns, "direct_traffic", lambda new, _: directed.append(new.topology))
-    done = upgrade(tmp_path, "--release", "trixie", text=TEXT)
-    assert "lb1  serves clients again" in done.stderr
-    assert (directed, progress.unfinished(workspace)) == ([workspace.topology], ())
+    result = upgrade(tmp_path, "--release", "trixie", text=TEXT)
+    assert "lb1  serves clients again" in result.stderr
+    assert (directed, progress.unfinished_nodes(workspace)) == ([workspace.topology], ())
 
 
 def test_the_wait_for_a_running_installation_uses_the_long_install_timeout(
@@ -186,9 +189,9 @@ def test_the_wait_for_a_running_installation_uses_the_long_install_timeout(
 ) -> None:
     """A machine continues to install a new release after an interruption, for many minutes."""
     (tmp_path / "topology.yml").write_text(MACHINES)
-    progress.begin(Workspace.open(tmp_path), "web1")
-    asked: list[tuple[str, float]] = []
-    monkeypatch.setattr(packages, "request", lambda host, _, seconds: asked.append((host.name, seconds)))
-    done = upgrade(tmp_path, "--dry-run", text=MACHINES)
-    assert done.stderr.startswith("waiting until web1 has no installation running\n")
-    assert asked == [("web1", packages.INSTALL_SECONDS)]
+    progress.mark_started(Workspace.open(tmp_path), "web1")
+    queried: list[tuple[str, float]] = []
+    monkeypatch.setattr(packages, "send_request", lambda host, _, seconds: queried.append((host.name, seconds)))
+    result = upgrade(tmp_path, "--dry-run", text=MACHINES)
+    assert result.stderr.startswith("waiting for any package installation on web1 to finish\n")
+    assert queried == [("web1", packages.INSTALL_SECONDS)]

@@ -13,15 +13,15 @@ from cluster_cli.commands.verbs import VERBS
 
 CLUSTER = Path(sys.executable).parent / "cluster"
 PYDANTIC = {"pydantic", "pydantic_core", "annotated_types", "typing_extensions", "typing_inspection"}
-FOR_VALIDATE = {"click", "cluster_cli", "cluster_node", "platformdirs", "ruamel"} | PYDANTIC
+VALIDATE_PACKAGES = {"click", "cluster_cli", "cluster_node", "platformdirs", "ruamel"} | PYDANTIC
 BAD = "name: shop\nprovider: podmann\nnodes: {a: {}}\n"
 GOOD = "name: shop\nprovider: podman\nnodes: {a: {}}\n"
 
 
-def run(*words: object, cwd: Path | None = None, **env: str) -> subprocess.CompletedProcess[str]:
+def run(*args: object, cwd: Path | None = None, **env: str) -> subprocess.CompletedProcess[str]:
     clean = {key: value for key, value in os.environ.items() if key != "CLUSTER_TOPOLOGY"}
     return subprocess.run(
-        [str(CLUSTER), *map(str, words)],
+        [str(CLUSTER), *map(str, args)],
         capture_output=True,
         text=True,
         cwd=cwd,
@@ -32,14 +32,14 @@ def run(*words: object, cwd: Path | None = None, **env: str) -> subprocess.Compl
 
 @pytest.mark.parametrize("verb", VERBS)
 def test_each_command_has_a_help_text(verb: str) -> None:
-    done = run(verb, "--help")
-    assert done.returncode == 0, done.stderr
-    assert len(done.stdout.splitlines()) > 5
+    result = run(verb, "--help")
+    assert result.returncode == 0, result.stderr
+    assert len(result.stdout.splitlines()) > 5
 
 
-def loaded_packages(*words: object) -> set[str]:
+def loaded_packages(*args: object) -> set[str]:
     """Return the installed packages that a command imports, without the standard library."""
-    argv = [sys.executable, "-X", "importtime", str(CLUSTER), *map(str, words)]
+    argv = [sys.executable, "-X", "importtime", str(CLUSTER), *map(str, args)]
     lines = subprocess.run(argv, capture_output=True, text=True, check=True).stderr.splitlines()
     modules = {line.rpartition("|")[2].strip() for line in lines if line.startswith("import time:")}
     installed = {name for name in packages_distributions() if not name.startswith("_")}
@@ -47,19 +47,19 @@ def loaded_packages(*words: object) -> set[str]:
 
 
 def test_help_and_validate_load_only_what_they_need(tmp_path: Path) -> None:
-    """People wait for every import: Ansible alone would take a second."""
+    """Every import delays the command. Importing Ansible alone would take a second."""
     (tmp_path / "topology.yml").write_text(GOOD)
     assert loaded_packages("--help") == {"click", "cluster_cli"}
-    assert loaded_packages("validate", tmp_path) <= FOR_VALIDATE
+    assert loaded_packages("validate", tmp_path) <= VALIDATE_PACKAGES
 
 
 def test_validate_shows_the_place_and_exits_2(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(BAD)
-    done = run("validate", tmp_path)
-    assert done.returncode == 2
-    assert 'topology.yml:2:1: provider: "podmann" is not one of podman, docker, existing' in done.stderr
-    assert 'did you mean "podman"?' in done.stderr
-    assert done.stdout == ""
+    result = run("validate", tmp_path)
+    assert result.returncode == 2
+    assert 'topology.yml:2:1: provider: "podmann" is not one of podman, docker, existing' in result.stderr
+    assert 'did you mean "podman"?' in result.stderr
+    assert result.stdout == ""
     rows = json.loads(run("validate", tmp_path, "-o", "json").stdout)
     assert rows["valid"] is False
     assert (rows["problems"][0]["line"], rows["problems"][0]["column"]) == (2, 1)
@@ -67,40 +67,40 @@ def test_validate_shows_the_place_and_exits_2(tmp_path: Path) -> None:
 
 def test_validate_warns_of_drifting_clocks_and_exits_0(tmp_path: Path) -> None:
     assert run("init", tmp_path, "--template", "web").returncode == 0
-    done = run("validate", tmp_path, "-o", "json")
-    assert done.returncode == 0
-    assert "time.upstream" in done.stderr
-    assert json.loads(done.stdout)["valid"] is True
+    result = run("validate", tmp_path, "-o", "json")
+    assert result.returncode == 0
+    assert "time.upstream" in result.stderr
+    assert json.loads(result.stdout)["valid"] is True
 
 
 def test_errors_are_json_for_scripts_and_plain_for_people(tmp_path: Path) -> None:
-    done = run("status", tmp_path / "nowhere", "-o", "json")
-    assert done.returncode == 2
-    assert json.loads(done.stdout)["error"]["code"] == 2
-    assert "\x1b" not in done.stderr
-    assert "next:" in done.stderr
+    result = run("status", tmp_path / "nowhere", "-o", "json")
+    assert result.returncode == 2
+    assert json.loads(result.stdout)["error"]["code"] == 2
+    assert "\x1b" not in result.stderr
+    assert "next:" in result.stderr
 
 
 def test_a_missing_topology_is_reported(tmp_path: Path) -> None:
-    done = run("validate", cwd=tmp_path)
-    assert done.returncode == 2
-    assert "cluster init" in done.stderr
+    result = run("validate", cwd=tmp_path)
+    assert result.returncode == 2
+    assert "cluster init" in result.stderr
 
 
 def test_a_similar_command_is_suggested() -> None:
-    done = run("statsu")
-    assert done.returncode == 2
-    assert 'did you mean "status"?' in done.stderr
+    result = run("statsu")
+    assert result.returncode == 2
+    assert 'did you mean "status"?' in result.stderr
 
 
 def test_help_is_also_a_command() -> None:
-    """`cluster help up` prints the same as `cluster up --help`, also for commands of a group."""
-    for words in ((), ("up",), ("certs", "renew")):
-        assert run("help", *words).stdout == run(*words, "--help").stdout
-    for words, expected in (("statsu",), "did you mean"), (("up", "shop"), "cluster up has no command shop"):
-        done = run("help", *words)
-        assert done.returncode == 2
-        assert expected in done.stderr
+    """`cluster help up` prints the same as `cluster up --help`. This also works for subcommands."""
+    for args in ((), ("up",), ("certs", "renew")):
+        assert run("help", *args).stdout == run(*args, "--help").stdout
+    for args, expected in (("statsu",), "did you mean"), (("up", "shop"), "cluster up has no command shop"):
+        result = run("help", *args)
+        assert result.returncode == 2
+        assert expected in result.stderr
 
 
 def test_version_is_also_a_command() -> None:
@@ -109,7 +109,7 @@ def test_version_is_also_a_command() -> None:
 
 
 def test_each_command_has_one_line_in_the_help() -> None:
-    """`cluster --help` lists each verb in one line of 80 columns."""
+    """`cluster --help` lists each command on one 80-column line."""
     lines = run("--help", COLUMNS="80").stdout.splitlines()
     listed = [line.split()[0] for line in lines[lines.index("Set up and change a cluster:") :] if line[:2] == "  "]
     assert listed == list(VERBS)
@@ -118,14 +118,14 @@ def test_each_command_has_one_line_in_the_help() -> None:
 def test_the_corrected_command_line_is_shown(tmp_path: Path) -> None:
     (tmp_path / "shop").mkdir()
     (tmp_path / "shop/topology.yml").write_text(GOOD)
-    for words, line in (
+    for args, line in (
         (("-C", "shop", "validate"), "Type: cluster validate -C shop"),
         (("db", "fence", "shop"), "next:  name a directory"),
         (("db", "fence", "shop"), "if that is the cluster, type: cluster db fence -C shop"),
     ):
-        done = run(*words, cwd=tmp_path)
-        assert done.returncode == 2
-        assert line in done.stderr
+        result = run(*args, cwd=tmp_path)
+        assert result.returncode == 2
+        assert line in result.stderr
     assert run("validate", "-C", "shop", cwd=tmp_path).stdout == run("validate", "shop", cwd=tmp_path).stdout
 
 
@@ -133,8 +133,8 @@ def test_init_does_not_replace_a_topology(tmp_path: Path) -> None:
     assert run("init", tmp_path / "shop").returncode == 0
     assert run("validate", tmp_path / "shop").returncode == 0
     before = (tmp_path / "shop/topology.yml").read_text()
-    done = run("init", tmp_path / "shop", "--template", "full")
-    assert done.returncode == 2
+    result = run("init", tmp_path / "shop", "--template", "full")
+    assert result.returncode == 2
     assert (tmp_path / "shop/topology.yml").read_text() == before
     assert "yaml-language-server" in before
 
@@ -142,26 +142,26 @@ def test_init_does_not_replace_a_topology(tmp_path: Path) -> None:
 def test_init_reports_a_directory_that_cannot_be_written(tmp_path: Path) -> None:
     """The message names the path and the cause, and is not reported as an internal error."""
     (tmp_path / "file").write_text("")
-    done = run("init", tmp_path / "file" / "shop")
-    assert done.returncode == 2
-    assert f"{tmp_path}/file/shop cannot be written" in done.stderr
-    assert "Not a directory" in done.stderr
+    result = run("init", tmp_path / "file" / "shop")
+    assert result.returncode == 2
+    assert f"{tmp_path}/file/shop cannot be written" in result.stderr
+    assert "Not a directory" in result.stderr
 
 
 def test_naming_the_current_directory_as_the_cluster_gives_a_hint(tmp_path: Path) -> None:
     """`cd shop; cluster validate shop` suggests the command without the name."""
     (folder := tmp_path / "shop").mkdir()
     (folder / "topology.yml").write_text(GOOD)
-    done = run("validate", "shop", cwd=folder)
-    assert done.returncode == 2
-    assert "this is already the directory shop" in done.stderr
+    result = run("validate", "shop", cwd=folder)
+    assert result.returncode == 2
+    assert "you are already in the directory shop" in result.stderr
 
 
 def test_a_similar_node_is_suggested(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(GOOD.replace("a: {}", "web1: {}, lb1: {}"))
-    done = run("up", tmp_path, "--node", "web11", XDG_STATE_HOME=str(tmp_path))
-    assert done.returncode == 2
-    assert 'did you mean "web1"?' in done.stderr
+    result = run("up", tmp_path, "--node", "web11", XDG_STATE_HOME=str(tmp_path))
+    assert result.returncode == 2
+    assert 'did you mean "web1"?' in result.stderr
 
 
 def test_graph_works_without_contacting_any_node(tmp_path: Path) -> None:
@@ -172,22 +172,22 @@ def test_graph_works_without_contacting_any_node(tmp_path: Path) -> None:
 
 def test_an_unknown_group_is_reported_before_a_command_runs(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(GOOD.replace("a: {}", "n1: {}"))
-    done = run("exec", "-C", tmp_path, "-g", "bsae", "--", "true", XDG_STATE_HOME=str(tmp_path))
-    assert done.returncode == 2
-    assert 'did you mean "base"?' in done.stderr
+    result = run("exec", "-C", tmp_path, "-g", "bsae", "--", "true", XDG_STATE_HOME=str(tmp_path))
+    assert result.returncode == 2
+    assert 'did you mean "base"?' in result.stderr
 
 
 def test_no_color_is_honoured_even_for_errors(tmp_path: Path) -> None:
     script = "import sys; sys.stderr.isatty = lambda: True; from cluster_cli.commands.main import main; main()"
-    words = [sys.executable, "-c", script, "validate", str(tmp_path)]
+    args = [sys.executable, "-c", script, "validate", str(tmp_path)]
     env = {**os.environ, "NO_COLOR": "1"}
-    done = subprocess.run(words, capture_output=True, text=True, env=env, check=False)
-    assert "error: " in done.stderr
-    assert "\x1b" not in done.stderr
+    result = subprocess.run(args, capture_output=True, text=True, env=env, check=False)
+    assert "error: " in result.stderr
+    assert "\x1b" not in result.stderr
 
 
 def test_the_output_format_of_a_group_applies_to_its_subcommands(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(GOOD)
-    words = ("secrets", "-C", tmp_path, "-o", "json", "list")
-    assert "secrets" in json.loads(run(*words).stdout)
-    assert run(*words, "-o", "table").stdout.startswith("secret ")
+    args = ("secrets", "-C", tmp_path, "-o", "json", "list")
+    assert "secrets" in json.loads(run(*args).stdout)
+    assert run(*args, "-o", "table").stdout.startswith("secret ")

@@ -1,6 +1,6 @@
-"""Probes of frontends: they use the same addresses and pages as clients, and cause no errors in applications."""
+"""Frontend probes use the same addresses and pages as clients, and cause no errors in applications."""
 
-from cluster_cli.contract.probes import Probe, own_requests, probes, probes_of
+from cluster_cli.contract.probes import Probe, max_probe_rate, node_probes, probes
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from tests.connections import ACCESS
@@ -28,13 +28,13 @@ VIPS = "{address: 192.0.2.100}, {address: 192.0.2.101}"
 
 def edge(frontends: str, vips: str = VIPS) -> str:
     """Return a load balancer with these frontends, and their backends."""
-    named = (f"{name}: {each}" for name, each in BACKENDS.items() if f"backend: {name}" in frontends)
-    return EDGE.format(frontends=frontends, backends=", ".join(named), vips=vips)
+    entries = (f"{name}: {backend}" for name, backend in BACKENDS.items() if f"backend: {name}" in frontends)
+    return EDGE.format(frontends=frontends, backends=", ".join(entries), vips=vips)
 
 
 def probes_by_name(frontends: str, vips: str = VIPS) -> dict[str, Probe]:
     """Return the probes of a topology with these frontends, by name."""
-    return {each.name: each for each in probes(parse(HEAD + NODES + edge(frontends, vips)))}
+    return {probe.name: probe for probe in probes(parse(HEAD + NODES + edge(frontends, vips)))}
 
 
 def test_each_virtual_ip_of_a_frontend_has_a_probe() -> None:
@@ -46,7 +46,7 @@ def test_each_virtual_ip_of_a_frontend_has_a_probe() -> None:
 
 def test_without_virtual_ips_the_load_balancers_are_probed() -> None:
     by_name = probes_by_name("shop: {bind: 80, backend: shop}", "")
-    assert [each.url for each in by_name.values()] == ["http://192.0.2.11:80/up", "http://192.0.2.12:80/up"]
+    assert [probe.url for probe in by_name.values()] == ["http://192.0.2.11:80/up", "http://192.0.2.12:80/up"]
 
 
 def test_a_probe_requests_the_health_page_like_the_load_balancer() -> None:
@@ -75,12 +75,12 @@ def test_only_certificates_of_the_cluster_are_verified() -> None:
         trust = by_name[f"edge-{name}-192.0.2.101"].module[kind]["tls_config"]
         assert trust == {"ca_file": "/etc/cluster/certificates/ca.pem", "server_name": "192.0.2.101"}
     assert by_name["edge-yours-192.0.2.101"].module["http"]["tls_config"] == {"insecure_skip_verify": True}
-    assert all(each.over_tls for each in by_name.values())
+    assert all(probe.uses_tls for probe in by_name.values())
 
 
 def test_servers_without_connection_checks_get_no_probes() -> None:
     frontends = "wire: {bind: 25, mode: tcp, backend: wire}, asked: {bind: 26, mode: tcp, backend: asked}"
-    assert {each.frontend for each in probes_by_name(frontends).values()} == {"wire"}
+    assert {probe.frontend for probe in probes_by_name(frontends).values()} == {"wire"}
     text = HEAD + NODES + edge("") + "databases: {main: {nodes: [web1, mon], mode: replication, through: edge}}\n"
     assert list(probes(parse(text))) == []
 
@@ -98,13 +98,13 @@ load_balancers:
 """
     )
     topology = parse(text)
-    assert len(probes_of(topology, "lb1")) == 1
-    assert probes_of(topology, "mon") == ()
+    assert len(node_probes(topology, "lb1")) == 1
+    assert node_probes(topology, "mon") == ()
     assert "blackbox_exporter" not in render(topology, ACCESS).host("mon").groups
-    assert own_requests(topology) == 0
+    assert max_probe_rate(topology) == 0
 
 
 def test_the_request_rate_of_the_probes_is_computed() -> None:
     text = HEAD.replace("[mon]", "[mon, web1], interval: 10s") + NODES
     text += edge("shop: {bind: 80, backend: shop}, more: {bind: 81, backend: shop}")
-    assert own_requests(parse(text)) == 1.5 * 8 / 10  # two frontends, two addresses, two monitoring nodes
+    assert max_probe_rate(parse(text)) == 1.5 * 8 / 10  # two frontends, two addresses, two monitoring nodes

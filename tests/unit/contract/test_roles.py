@@ -24,27 +24,27 @@ HOSTS = [
     for path in sorted(GOLDEN.glob("*.yml"))
     for host in render(parse(path.read_text(encoding="utf-8")), ACCESS).hosts
 ]
-PRESENT = [role for role in ROLES if (ROOT / "roles" / role).is_dir()]
+EXISTING_ROLES = [role for role in ROLES if (ROOT / "roles" / role).is_dir()]
 
 
-def read(path: Path) -> Any:
+def read_yaml(path: Path) -> Any:
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"
     return yaml.safe_load(path.read_text(encoding="utf-8")) or {}
 
 
 def options(role: str) -> dict[str, Any]:
-    specs = read(ROOT / "roles" / role / "meta" / "argument_specs.yml")
-    found: dict[str, Any] = specs["argument_specs"]["main"].get("options", {})
-    return found
+    specs = read_yaml(ROOT / "roles" / role / "meta" / "argument_specs.yml")
+    declared: dict[str, Any] = specs["argument_specs"]["main"].get("options", {})
+    return declared
 
 
 def hosts_of(role: str) -> list[Host]:
-    found = [host for host in HOSTS if role in host.groups]
-    assert found, f"no golden topology has role {role}"
-    return found
+    hosts = [host for host in HOSTS if role in host.groups]
+    assert hosts, f"no golden topology has role {role}"
+    return hosts
 
 
-def rendered(host: Host, role: str) -> dict[str, Any]:
+def rendered_variables(host: Host, role: str) -> dict[str, Any]:
     """Return a role's variables on a host. A variable belongs to the role whose name is its longest prefix."""
     return {
         name: value
@@ -74,46 +74,46 @@ def mismatches(path: str, value: Any, option: dict[str, Any]) -> Iterator[str]:
                 yield f"{path}.{key} is required, but not rendered"
 
 
-@pytest.mark.parametrize("role", PRESENT)
+@pytest.mark.parametrize("role", EXISTING_ROLES)
 def test_defaults_match_their_declaration(role: str) -> None:
     """Ansible checks defaults, too, after it has computed them."""
     declared = options(role)
     plain = {
         name: value
-        for name, value in read(ROOT / "roles" / role / "defaults" / "main.yml").items()
+        for name, value in read_yaml(ROOT / "roles" / role / "defaults" / "main.yml").items()
         if name in declared and "{{" not in str(value)
     }
     assert {text for name, value in plain.items() for text in mismatches(name, value, declared[name])} == set()
 
 
-@pytest.mark.parametrize("role", PRESENT)
+@pytest.mark.parametrize("role", EXISTING_ROLES)
 def test_rendered_variables_are_declared(role: str) -> None:
     declared = options(role)
     wrong = {
         text
         for host in hosts_of(role)
-        for name, value in rendered(host, role).items()
+        for name, value in rendered_variables(host, role).items()
         for text in (mismatches(name, value, declared[name]) if name in declared else [f"{name} is not declared"])
     }
     assert sorted(wrong) == []
 
 
-@pytest.mark.parametrize("role", PRESENT)
+@pytest.mark.parametrize("role", EXISTING_ROLES)
 def test_required_variables_are_rendered(role: str) -> None:
     required = {name for name, option in options(role).items() if option.get("required")}
     for host in hosts_of(role):
-        assert required - rendered(host, role).keys() == set(), host.name
+        assert required - rendered_variables(host, role).keys() == set(), host.name
 
 
-@pytest.mark.parametrize("role", PRESENT)
+@pytest.mark.parametrize("role", EXISTING_ROLES)
 def test_defaults_and_specs_have_the_same_names(role: str) -> None:
-    defaults = read(ROOT / "roles" / role / "defaults" / "main.yml")
+    defaults = read_yaml(ROOT / "roles" / role / "defaults" / "main.yml")
     required = {name for name, option in options(role).items() if option.get("required")}
     assert options(role).keys() - required == defaults.keys()
     assert [name for name in options(role) if not name.startswith(f"{role}_")] == []
 
 
-@pytest.mark.parametrize("role", PRESENT)
+@pytest.mark.parametrize("role", EXISTING_ROLES)
 def test_specs_have_descriptions_and_no_defaults(role: str) -> None:
     for name, option in options(role).items():
         assert option.get("description"), name
@@ -124,29 +124,29 @@ def test_specs_have_descriptions_and_no_defaults(role: str) -> None:
 def packages(role: str, engine: str) -> tuple[str, ...]:
     """Return the packages that a role installs when it is used alone."""
     folder = ROOT / "roles" / role
-    known = {name: value for part in ("vars", "defaults") for name, value in variables(folder / part).items()}
-    found = known.get(f"__{role}_packages", known.get(f"{role}_packages"))
-    assert found is not None, f"roles/{role}/vars/main.yml has no __{role}_packages"
-    return tuple(found[engine] if isinstance(found, dict) else found)
+    role_vars = {name: value for part in ("vars", "defaults") for name, value in variables(folder / part).items()}
+    declared = role_vars.get(f"__{role}_packages", role_vars.get(f"{role}_packages"))
+    assert declared is not None, f"roles/{role}/vars/main.yml has no __{role}_packages"
+    return tuple(declared[engine] if isinstance(declared, dict) else declared)
 
 
 def variables(folder: Path) -> dict[str, Any]:
     path = folder / "main.yml"
-    return read(path) if path.is_file() else {}
+    return read_yaml(path) if path.is_file() else {}
 
 
 def test_packages_agree_with_the_roles() -> None:
-    """Role base installs the packages that services declare, so those must match each role's own list."""
+    """The role `base` installs the packages that services declare, so they must match each role's own list."""
     seen = {(role.name, variant(role), fixed_packages(role)) for role in roles()}
     assert {name for name, _, declared in seen if declared} > {"galera", "web", "haproxy", "logs"}
     assert [row for row in seen if row[2] and row[2] != packages(row[0], row[1])] == []
 
 
 def variant(role: Role) -> str:
-    """Return the key of a role's packages, if it has several lists of them."""
+    """Return the key that selects a role's package list, if the role has several lists."""
     if role.name == "sites":
-        members = (each for pair in role.variables["sites_shares"] for each in pair["nodes"] if each["site"])
-        has_files = role.variables["sites_node"] in (each["name"] for each in members)
+        members = (member for pair in role.variables["sites_shares"] for member in pair["nodes"] if member["site"])
+        has_files = role.variables["sites_node"] in (member["name"] for member in members)
         return "with_files" if has_files else "without_files"
     return str(role.variables.get(f"{role.name}_engine", ""))
 
@@ -154,24 +154,24 @@ def variant(role: Role) -> str:
 def fixed_packages(role: Role) -> tuple[str, ...]:
     """Return the packages of a role, except those in its variable ROLE_test_packages."""
     listed = role.variables.get(f"{role.name}_test_packages", ())
-    return tuple(each for each in role.packages if each not in listed)
+    return tuple(package for package in role.packages if package not in listed)
 
 
 def roles() -> Iterator[Role]:
-    """The roles of all nodes of the golden topologies, as services declare them."""
+    """Yield the roles of all nodes in the golden topologies, as the services declare them."""
     for path in GOLDEN.glob("*.yml"):
         cluster = cluster_of(parse(path.read_text(encoding="utf-8")), ACCESS)
         for node in cluster.topology.nodes:
             yield from (role for service in SERVICES for role in service.on_node(cluster, node))
 
 
-def test_the_site_playbook_is_fresh() -> None:
+def test_the_site_playbook_is_up_to_date() -> None:
     assert (ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8") == site_playbook(), "run: make docs"
 
 
 @pytest.mark.parametrize("stage", STAGES, ids=lambda stage: stage.name)
 def test_a_stage_applies_its_roles_to_their_groups(stage: Any) -> None:
-    plays = read(ROOT / "playbooks" / stage.playbook)
+    plays = read_yaml(ROOT / "playbooks" / stage.playbook)
     applied = {
         (play["hosts"], role if isinstance(role, str) else role["role"])
         for play in plays

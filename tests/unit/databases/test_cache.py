@@ -1,4 +1,4 @@
-"""A switchover of a cache that is not possible is refused with a reason."""
+"""An impossible switchover of a cache is refused with a reason."""
 
 from typing import Any
 
@@ -25,11 +25,11 @@ def refusal(monkeypatch: pytest.MonkeyPatch, to: str | None, **states: str | Non
 
 
 def test_the_new_primary_must_be_a_connected_replica(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert refusal(monkeypatch, None, c1="primary", c2=None) == "no other node can take writes now"
-    assert refusal(monkeypatch, "c2", c1="primary", c2="disconnected") == "c2 cannot take writes now"
-    assert refusal(monkeypatch, None, c1="replica", c2="replica") == "no other node can take writes now"
+    assert refusal(monkeypatch, None, c1="primary", c2=None) == "no other node can accept writes now"
+    assert refusal(monkeypatch, "c2", c1="primary", c2="disconnected") == "c2 cannot accept writes now"
+    assert refusal(monkeypatch, None, c1="replica", c2="replica") == "no other node can accept writes now"
 
 
 def test_the_current_primary_and_nodes_outside_the_cache_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert refusal(monkeypatch, "c1", c1="primary", c2="replica") == "c1 already takes the writes"
+    assert refusal(monkeypatch, "c1", c1="primary", c2="replica") == "c1 already accepts writes"
     assert refusal(monkeypatch, "web1", c1="primary", c2="replica") == "web1 is not a node of cache sessions"

@@ -6,18 +6,18 @@ from cluster_cli.databases.modes import MODES
 from cluster_cli.topology.databases import MODES as ENGINES
 
 
-def test_the_modes_are_those_of_the_topology() -> None:
+def test_the_modes_match_the_topology_schema() -> None:
     assert set(MODES) == {mode for modes in ENGINES.values() for mode in modes}
 
 
 @pytest.mark.parametrize("mode", MODES)
 def test_missing_commands_are_explained(mode: str) -> None:
-    found = MODES[mode]
+    implementation = MODES[mode]
     commands = {
-        "failover": found.failover,
-        "hold": found.hold,
-        "release": found.hold,
-        "rejoin": found.rejoin,
-        "recover": found.recovery,
+        "failover": implementation.failover,
+        "hold": implementation.hold,
+        "release": implementation.hold,
+        "rejoin": implementation.rejoin,
+        "recover": implementation.recovery,
     }
-    assert set(found.missing_commands) == {name for name, part in commands.items() if part is None}
+    assert set(implementation.missing_commands) == {name for name, handler in commands.items() if handler is None}

@@ -11,7 +11,7 @@ from cluster_cli.databases.old_connections import close_old_connections
 from cluster_cli.nodes import ssh
 
 MASTER = """#!/bin/sh
-# Answers as the master process of haproxy 2.6, and notes other commands.
+# Replies like the master process of haproxy 2.6, and records all other commands.
 commands=$(cat)
 case $commands in
 'show proc')

@@ -1,4 +1,4 @@
-"""What database commands decide, given the answers of nodes and load balancers."""
+"""The decisions of database commands, given the replies of nodes and load balancers."""
 
 from contextlib import nullcontext
 from dataclasses import dataclass, field
@@ -9,15 +9,15 @@ from unittest.mock import MagicMock
 import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.haproxy import table_server
+from cluster_cli.base.haproxy import stick_table_server
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases import failover, operation, recover, switchover
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.operation import Request, database_name, refuse_changed_risk
 from cluster_cli.databases.plan import Plan
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.load import parse
-from cluster_cli.runs.runner import Converged
+from cluster_cli.runs.runner import ConvergeResult
 from cluster_cli.topology.databases import Database
 from tests.paths import ROOT
 
@@ -27,7 +27,7 @@ TABLE = "# table: main-write, type: integer, size:1, used:1\n0x1: key=1 use=0 ex
 
 
 def synced(waiting: int = 0) -> str:
-    """Return the answer of a healthy node."""
+    """Return the reply of a healthy node."""
     rows = {"local_state_comment": "Synced", "cluster_status": "Primary", "cluster_size": 3}
     rows |= {"local_recv_queue": waiting, "last_committed": 9}
     return "".join(f"wsrep_{name}\t{value}\n" for name, value in rows.items()) + "read_only\t0\n"
@@ -35,7 +35,7 @@ def synced(waiting: int = 0) -> str:
 
 @dataclass
 class FakeDatabase:
-    """A database whose nodes and load balancers give these answers; None for no answer."""
+    """A database whose nodes and load balancers give canned replies. None means that a node is unreachable."""
 
     answers: dict[str, str | None]
     table: str = TABLE.format(1)
@@ -45,38 +45,38 @@ class FakeDatabase:
     nodes: tuple[str, ...] = ("db1", "db2", "db3")
     workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
 
-    def run(self, node: str, _command: str, **_: Any) -> Answer:
+    def run(self, node: str, _command: str, **_: Any) -> CommandResult:
         text = self.answers[node]
-        return Answer(node, 0 if text is not None else 255, text or "", "")
+        return CommandResult(node, 0 if text is not None else 255, text or "", "")
 
     def on_all(self, nodes: list[str], work: Any) -> dict[str, Any]:
         return {node: work(node) for node in nodes}
 
-    def ask_balancers(self, *commands: str) -> dict[str, str]:
+    def send_to_balancers(self, *commands: str) -> dict[str, str]:
         return {"lb1": self.stat if "stat" in commands[0] else self.table}
 
 
-def live(**more: Any) -> Live:
-    return cast("Live", FakeDatabase(**more))
+def live(**fields: Any) -> LiveDatabase:
+    return cast("LiveDatabase", FakeDatabase(**fields))
 
 
-def position(seqno: int) -> str:
-    """Return the answer of a stopped node."""
+def stopped_at(seqno: int) -> str:
+    """Return the reply of a stopped node."""
     return f'{{"running": false, "status": "", "group": "{GROUP}", "seqno": {seqno}}}'
 
 
-def test_the_node_with_the_shortest_queue_takes_the_writes() -> None:
+def test_a_switchover_selects_the_node_with_the_shortest_queue() -> None:
     plan = switchover.make_plan(live(answers={"db1": synced(), "db2": synced(5), "db3": synced()}), None)
     assert (plan.node, plan.details) == ("db3", {"from": "db1"})
     assert plan.stake == ""
-    assert plan.evidence[1] == "db2: Synced, at 9, 5 queued"
+    assert plan.evidence[1] == "db2: Synced, at position 9, 5 queued"
 
 
 @pytest.mark.parametrize(
     ("to", "what"),
     [
-        ("db1", "already takes the writes"),
-        ("db2", "cannot take writes now"),
+        ("db1", "already accepts writes"),
+        ("db2", "cannot accept writes now"),
         ("db9", "is not a node of database main"),
     ],
 )
@@ -86,12 +86,12 @@ def test_a_refused_switchover_has_a_reason(to: str, what: str) -> None:
 
 
 def test_a_group_starts_on_its_most_advanced_node() -> None:
-    plan = recover.make_plan(live(answers={"db1": position(5), "db2": position(9), "db3": position(7)}), ())
+    plan = recover.make_plan(live(answers={"db1": stopped_at(5), "db2": stopped_at(9), "db3": stopped_at(7)}), ())
     assert (plan.node, plan.stake) == ("db2", "")
 
 
 def test_a_recovery_that_leaves_out_an_unreachable_node_needs_consent() -> None:
-    answers = {"db1": position(5), "db2": None, "db3": position(7)}
+    answers = {"db1": stopped_at(5), "db2": None, "db3": stopped_at(7)}
     with pytest.raises(ClusterError, match="db2 did not answer") as caught:
         recover.make_plan(live(answers=answers), ())
     assert "db3 is at" in caught.value.why
@@ -103,7 +103,7 @@ def test_a_recovery_that_leaves_out_an_unreachable_node_needs_consent() -> None:
 
 def test_a_node_that_load_balancers_reach_cannot_be_left_out() -> None:
     stat = "# pxname,svname,status\nmain-write,db2,UP\n"
-    answers = {"db1": position(5), "db2": None, "db3": position(7)}
+    answers = {"db1": stopped_at(5), "db2": None, "db3": stopped_at(7)}
     with pytest.raises(ClusterError, match="db2 is still running"):
         recover.make_plan(live(answers=answers, stat=stat), ("db2",))
 
@@ -116,16 +116,16 @@ def test_a_running_group_is_not_recovered() -> None:
 
 def test_the_stick_table_names_the_node_for_writes() -> None:
     servers = ("db1", "db2", "db3")
-    assert table_server(Outcome(0, TABLE.format(2), ""), "main-write", servers) == "db2"
-    assert table_server(Outcome(0, TABLE.format(9), ""), "main-write", servers) is None
-    assert table_server(Outcome(0, "", ""), "main-write", servers) is None
-    assert table_server(Outcome(0, TABLE.format(2), ""), "other", servers) is None
+    assert stick_table_server(Outcome(0, TABLE.format(2), ""), "main-write", servers) == "db2"
+    assert stick_table_server(Outcome(0, TABLE.format(9), ""), "main-write", servers) is None
+    assert stick_table_server(Outcome(0, "", ""), "main-write", servers) is None
+    assert stick_table_server(Outcome(0, TABLE.format(2), ""), "other", servers) is None
 
 
 @pytest.mark.parametrize(
     ("shown", "current", "yes", "refused"),
     [
-        ("", "writes are lost", False, True),  # nobody was asked
+        ("", "writes are lost", False, True),  # the user was not asked
         ("", "writes are lost", True, False),
         ("writes are lost", "writes are lost", False, False),
         ("writes are lost", "more writes are lost", True, True),
@@ -154,7 +154,7 @@ class FakeWorkspace:
     ("database", "options", "found"),
     [("main", {}, "main"), (None, {}, "main"), (None, {"node": "db2"}, "main")],
 )
-def test_the_database_is_given_or_found(database: str | None, options: dict[str, Any], found: str) -> None:
+def test_the_database_is_given_or_inferred(database: str | None, options: dict[str, Any], found: str) -> None:
     assert database_name(cast("Any", FakeWorkspace()), Request("switchover", database, options)) == found
 
 
@@ -167,6 +167,6 @@ def test_an_unknown_database_is_a_usage_error(database: str | None, options: dic
 
 def test_an_interrupted_role_ends_the_command_as_interrupted(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(operation, "stages_for", lambda *_: [])
-    monkeypatch.setattr(operation, "converge", lambda *_, **__: Converged(interrupted=True))
+    monkeypatch.setattr(operation, "converge", lambda *_, **__: ConvergeResult(interrupted=True))
     with pytest.raises(KeyboardInterrupt):
         operation.role_applier(MagicMock())(["db1"], {})

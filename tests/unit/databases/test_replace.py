@@ -10,14 +10,14 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases import replace
-from cluster_cli.databases.live import Live
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.load import parse
 from cluster_cli.services.database import galera_status as galera
 from cluster_cli.services.database import replication_status as state
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.replication_node import NodeState
-from cluster_cli.services.database.replication_plan import plan
+from cluster_cli.services.database.replication_plan import make_plan
 from cluster_cli.topology.databases import Database
 
 TEXT = """
@@ -36,22 +36,22 @@ databases:
 DOWN, STOPPED = None, "stopped"
 
 
-def answer_of(**more: Any) -> str:
-    """Return the answer of a database node."""
-    here = {"running": True, "position": "7-1-9", "history": "7-1-9", "received": "7-1-9"}
-    return json.dumps(here | more) + "\n"
+def reply_of(**overrides: Any) -> str:
+    """Return the reply of a database node."""
+    defaults = {"running": True, "position": "7-1-9", "history": "7-1-9", "received": "7-1-9"}
+    return json.dumps(defaults | overrides) + "\n"
 
 
-PRIMARY = answer_of(read_only=False, master=True, clients=2)
-REPLICA = answer_of(follows="db1", io="Yes", sql="Yes")
+PRIMARY = reply_of(read_only=False, master=True, clients=2)
+REPLICA = reply_of(follows="db1", io="Yes", sql="Yes")
 
 
 @dataclass
 class FakeDatabase:
-    """A database with prepared answers.
+    """A database with canned replies.
 
     Attributes:
-        answers: The answer of each node.
+        answers: The reply of each node.
         reached: Pairs (A, B) in which node A can reach the database server of node B.
     """
 
@@ -77,44 +77,44 @@ class FakeDatabase:
     def address(self, node: str) -> str:
         return f"192.0.2.{node[-1]}"
 
-    def run(self, node: str, command: str, **_: Any) -> Answer:
-        if command == notes.QUESTION:
-            return Answer(node, 0, "", "")
+    def run(self, node: str, command: str, **_: Any) -> CommandResult:
+        if command == notes.READ_COMMAND:
+            return CommandResult(node, 0, "", "")
         if node in ("free1", "free2"):
-            return Answer(node, 0 if node in self.free else 255, "", "")
+            return CommandResult(node, 0 if node in self.free else 255, "", "")
         if "/dev/tcp" in command:
-            whose = next(each for each in self.nodes if f"/{self.address(each)}/" in command)
-            return Answer(node, 0 if (node, whose) in self.reached else 1, "", "")
+            target = next(member for member in self.nodes if f"/{self.address(member)}/" in command)
+            return CommandResult(node, 0 if (node, target) in self.reached else 1, "", "")
         text = self.answers[node]
         if text is DOWN:
-            return Answer(node, 255, "", "no route")
-        return Answer(node, 0, "" if text == STOPPED else text, "")
+            return CommandResult(node, 255, "", "no route")
+        return CommandResult(node, 0, "" if text == STOPPED else text, "")
 
     def on_all(self, nodes: Any, work: Any) -> dict[str, Any]:
         return {node: work(node) for node in nodes}
 
-    def ask_balancers(self, *_: str) -> dict[str, str]:
+    def send_to_balancers(self, *_: str) -> dict[str, str]:
         return {}
 
-    def tell(self, _node: str, text: str) -> None:
+    def report(self, _node: str, text: str) -> None:
         self.messages.append(text)
 
 
-def live(db1: str | None, db2: str | None, db3: str | None, **more: Any) -> Live:
-    return cast("Live", FakeDatabase({"db1": db1, "db2": db2, "db3": db3}, **more))
+def live(db1: str | None, db2: str | None, db3: str | None, **overrides: Any) -> LiveDatabase:
+    return cast("LiveDatabase", FakeDatabase({"db1": db1, "db2": db2, "db3": db3}, **overrides))
 
 
-def refusal(database: Live, node: str, by: str | None = None) -> str:
+def refusal(database: LiveDatabase, node: str, by: str | None = None) -> str:
     with pytest.raises(ClusterError) as caught:
         replace.make_plan(database, node, by)
     return str(caught.value)
 
 
-def test_the_first_spare_that_answers_replaces_a_dead_node() -> None:
-    found = replace.make_plan(live(PRIMARY, DOWN, REPLICA), "db2", None)
-    assert found.details == {"spare": "free1"}
-    assert found.evidence[:3] == ("db1: primary (takes writes)", "db2: does not answer", "db3: replica")
-    assert "removes db2 from main" in found.stake
+def test_the_first_reachable_spare_replaces_a_dead_node() -> None:
+    result = replace.make_plan(live(PRIMARY, DOWN, REPLICA), "db2", None)
+    assert result.details == {"spare": "free1"}
+    assert result.evidence[:3] == ("db1: primary (accepts writes)", "db2: does not answer", "db3: replica")
+    assert "will remove db2 from main" in result.stake
     assert (
         replace.make_plan(live(PRIMARY, DOWN, REPLICA, free=("free2",)), "db2", None).details["spare"] == "free2"
     )
@@ -123,9 +123,9 @@ def test_the_first_spare_that_answers_replaces_a_dead_node() -> None:
 
 def test_a_node_is_replaced_while_writes_wait_for_it() -> None:
     """The node was the only one that acknowledged writes."""
-    waits = answer_of(read_only=False, master=True, clients=1, stalled=3, stalled_seconds=3600)
-    assert replace.make_plan(live(waits, DOWN, DOWN), "db2", None).details == {"spare": "free1"}
-    alone = answer_of(read_only=False, master=True, clients=0)
+    waiting = reply_of(read_only=False, master=True, clients=1, stalled=3, stalled_seconds=3600)
+    assert replace.make_plan(live(waiting, DOWN, DOWN), "db2", None).details == {"spare": "free1"}
+    alone = reply_of(read_only=False, master=True, clients=0)
     assert replace.make_plan(live(alone, DOWN, DOWN), "db2", None).details == {"spare": "free1"}
 
 
@@ -136,13 +136,13 @@ def test_a_running_replica_can_be_replaced() -> None:
     )
 
 
-def test_a_possible_writer_is_not_replaced() -> None:
+def test_a_node_that_may_accept_writes_is_not_replaced() -> None:
     assert "cluster switchover main" in refusal(live(PRIMARY, REPLICA, REPLICA), "db1")
-    alone = answer_of(follows="db1", io="Connecting", sql="Yes")
+    alone = reply_of(follows="db1", io="Connecting", sql="Yes")
     assert "cluster failover main" in refusal(live(DOWN, alone, alone), "db1")
     assert "cluster failover main" in refusal(live(DOWN, alone, alone), "db2")
     alive = live(PRIMARY, DOWN, REPLICA, reached=(("db3", "db2"),))
-    assert "its server answers db3" in refusal(alive, "db2")
+    assert "its server is reachable from db3" in refusal(alive, "db2")
 
 
 def test_only_a_reachable_spare_replaces_a_node() -> None:
@@ -166,8 +166,8 @@ def test_the_two_nodes_are_exchanged_in_the_topology(tmp_path: Path) -> None:
 
 def test_status_reports_replicas_outside_of_the_topology() -> None:
     database = parse(TEXT).databases["main"]
-    here = NodeState(running=True, read_only=False, master=True, clients=2, strangers=["192.0.2.9"])
-    rows = {"db1": state.member(None) | here.__dict__ | {"state": "primary"}}
+    primary = NodeState(running=True, read_only=False, master=True, clients=2, strangers=["192.0.2.9"])
+    rows = {"db1": state.member(None) | primary.__dict__ | {"state": "primary"}}
     row = state.describe(database, rows, None) | {"nodes": rows}
     assert any("192.0.2.9 is not a node of the database" in text for _, text in state.problems(database, row))
     member = {"state": "Synced", "primary": True, "members": 4, "waiting": 0, "position": "9", "read_only": False}
@@ -180,8 +180,8 @@ def test_status_reports_replicas_outside_of_the_topology() -> None:
 
 
 def test_a_primary_with_unknown_replicas_stays_the_primary() -> None:
-    """A separate step disconnects them. They are no reason for a failover."""
-    here = NodeState(
+    """Unknown replicas do not cause a failover, because a separate step disconnects them."""
+    primary = NodeState(
         running=True, read_only=False, master=True, position="7-1-9", history="7-1-9", strangers=["x"]
     )
-    assert plan({"db1": here, "db2": NodeState(running=True, blank=True)}, ["db1", "db2"]).primary == "db1"
+    assert make_plan({"db1": primary, "db2": NodeState(running=True, blank=True)}, ["db1", "db2"]).primary == "db1"

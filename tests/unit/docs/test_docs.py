@@ -15,8 +15,8 @@ from cluster_cli.commands.main import cluster, main
 from cluster_cli.commands.reference_verbs import verbs_page
 from cluster_cli.commands.verbs import VERBS
 from cluster_cli.contract.connection import Access
-from cluster_cli.operations.status.gather import describe
-from cluster_cli.operations.status.questions import questions
+from cluster_cli.operations.status.gather import build_document
+from cluster_cli.operations.status.questions import node_queries
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from cluster_cli.render.stages import STAGES
@@ -25,22 +25,22 @@ from tests.paths import ROOT
 DOCS = ROOT / "docs"
 TOP = [ROOT / name for name in ("README.md", "CONTRIBUTING.md", "CHANGELOG.md")]
 PAGES = [*TOP, *sorted(DOCS.rglob("*.md"))]
-OTHERS = [*sorted(ROOT.glob("inventories/*/README.md")), *sorted(ROOT.glob("roles/*/README.md"))]
-ALL = [*PAGES, *OTHERS]
+READMES = [*sorted(ROOT.glob("inventories/*/README.md")), *sorted(ROOT.glob("roles/*/README.md"))]
+ALL_PAGES = [*PAGES, *READMES]
 
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 INLINE = re.compile(r"`([^`\n]+)`")
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 CALL = re.compile(r"(?:^|[\s`($])cluster ((?:--debug )?(?:-h|--[a-z]+|[a-z]+)\b.*)")
-SHELL_ENDS = {"|", "||", "&&", ";", "&", ">", "2>", "#", "--", "<"}
+SHELL_OPERATORS = {"|", "||", "&&", ";", "&", ">", "2>", "#", "--", "<"}
 
 
-def name(path: Path) -> str:
+def relative_name(path: Path) -> str:
     return str(path.relative_to(ROOT))
 
 
 def blocks(path: Path, *languages: str) -> Iterator[str]:
-    """Return the fenced blocks of a page in these languages, by default in all."""
+    """Return the fenced blocks of a page in these languages, or all blocks if no language is given."""
     for language, text in FENCE.findall(path.read_text(encoding="utf-8")):
         if not languages or language in languages:
             yield text
@@ -74,25 +74,25 @@ def calls(path: Path, *, shell_only: bool = False) -> Iterator[str]:
         yield from (span.removeprefix("cluster ") for span in spans)
 
 
-def words_of(call: str) -> list[str]:
-    """Return the words of one command, up to the next command of the shell."""
+def split_command(call: str) -> list[str]:
+    """Return the words of one command, up to the next shell operator or comment."""
     try:
         words = shlex.split(call, comments=False)
     except ValueError:  # a sentence with an apostrophe
         words = call.split()
-    found = []
+    args = []
     for word in words:
-        if word in SHELL_ENDS or word.startswith(("#", ">", "|")):
+        if word in SHELL_OPERATORS or word.startswith(("#", ">", "|")):
             break
-        found.append(word.rstrip(";)`,:."))
+        args.append(word.rstrip(";)`,:."))
         if word.endswith((";", ")")):
             break
-    return found
+    return args
 
 
-def complaints(call: str) -> Iterator[str]:
-    """Return the usage errors in one `cluster` command: unknown verbs, options or option values."""
-    words = [word for word in words_of(call) if word != "--debug"]
+def usage_errors(call: str) -> Iterator[str]:
+    """Return the usage errors in one `cluster` command: unknown commands, options or option values."""
+    words = [word for word in split_command(call) if word != "--debug"]
     verb = words[0] if words else ""
     context = click.Context(cluster, info_name="cluster")
     command = cluster if verb.startswith("-") else cluster.get_command(context, verb)
@@ -101,66 +101,70 @@ def complaints(call: str) -> Iterator[str]:
         return
     if isinstance(command, click.Group) and words[1:] and words[1] in command.commands:
         command, words = command.commands[words[1]], words[1:]
-    known = {option: each for each in command.get_params(context) for option in (*each.opts, *each.secondary_opts)}
+    params = {
+        option: param for param in command.get_params(context) for option in (*param.opts, *param.secondary_opts)
+    }
     for i, word in enumerate(words):
         option, _, value = word.partition("=")
         if not re.fullmatch(r"--?[a-z][a-z-]*", option):
             continue
-        if option not in known:
+        if option not in params:
             yield f"{verb} has no option {option}"
             continue
-        choice = known[option].type
+        choice = params[option].type
         value = value or (words[i + 1] if i + 1 < len(words) else "")
         if isinstance(choice, click.Choice) and value.islower() and value not in choice.choices:
             yield f"{verb} {option} does not take {value}"
 
 
-@pytest.mark.parametrize("path", ALL, ids=name)
-def test_links_lead_somewhere(path: Path) -> None:
+@pytest.mark.parametrize("path", ALL_PAGES, ids=relative_name)
+def test_link_targets_exist(path: Path) -> None:
     for target, anchor in links(path):
-        assert target.exists(), f"{name(path)} links to {target}, which is not there"
+        assert target.exists(), f"{relative_name(path)} links to {target}, which is not there"
         if anchor and target.suffix == ".md":
             headings = re.findall(r"^#+ (.*)$", target.read_text(encoding="utf-8"), re.MULTILINE)
-            assert anchor in map(slug, headings), f"{name(path)} links to #{anchor} of {name(target)}"
+            assert anchor in map(slug, headings), (
+                f"{relative_name(path)} links to #{anchor} of {relative_name(target)}"
+            )
 
 
-@pytest.mark.parametrize("path", ALL, ids=name)
+@pytest.mark.parametrize("path", ALL_PAGES, ids=relative_name)
 def test_commands_exist(path: Path) -> None:
-    wrong = [f"cluster {call}: {text}" for call in calls(path) if known(call) for text in complaints(call)]
-    wrong += [f"cluster {call}: {text}" for call in calls(path, shell_only=True) for text in complaints(call)]
+    wrong = [f"cluster {call}: {text}" for call in calls(path) if is_command(call) for text in usage_errors(call)]
+    wrong += [f"cluster {call}: {text}" for call in calls(path, shell_only=True) for text in usage_errors(call)]
     assert wrong == []
 
 
-def known(call: str) -> bool:
-    """Return whether a text outside of shell blocks is a command, and not a sentence."""
+def is_command(call: str) -> bool:
+    """Return whether a text outside of shell blocks is a command rather than a sentence."""
     return call.split()[0] in VERBS
 
 
 def test_the_checks_above_can_fail() -> None:
-    assert list(complaints("upp shop")) == ["there is no verb upp"]
-    assert list(complaints("up shop --fast")) == ["up has no option --fast"]
-    assert list(complaints("up shop --only wep -n web1")) == ["up --only does not take wep"]
-    assert list(complaints("exec -n web1 -- ls -l --all | sort")) == []
-    assert list(complaints("status shop -o json | jq --arg")) == []
+    assert list(usage_errors("upp shop")) == ["there is no verb upp"]
+    assert list(usage_errors("up shop --fast")) == ["up has no option --fast"]
+    assert list(usage_errors("up shop --only wep -n web1")) == ["up --only does not take wep"]
+    assert list(usage_errors("exec -n web1 -- ls -l --all | sort")) == []
+    assert list(usage_errors("status shop -o json | jq --arg")) == []
 
 
-@pytest.mark.parametrize("path", [path for path in ALL if any(blocks(path, "yaml"))], ids=name)
+@pytest.mark.parametrize("path", [path for path in ALL_PAGES if any(blocks(path, "yaml"))], ids=relative_name)
 def test_topologies_shown_are_valid(path: Path) -> None:
     for block in blocks(path, "yaml"):
-        shown = yaml.safe_load(block)
-        if isinstance(shown, dict) and {"name", "nodes"} <= shown.keys():
-            assert parse(block, path).name == shown["name"]
+        document = yaml.safe_load(block)
+        if isinstance(document, dict) and {"name", "nodes"} <= document.keys():
+            assert parse(block, path).name == document["name"]
 
 
 def test_make_targets_exist() -> None:
     targets = set(re.findall(r"^([a-z0-9]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
-    for path in ALL:
+    for path in ALL_PAGES:
         code = [*blocks(path, "sh"), *INLINE.findall(prose(path))]
-        asked = {word for text in code for word in re.findall(r"(?:^|\s)make ([a-z0-9]+)\b", text)}
-        assert asked <= targets, f"{name(path)}: make {asked - targets}"
+        used = {word for text in code for word in re.findall(r"(?:^|\s)make ([a-z0-9]+)\b", text)}
+        assert used <= targets, f"{relative_name(path)}: make {used - targets}"
 
 
-def test_verbs_page_is_fresh() -> None:
+def test_verbs_page_is_up_to_date() -> None:
     page = (DOCS / "reference" / "verbs.md").read_text(encoding="utf-8")
     assert page == verbs_page(), "run: make docs"
 
@@ -172,28 +176,28 @@ def test_every_verb_and_option_is_on_the_verbs_page() -> None:
         command = cluster.get_command(context, verb)
         assert command
         assert f"\n## {verb}\n" in page
-        for option in (each for each in command.params if isinstance(each, click.Option)):
+        for option in (param for param in command.params if isinstance(param, click.Option)):
             assert any(name in page for name in option.opts if name.startswith("--"))
 
 
-def test_every_page_is_found_from_the_readme() -> None:
-    found, ahead = set(), [ROOT / "README.md"]
-    while ahead:
-        page = ahead.pop()
-        if page.suffix == ".md" and page not in found and page.is_file():
-            found.add(page)
-            ahead += [target for target, _ in links(page)]
-    assert [name(path) for path in PAGES if path not in found] == []
+def test_every_page_is_reachable_from_the_readme() -> None:
+    visited, pending = set(), [ROOT / "README.md"]
+    while pending:
+        page = pending.pop()
+        if page.suffix == ".md" and page not in visited and page.is_file():
+            visited.add(page)
+            pending += [target for target, _ in links(page)]
+    assert [relative_name(path) for path in PAGES if path not in visited] == []
 
 
 def test_docs_contain_no_local_paths() -> None:
     for path in PAGES:
-        assert not re.findall(r"/root/|/work/|/tmp/", path.read_text(encoding="utf-8")), name(path)
+        assert not re.findall(r"/root/|/work/|/tmp/", path.read_text(encoding="utf-8")), relative_name(path)
     for path in DOCS.rglob("*.svg"):
-        assert not re.findall(r"url\(.?http|/root/|/work/", path.read_text(encoding="utf-8")), name(path)
+        assert not re.findall(r"url\(.?http|/root/|/work/", path.read_text(encoding="utf-8")), relative_name(path)
 
 
-def test_the_picture_of_the_lab_is_fresh(tmp_path: Path) -> None:
+def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
     with pytest.raises(SystemExit):
         main(["graph", str(ROOT / "inventories/lab"), "-f", "svg", "-w", str(tmp_path / "lab.svg")])
     command = "run: cluster graph inventories/lab -f svg -w docs/pictures/lab.svg"
@@ -211,7 +215,7 @@ def test_files_named_in_explanations_exist() -> None:
         named = [
             span for span in INLINE.findall(prose(path)) if re.match(r"(cluster_cli|tests|scripts)/\S+$", span)
         ]
-        assert [span for span in named if not (ROOT / span).exists()] == [], name(path)
+        assert [span for span in named if not (ROOT / span).exists()] == [], relative_name(path)
 
 
 def test_every_exit_code_is_explained() -> None:
@@ -224,9 +228,11 @@ def test_every_field_of_status_is_explained() -> None:
     page = (DOCS / "reference" / "status.md").read_text(encoding="utf-8")
     topology = parse((ROOT / "inventories/lab/topology.yml").read_text(encoding="utf-8"))
     inventory = render(topology, Access("/t", "/s", "/k", "/r", "/l"))
-    answer = {"system": Outcome(0, "0.1\n5.0\n7%\n", "")}
-    found = {h.name: {key: Outcome(0, "", "") for key in questions(topology, h)} | answer for h in inventory.hosts}
-    for path in fields(describe(topology, inventory, found)):
+    system = {"system": Outcome(0, "0.1\n5.0\n7%\n", "")}
+    outcomes = {
+        h.name: {key: Outcome(0, "", "") for key in node_queries(topology, h)} | system for h in inventory.hosts
+    }
+    for path in fields(build_document(topology, inventory, outcomes)):
         assert re.search(rf"[`.]{re.escape(path)}(\[\])?`", page), f"{path} is not explained"
 
 
@@ -250,9 +256,9 @@ def test_every_decision_is_in_the_index() -> None:
 
 def test_every_mentioned_adr_exists() -> None:
     """This includes code, roles and scripts, which mention ADRs as plain text rather than as links."""
-    known = {path.name[:4] for path in (DOCS / "adr").glob("0*.md")}
+    existing = {path.name[:4] for path in (DOCS / "adr").glob("0*.md")}
     for folder in ("cluster_cli", "docs", "playbooks", "roles", "scripts"):
         for path in (ROOT / folder).rglob("*"):
             if path.is_file() and path.suffix not in {".pyc", ".json"}:
-                named = set(re.findall(rb"(?:ADR |adr/)(\d{4})", path.read_bytes()))
-                assert {number.decode() for number in named} <= known, name(path)
+                mentioned = set(re.findall(rb"(?:ADR |adr/)(\d{4})", path.read_bytes()))
+                assert {number.decode() for number in mentioned} <= existing, relative_name(path)

@@ -1,4 +1,4 @@
-"""Sample output in the documentation is what the program prints, and snippets of topologies are valid."""
+"""Sample output in the documentation matches the program's output, and topology snippets are valid."""
 
 import io
 import json
@@ -19,22 +19,25 @@ from cluster_cli.commands.show.adopted import show_adopted
 from cluster_cli.commands.show.drill import drill_results
 from cluster_cli.commands.show.forecast import forecast_text
 from cluster_cli.contract.connection import Access
-from cluster_cli.operations.adopt.adopt import Adopted
-from cluster_cli.operations.adopt.source import Left, SourceLine
+from cluster_cli.operations.adopt.adopt import AdoptResult
+from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 from cluster_cli.operations.bench.load import Load
-from cluster_cli.operations.bench.result import DRAIN, NORMAL, RELOAD, Measured
+from cluster_cli.operations.bench.result import DRAIN, NORMAL, RELOAD, Measurement
 from cluster_cli.operations.bench.servers import Share
 from cluster_cli.operations.existing.services import replaced
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
-from cluster_cli.runs.outcome import failed_task, summary
+from cluster_cli.runs.outcome import json_summary, task_error
 from cluster_cli.topology import templates
 from cluster_cli.topology.model import Topology
 from tests.paths import ROOT
 
 DOCS = ROOT / "docs"
 PAGES = sorted(DOCS.rglob("*.md"))
-WRONG = {"extra_forbidden", "literal_error"}  # only these errors count, because a snippet can be incomplete
+RELEVANT_ERRORS = {
+    "extra_forbidden",
+    "literal_error",
+}  # only these errors count, because a snippet can be incomplete
 
 
 def samples(page: str, language: str) -> list[str]:
@@ -43,65 +46,66 @@ def samples(page: str, language: str) -> list[str]:
     return re.findall(rf"^```{language}\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
 
 
-def printed(capsys: pytest.CaptureFixture[str], *words: str) -> tuple[str, str]:
+def run_command(capsys: pytest.CaptureFixture[str], *args: str) -> tuple[str, str]:
     """Return what a command prints to standard output and to standard error."""
     with pytest.raises(SystemExit):
-        main([*words])
+        main([*args])
     return capsys.readouterr()
 
 
-def on_a_terminal(output: RenderableType) -> str:
-    """Return the text on a terminal of 80 columns."""
+def terminal_text(output: RenderableType) -> str:
+    """Return the output as it appears on an 80-column terminal."""
     screen = io.StringIO()
     Console(file=screen, width=80).print(output)
     return screen.getvalue()
 
 
 def test_the_sample_of_a_failed_task_is_current() -> None:
-    (shown,) = samples("reference/errors.md", "text")
-    (journal,) = re.findall(r"the journal is (\S+)", shown)
-    (why,) = re.findall(r"why:   (.*)", shown)
-    task = TaskEnded("web", "web", "Run nginx with this configuration", "web1", "failed", 0.5, why)
+    (documented,) = samples("reference/errors.md", "text")
+    (journal,) = re.findall(r"the journal is (\S+)", documented)
+    (reason,) = re.findall(r"why:   (.*)", documented)
+    task = TaskEnded("web", "web", "Run nginx with this configuration", "web1", "failed", 0.5, reason)
     run = SimpleNamespace(journal=journal)
-    assert shown == f"error: {failed_task(task, cast('Any', run), Path('shop'))}\n"
+    assert documented == f"error: {task_error(task, cast('Any', run), Path('shop'))}\n"
 
 
 def test_the_sample_of_an_error_as_json_is_current(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    out, _ = printed(capsys, "status", "nowhere", "-o", "json")
+    out, _ = run_command(capsys, "status", "nowhere", "-o", "json")
     assert samples("reference/errors.md", "json") == [out]
 
 
 def test_the_sample_of_a_run_summary_is_current() -> None:
-    (shown,) = (json.loads(sample) for sample in samples("reference/up-json.md", "json"))
-    passed = SimpleNamespace(count=lambda outcome: shown["verify"][outcome])
-    nothing = SimpleNamespace(changed=0, failures=(), error="", unreachable=())
-    outcome = SimpleNamespace(code=0, converged=nothing, unreachable=(), verified=passed)
+    (documented,) = (json.loads(sample) for sample in samples("reference/up-json.md", "json"))
+    passed = SimpleNamespace(count=lambda outcome: documented["verify"][outcome])
+    empty = SimpleNamespace(changed=0, failures=(), error="", unreachable=())
+    outcome = SimpleNamespace(code=0, converged=empty, unreachable=(), verified=passed)
     ended = {"type": "StageEnded", "stage": "verify", "seconds": 0.523, "changed": 0}
     records = [ended, {"type": "RunEnded", "seconds": 0.523}]
-    assert summary(cast("Any", outcome), records, Path(shown["report"])) == shown
+    assert json_summary(cast("Any", outcome), records, Path(documented["report"])) == documented
 
 
 def test_the_sample_of_services_in_use_is_current() -> None:
     topology = parse(
-        templates.text("web", "office") + "databases: {main: {mode: replication, nodes: [web1, web2]}}\n"
+        templates.render_template("web", "office")
+        + "databases: {main: {mode: replication, nodes: [web1, web2]}}\n"
     )
     inventory = render(topology, Access("/t", "/s", "/k", "/r", "/l"))
-    nothing = {"sites": {}, "firewalls": [], "passwords": [], "filtered": False, "accepted": []}
+    empty = {"sites": {}, "firewalls": [], "passwords": [], "filtered": False, "accepted": []}
     haproxy = {"protocol": "tcp", "port": 8080, "address": "", "process": "haproxy", "unit": "haproxy"}
     postgresql = haproxy | {"port": 5432, "process": "postgres", "unit": "postgresql@15-main"}
-    found = {
+    inspected = {
         "lb1": {
-            **nothing,
+            **empty,
             "sockets": [haproxy],
             "configs": {"haproxy": "/etc/haproxy/haproxy.cfg"},
             "units": {"haproxy": ""},
         },
-        "lb2": {**nothing, "sockets": [postgresql], "configs": {}, "units": {}},
+        "lb2": {**empty, "sockets": [postgresql], "configs": {}, "units": {}},
     }
-    rows = replaced(topology, inventory, found, {"load_balancer", "firewall"})
+    rows = replaced(topology, inventory, inspected, {"load_balancer", "firewall"})
     assert samples("how-to/real-machines.md", "text") == ["".join(f"{row}\n" for row in rows)]
 
 
@@ -116,11 +120,11 @@ def test_the_sample_of_forecast_is_current() -> None:
         "per_day": 5e9,
         "state": "runs_out",
         "runs_out": {"expected": "2026-12-15T06:00", "earliest": "2026-12-13T20:00", "latest": "2026-12-17T12:00"},
-        "advice": "a disk of 563 GB for /",
+        "advice": "use a disk of 563 GB for /",
     }
     steady = [{"state": "steady"}] * 31
     document = {"watchers": {}, "resources": [growing, *steady], "within_seconds": 30 * 86400}
-    assert samples("how-to/forecast.md", "text") == [on_a_terminal(forecast_text(document))]
+    assert samples("how-to/forecast.md", "text") == [terminal_text(forecast_text(document))]
 
 
 def test_the_sample_of_drill_is_current() -> None:
@@ -137,7 +141,7 @@ def test_the_sample_of_drill_is_current() -> None:
         "alerts": [],
         "unmeasured": {},
     }
-    assert samples("how-to/drills.md", "text") == [on_a_terminal(drill_results({"drills": [drill]}))]
+    assert samples("how-to/drills.md", "text") == [terminal_text(drill_results({"drills": [drill]}))]
 
 
 def test_the_sample_of_bench_is_current() -> None:
@@ -147,36 +151,43 @@ def test_the_sample_of_bench_is_current() -> None:
         DRAIN: Load(4101, 5.02, {"50": 7.9, "95": 66, "99": 179, "100": 286}, {}),
     }
     servers = [Share("shop", "db1", 3654, 75.0, 75.0), Share("shop", "db2", 1217, 25.0, 25.0)]
-    document = {"target": "edge/shop", "connections": 8, "clients_on": None, **Measured(loads, servers).document()}
-    assert samples("how-to/bench.md", "text") == [on_a_terminal(bench.result(document))]
+    document = {
+        "target": "edge/shop",
+        "connections": 8,
+        "clients_on": None,
+        **Measurement(loads, servers).document(),
+    }
+    assert samples("how-to/bench.md", "text") == [terminal_text(bench.bench_result(document))]
 
 
 def test_the_sample_of_adopt_is_current(capsys: pytest.CaptureFixture[str]) -> None:
-    (shown,) = samples("how-to/adopt.md", "text")
-    why = shown.splitlines()[1].strip()
+    (documented,) = samples("how-to/adopt.md", "text")
+    reason = documented.splitlines()[1].strip()
     lines = (SourceLine(node, "/etc/keepalived/keepalived.conf", 12) for node in ("edge1", "edge2"))
-    left = tuple(Left(line, "authentication", why) for line in lines)
-    show_adopted(Adopted("", left), Path("office/topology.yml"))
-    assert capsys.readouterr().out == shown
-    assert why in (ROOT / "cluster_cli/operations/adopt/keepalived.py").read_text(encoding="utf-8")
+    skipped = tuple(ReviewNote(line, "authentication", reason) for line in lines)
+    show_adopted(AdoptResult("", skipped), Path("office/topology.yml"))
+    assert capsys.readouterr().out == documented
+    assert reason in (ROOT / "cluster_cli/operations/adopt/keepalived.py").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(DOCS)))
 def test_fields_of_topologies_exist(page: Path) -> None:
     for block in samples(str(page.relative_to(DOCS)), "yaml"):
-        shown = yaml.safe_load(block)
-        if isinstance(shown, dict) and shown.keys() <= Topology.model_fields.keys():
-            assert list(mistakes(shown)) == []
+        documented = yaml.safe_load(block)
+        if isinstance(documented, dict) and documented.keys() <= Topology.model_fields.keys():
+            assert list(invalid_fields(documented)) == []
 
 
-def mistakes(shown: dict[str, Any]) -> list[str]:
+def invalid_fields(snippet: dict[str, Any]) -> list[str]:
     """Return the fields of a topology snippet that are unknown or have a value outside their choices."""
     try:
-        Topology.model_validate(shown)
+        Topology.model_validate(snippet)
     except ValidationError as error:
-        return [".".join(map(str, each["loc"])) for each in error.errors() if each["type"] in WRONG]
+        return [
+            ".".join(map(str, detail["loc"])) for detail in error.errors() if detail["type"] in RELEVANT_ERRORS
+        ]
     return []
 
 
-def test_mistakes_are_found() -> None:
-    assert mistakes({"monitoring": {"nodes": ["mon1"], "retentoin": "30d"}}) == ["monitoring.retentoin"]
+def test_invalid_fields_are_found() -> None:
+    assert invalid_fields({"monitoring": {"nodes": ["mon1"], "retentoin": "30d"}}) == ["monitoring.retentoin"]

@@ -1,4 +1,4 @@
-"""Sample output in the tutorial is what the program prints, as far as this can be tested without a lab."""
+"""Sample output in the tutorial matches the program's output, as far as this can be tested without a lab."""
 
 import io
 import re
@@ -15,21 +15,21 @@ from cluster_cli.commands.main import main
 from cluster_cli.commands.show.console import show
 from cluster_cli.commands.show.plan import show_plan
 from cluster_cli.commands.show.run import show_endpoints, show_errors
-from cluster_cli.commands.show.status import table
+from cluster_cli.commands.show.status import status_screen
 from cluster_cli.commands.show.verify import checks_table
 from cluster_cli.contract.connection import Access
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import TITLE
 from cluster_cli.operations.plan import Change
-from cluster_cli.operations.up import TITLES, planned
+from cluster_cli.operations.up import TITLES, planned_stage_names
 from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import parse
 from cluster_cli.render.stages import STAGES, stages_for
-from cluster_cli.runs.outcome import failed_check
+from cluster_cli.runs.outcome import check_error
 from cluster_cli.runs.progress import Board
 from cluster_cli.runs.progress.live import Live
-from cluster_cli.runs.report.causes import findings
+from cluster_cli.runs.report.causes import group_by_cause
 from cluster_cli.topology import templates
 from cluster_cli.topology.model import Topology
 from tests.paths import ROOT
@@ -42,16 +42,16 @@ STAGE = re.compile(rf"✓ (\w+) +{TIME}  (?:(\d+) changed  )?(?:(\d+) passed  )?
 END = re.compile(rf"up of tutorial: done in {TIME}, ")
 
 
-def written(*, mended: bool) -> str:
+def topology_text(*, fix_references: bool) -> str:
     """Return the tutorial's topology without three of its nodes.
 
     Args:
-        mended: Whether the references to these nodes are removed, too.
+        fix_references: Whether the references to these nodes are removed, too.
     """
-    text = templates.text("lab", "tutorial")
+    text = templates.render_template("lab", "tutorial")
     for node in ("web3", "ops1", "ops2"):
         text = text.replace(f"  {node}: {{}}\n", "")
-    if mended:
+    if fix_references:
         text = text.replace("servers: [ops1, ops2]", "servers: [lb1, lb2]").replace(
             "web1, web2, web3", "web1, web2"
         )
@@ -66,7 +66,7 @@ def any_width(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(scope="module")
 def topology() -> Topology:
-    return parse(written(mended=True))
+    return parse(topology_text(fix_references=True))
 
 
 @pytest.fixture(scope="module")
@@ -76,7 +76,7 @@ def inventory(topology: Topology) -> Inventory:
 
 def sample(text: str) -> str:
     """Return the first sample that contains `text`."""
-    return next(each for each in SAMPLES if text in each)
+    return next(block for block in SAMPLES if text in block)
 
 
 def seconds(minutes: str | None, rest: str) -> float:
@@ -90,35 +90,35 @@ def test_validate(
 ) -> None:
     """The edits that the tutorial asks for cause the messages that it shows, including their line numbers."""
     (folder := tmp_path / "tutorial").mkdir()
-    (folder / "topology.yml").write_text(written(mended=mended))
+    (folder / "topology.yml").write_text(topology_text(fix_references=mended))
     monkeypatch.chdir(tmp_path)
     with pytest.raises(SystemExit):
         main(["validate", "tutorial"])
-    shown = "".join(capsys.readouterr()).replace(str(tmp_path), "/home/you")
-    assert shown == sample(text)
+    documented = "".join(capsys.readouterr()).replace(str(tmp_path), "/home/you")
+    assert documented == sample(text)
 
 
 def test_stages_of_up(inventory: Inventory) -> None:
     """Stages, titles and wording match those of a real run. The numbers come from the sample."""
-    shown = sample("✓ contact")
-    names = planned(stages_for(set(inventory.groups())), lab=True, verifying=True)
-    assert re.findall(r"^✓ (\w+)", shown, re.MULTILINE) == names
-    assert screen(events(shown, names)).splitlines()[1:] == shown.splitlines()
+    documented = sample("✓ contact")
+    names = planned_stage_names(stages_for(set(inventory.groups())), lab=True, verifying=True)
+    assert re.findall(r"^✓ (\w+)", documented, re.MULTILINE) == names
+    assert final_screen(events(documented, names)).splitlines()[1:] == documented.splitlines()
 
 
-def events(shown: str, names: list[str]) -> Iterator[Event]:
-    """Return the events of a run that ended with this display."""
+def events(documented: str, names: list[str]) -> Iterator[Event]:
+    """Yield the events of a run whose final screen is the sample `documented`."""
     titles = TITLES | {EXISTING: TITLE} | {stage.name: stage.title for stage in STAGES}
     yield RunStarted("r1", "tutorial", "up", tuple(names), ())
-    for name, minutes, rest, changed, passed, _ in STAGE.findall(shown):
+    for name, minutes, rest, changed, passed, _ in STAGE.findall(documented):
         yield StageStarted(name, titles[name])
         yield from [TestEnded("web", "web1", "test", "passed", 0.1)] * int(passed or 0)
         yield StageEnded(name, seconds(minutes, rest), int(changed or 0), 0, 0)
-    (whole,) = END.findall(shown)
-    yield RunEnded(0, seconds(*whole))
+    (total,) = END.findall(documented)
+    yield RunEnded(0, seconds(*total))
 
 
-def screen(run: Iterator[Event]) -> str:
+def final_screen(run: Iterator[Event]) -> str:
     """Return the screen of a terminal at the end of a run."""
     console = Console(file=io.StringIO(), width=100, height=50)
     live = Live(Board(), io.StringIO(), console=console)
@@ -129,27 +129,29 @@ def screen(run: Iterator[Event]) -> str:
 
 
 def test_addresses_after_up(topology: Topology, inventory: Inventory) -> None:
-    """The addresses for clients are those of the topology."""
+    """The addresses for clients match the topology."""
     console = Console(file=io.StringIO())
     show_endpoints(cast("Any", SimpleNamespace(topology=topology, inventory=inventory)), console)
     assert sample("report: ").startswith(cast("io.StringIO", console.file).getvalue())
 
 
-def status(topology: Topology, inventory: Inventory, moment: str, away: str = "", why: str = "") -> list[str]:
-    """Return the output of `cluster status`, in which the node `away` is unreachable with the error `why`."""
+def status(
+    topology: Topology, inventory: Inventory, timestamp: str, unreachable: str = "", reason: str = ""
+) -> list[str]:
+    """Return the output of `cluster status`, in which the node `unreachable` fails with the error `reason`."""
     hosts = inventory.hosts
-    holder = next(name for name in ("lb1", "lb2") if name != away)
+    holder = next(name for name in ("lb1", "lb2") if name != unreachable)
     servers = {name: {"up": True} for name in ("web1", "web2")}
     document: dict[str, Any] = {
         "cluster": topology.name,
-        "at": f"2026-12-21T{moment}+00:00",
-        "problems": [f"{away} does not answer ({why})"] if away else [],
-        "next": ["cluster up -C tutorial"] if away else [],
-        "healthy": not away,
+        "at": f"2026-12-21T{timestamp}+00:00",
+        "problems": [f"{unreachable} does not answer ({reason})"] if unreachable else [],
+        "next": ["cluster up -C tutorial"] if unreachable else [],
+        "healthy": not unreachable,
         "nodes": {
             host.name: {
                 "address": host.address,
-                "reachable": host.name != away,
+                "reachable": host.name != unreachable,
                 "units": dict.fromkeys(host.units, "active"),
                 "disk_percent": 29,
             }
@@ -167,12 +169,12 @@ def status(topology: Topology, inventory: Inventory, moment: str, away: str = ""
         "alerts": [],
     }
     console = Console(file=io.StringIO(), width=100)
-    console.print(table(document))
+    console.print(status_screen(document))
     return [line.rstrip() for line in cast("io.StringIO", console.file).getvalue().rstrip().splitlines()]
 
 
 def test_status(topology: Topology, inventory: Inventory) -> None:
-    """Nodes, addresses and numbers of services are those of the topology."""
+    """Nodes, addresses and numbers of services match the topology."""
     assert status(topology, inventory, "04:58:35") == sample("is healthy").splitlines()
 
 
@@ -180,10 +182,10 @@ def test_the_sample_of_status_with_an_unreachable_node_is_current(
     topology: Topology, inventory: Inventory
 ) -> None:
     """The sample is an excerpt: its lines appear in the full output, in the same order."""
-    shown = sample("is not healthy")
-    (why,) = re.findall(r"lb1 does not answer \((.*)\)", shown)
-    lines = iter(status(topology, inventory, "04:59:06", "lb1", why))
-    assert [line for line in shown.splitlines() if line != "..." and line not in lines] == []
+    documented = sample("is not healthy")
+    (reason,) = re.findall(r"lb1 does not answer \((.*)\)", documented)
+    lines = iter(status(topology, inventory, "04:59:06", "lb1", reason))
+    assert [line for line in documented.splitlines() if line != "..." and line not in lines] == []
 
 
 def test_init(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
@@ -194,29 +196,29 @@ def test_init(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Ca
 
 
 def test_verify(capsys: pytest.CaptureFixture[str]) -> None:
-    """Checks, their names and their summary are those of the role web."""
-    shown = sample("node  checks")
+    """Checks, their names and their summary match the checks of the role `web`."""
+    documented = sample("node  checks")
     tests = re.findall(r"^def test_(\w+)", (CHECKS / "web/test_web.py").read_text(), re.MULTILINE)
     names = [name.replace("_", " ") for name in tests]
-    why = re.findall(r"(?:why:  |        ) (.*nginx.*)", shown)
-    broken = [TestEnded("web", "web2", name, "failed", 0.1, "\n".join(why)) for name in names]
+    reason = re.findall(r"(?:why:  |        ) (.*nginx.*)", documented)
+    broken = [TestEnded("web", "web2", name, "failed", 0.1, "\n".join(reason)) for name in names]
     results = [*(TestEnded("web", "web1", name, "passed", 0.1) for name in names), *broken]
     show(checks_table(results))
-    show_errors([failed_check(found, Path("tutorial")) for found in findings(results)])
-    assert "".join(capsys.readouterr()) == shown
+    show_errors([check_error(finding, Path("tutorial")) for finding in group_by_cause(results)])
+    assert "".join(capsys.readouterr()) == documented
 
 
 def test_plan(capsys: pytest.CaptureFixture[str]) -> None:
     """The plan has the names of the tasks in the role. The diff comes from the sample."""
-    shown = sample("2 changes on 1 node")
-    diff = re.findall(r"^ {6}(.*)", shown, re.MULTILINE)
+    documented = sample("2 changes on 1 node")
+    diff = re.findall(r"^ {6}(.*)", documented, re.MULTILINE)
     write, run = "Write the configuration and the default pages", "Run nginx with this configuration"
     changes = [
         Change("web2", "web", write, "\n".join(diff)),
         Change("web2", "web", run, action="start nginx"),
     ]
     show_plan(changes, Path("tutorial"), diff=True)
-    assert "".join(capsys.readouterr()) == shown
+    assert "".join(capsys.readouterr()) == documented
     assert {write, run} <= tasks_of("web")
 
 
@@ -232,13 +234,13 @@ def test_all_samples_agree_on_the_number_of_checks() -> None:
     assert set(re.findall(r"(?:done in .*, |`)0 changed, (\d+) checks", PAGE)) == {first}
 
 
-def test_question_of_down(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The last sample is the question of `cluster down`."""
+def test_confirmation_prompt_of_down(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The last sample is the confirmation prompt of `cluster down`."""
     questions = []
     monkeypatch.setattr("cluster_cli.base.confirmation.input_available", lambda: False)
     monkeypatch.setattr("cluster_cli.base.confirmation.ask", questions.append)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
-    (tmp_path / "topology.yml").write_text(written(mended=True))
+    (tmp_path / "topology.yml").write_text(topology_text(fix_references=True))
     with pytest.raises(SystemExit):
         main(["down", str(tmp_path)])
     assert [f"{question}:\n" for question in questions] == [SAMPLES[-1]]

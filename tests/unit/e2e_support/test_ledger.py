@@ -1,6 +1,6 @@
 """The test writers of a drill (the ledger), and the comparison of their records with the rows (the verdict).
 
-The verdict finds planted faults, and the writers never report an unknown outcome as certain.
+The verdict detects injected faults, and the writers never report an unknown outcome as certain.
 """
 
 import threading
@@ -14,28 +14,31 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from cluster_node.drill import ledger
-from cluster_node.drill.database import attempt, kind_of, named
-from cluster_node.drill.ledger import Ledger, Record, Row, parsed, table, verdict
-from cluster_node.drill.verdict import OK, REFUSED, SPAN, UNKNOWN, failures_in_a_row
+from cluster_node.drill.database import classify_error, try_insert, validate_table_name
+from cluster_node.drill.ledger import Ledger, Record, Row, format_table, parse_records, verdict
+from cluster_node.drill.verdict import IDS_PER_WRITER, OK, REFUSED, UNKNOWN, longest_failure_streak
 
 NODES = ("a", "b", "c")
 
 
-def number(writer: int, sequence: int) -> int:
-    return (writer + 1) * SPAN + sequence
+def row_id(writer: int, sequence: int) -> int:
+    return (writer + 1) * IDS_PER_WRITER + sequence
 
 
-def oks(writers: int = 2, rows: int = 5) -> list[Record]:
+def acknowledged_records(writers: int = 2, rows: int = 5) -> list[Record]:
     """Return acknowledged rows, one every 0.1 s over all writers."""
     pairs = [(writer, sequence) for sequence in range(1, rows + 1) for writer in range(writers)]
-    return [Record("ok", number(*pair), place / 10) for place, pair in enumerate(pairs)]
+    return [Record("ok", row_id(*pair), index / 10) for index, pair in enumerate(pairs)]
 
 
 def rows_for(records: list[Record]) -> list[Row]:
-    return [Row(each.number, each.number // SPAN - 1, each.number % SPAN) for each in records]
+    return [
+        Row(record.number, record.number // IDS_PER_WRITER - 1, record.number % IDS_PER_WRITER)
+        for record in records
+    ]
 
 
-def everywhere(records: list[Record]) -> dict[str, list[Row]]:
+def on_all_nodes(records: list[Record]) -> dict[str, list[Row]]:
     return {node: rows_for(records) for node in NODES}
 
 
@@ -43,102 +46,106 @@ ATTEMPTS = st.dictionaries(
     st.tuples(st.integers(0, 3), st.integers(1, 50)),
     st.tuples(st.sampled_from(["ok", "unknown", "refused"]), st.floats(0, 100)),
     min_size=1,
-).map(lambda found: [Record(kind, number(*pair), moment) for pair, (kind, moment) in found.items()])
+).map(lambda found: [Record(kind, row_id(*pair), moment) for pair, (kind, moment) in found.items()])
 
 
 def test_a_complete_database_passes() -> None:
-    found = verdict(oks(), everywhere(oks()))
-    assert found.good
-    assert (found.acknowledged, found.summary, found.differences, found.order) == (10, "good", (), ())
+    result = verdict(acknowledged_records(), on_all_nodes(acknowledged_records()))
+    assert result.good
+    assert (result.acknowledged, result.summary, result.differences, result.order) == (10, "good", (), ())
 
 
 def test_a_lost_row_is_found_with_its_node() -> None:
-    rows = everywhere(oks())
+    rows = on_all_nodes(acknowledged_records())
     gone = rows["b"].pop(3)
-    found = verdict(oks(), rows)
-    assert found.lost == {"b": (gone.number,)}
-    assert found.differences == (gone.number,)
-    assert found.summary == "1 lost, 1 different"
-    assert not found.good
+    result = verdict(acknowledged_records(), rows)
+    assert result.lost == {"b": (gone.number,)}
+    assert result.differences == (gone.number,)
+    assert result.summary == "1 lost, 1 different"
+    assert not result.good
 
 
 def test_a_row_lost_everywhere_counts_once() -> None:
-    rows = everywhere(oks())
-    gone = {node: (found.pop().number,) for node, found in rows.items()}
-    found = verdict(oks(), rows)
-    assert found.lost == gone
-    assert found.differences == ()
-    assert found.summary == "1 lost"
+    rows = on_all_nodes(acknowledged_records())
+    gone = {node: (result.pop().number,) for node, result in rows.items()}
+    result = verdict(acknowledged_records(), rows)
+    assert result.lost == gone
+    assert result.differences == ()
+    assert result.summary == "1 lost"
 
 
 def test_a_row_without_an_insert_is_a_phantom() -> None:
-    rows = everywhere(oks())
-    rows["c"].append(Row(number(7, 1), 7, 1))
-    assert verdict(oks(), rows).phantom == {"c": (number(7, 1),)}
+    rows = on_all_nodes(acknowledged_records())
+    rows["c"].append(Row(row_id(7, 1), 7, 1))
+    assert verdict(acknowledged_records(), rows).phantom == {"c": (row_id(7, 1),)}
 
 
-def test_a_refused_row_that_is_there_is_a_phantom() -> None:
-    records = [*oks(), Record("refused", number(0, 9), 2.0)]
-    assert verdict(records, everywhere(oks())).good
-    assert verdict(records, everywhere(records)).phantom == {node: (number(0, 9),) for node in NODES}
+def test_a_refused_row_that_exists_is_a_phantom() -> None:
+    records = [*acknowledged_records(), Record("refused", row_id(0, 9), 2.0)]
+    assert verdict(records, on_all_nodes(acknowledged_records())).good
+    assert verdict(records, on_all_nodes(records)).phantom == {node: (row_id(0, 9),) for node in NODES}
 
 
 def test_an_unknown_row_must_be_on_all_nodes_or_none() -> None:
-    records = [*oks(), Record("unknown", number(0, 9), 2.0)]
-    assert verdict(records, everywhere(oks())).good
-    assert verdict(records, everywhere(records)).good
-    found = verdict(records, {**everywhere(oks()), "a": rows_for(records)})
-    assert (found.lost, found.phantom, found.differences) == ({}, {}, (number(0, 9),))
-    assert not found.good
+    records = [*acknowledged_records(), Record("unknown", row_id(0, 9), 2.0)]
+    assert verdict(records, on_all_nodes(acknowledged_records())).good
+    assert verdict(records, on_all_nodes(records)).good
+    result = verdict(records, {**on_all_nodes(acknowledged_records()), "a": rows_for(records)})
+    assert (result.lost, result.phantom, result.differences) == ({}, {}, (row_id(0, 9),))
+    assert not result.good
 
 
-def test_an_id_that_is_there_twice_is_a_duplicate() -> None:
-    rows = everywhere(oks())
+def test_an_id_that_occurs_twice_is_a_duplicate() -> None:
+    rows = on_all_nodes(acknowledged_records())
     rows["a"].append(rows["a"][0])
-    found = verdict(oks(), rows)
-    assert found.duplicates == {"a": (number(0, 1),)}
-    assert found.order == ()
-    assert found.summary == "1 duplicate"
+    result = verdict(acknowledged_records(), rows)
+    assert result.duplicates == {"a": (row_id(0, 1),)}
+    assert result.order == ()
+    assert result.summary == "1 duplicate"
 
 
 def test_a_sequence_that_does_not_grow_with_the_id_is_reported() -> None:
-    rows = rows_for(oks(writers=1))
+    rows = rows_for(acknowledged_records(writers=1))
     rows[2] = rows[2]._replace(sequence=1)
-    assert verdict(oks(writers=1), {"a": rows}).order == (f"a: writer 0 has 1 after 2, at id {number(0, 3)}",)
+    assert verdict(acknowledged_records(writers=1), {"a": rows}).order == (
+        f"a: writer 0 has 1 after 2, at id {row_id(0, 3)}",
+    )
 
 
 def test_different_rows_with_the_same_id_are_reported() -> None:
-    rows = everywhere(oks())
+    rows = on_all_nodes(acknowledged_records())
     rows["b"][0] = rows["b"][0]._replace(writer=5)
-    assert verdict(oks(), rows).order == (
-        f"id {number(0, 1)}: writer 0, sequence 1 on a; writer 5, sequence 1 on b",
+    assert verdict(acknowledged_records(), rows).order == (
+        f"id {row_id(0, 1)}: writer 0, sequence 1 on a; writer 5, sequence 1 on b",
     )
 
 
 def test_the_order_of_the_rows_does_not_matter() -> None:
-    rows = everywhere(oks())
+    rows = on_all_nodes(acknowledged_records())
     rows["a"].reverse()
-    assert verdict(oks(), rows).good
+    assert verdict(acknowledged_records(), rows).good
 
 
-def at(*moments: float, kind: str = "ok") -> list[Record]:
-    return [Record(kind, number(0, place), moment) for place, moment in enumerate(moments)]
+def records_at(*moments: float, kind: str = "ok") -> list[Record]:
+    return [Record(kind, row_id(0, index), moment) for index, moment in enumerate(moments)]
 
 
 @pytest.mark.parametrize(
     ("records", "ended", "gap"),
     [
-        (at(1.0, 1.5, 4.0, 4.2), 4.3, 2.5),
-        (at(4.2, 1.0, 4.0, 1.5), 4.3, 2.5),  # over all writers, in any order
-        (at(1.0, 1.5), 9.0, 7.5),  # no acknowledgement until the end
-        (at(1.0, 1.5) + at(9.0, kind="refused"), None, 7.5),
-        (at(1.0, 2.0) + at(1.5, kind="unknown"), 2.0, 1.0),  # only an acknowledgement ends a gap
-        (at(3.0, 5.0, kind="refused"), 8.0, 5.0),  # none at all
+        (records_at(1.0, 1.5, 4.0, 4.2), 4.3, 2.5),
+        (records_at(4.2, 1.0, 4.0, 1.5), 4.3, 2.5),  # over all writers, in any order
+        (records_at(1.0, 1.5), 9.0, 7.5),  # no acknowledgement until the end
+        (records_at(1.0, 1.5) + records_at(9.0, kind="refused"), None, 7.5),
+        (records_at(1.0, 2.0) + records_at(1.5, kind="unknown"), 2.0, 1.0),  # only an acknowledgement ends a gap
+        (records_at(3.0, 5.0, kind="refused"), 8.0, 5.0),  # no acknowledgement at all
         ([], None, 0.0),
         ([], 5.0, 0.0),
     ],
 )
-def test_the_gap_is_the_longest_silence(records: list[Record], ended: float | None, gap: float) -> None:
+def test_the_gap_is_the_longest_time_without_an_acknowledgement(
+    records: list[Record], ended: float | None, gap: float
+) -> None:
     assert verdict(records, {"a": []}, ended).gap == pytest.approx(gap)
 
 
@@ -154,51 +161,58 @@ def test_the_gap_is_the_longest_silence(records: list[Record], ended: float | No
 )
 def test_retries_of_a_client_are_counted(kinds: list[list[str]], most: int) -> None:
     tried = [
-        Record(kind, number(writer, sequence), sequence)
+        Record(kind, row_id(writer, sequence), sequence)
         for writer, outcomes in enumerate(kinds)
         for sequence, kind in enumerate(outcomes, 1)
     ]
-    assert failures_in_a_row(tried) == most
+    assert longest_failure_streak(tried) == most
 
 
 def test_a_run_without_an_acknowledged_write_fails() -> None:
     assert verdict([], {"a": []}).summary == "nothing was acknowledged"
-    assert not verdict(at(1.0, kind="refused"), {"a": []}).good
+    assert not verdict(records_at(1.0, kind="refused"), {"a": []}).good
 
 
 def test_without_a_node_there_is_no_verdict() -> None:
     with pytest.raises(ValueError, match="no node"):
-        verdict(oks(), {})
+        verdict(acknowledged_records(), {})
 
 
 @given(ATTEMPTS)
 def test_a_correct_database_always_passes(records: list[Record]) -> None:
-    kept = [each for each in records if each.kind == "ok" or (each.kind == "unknown" and each.number % 2)]
-    found = verdict(records, everywhere(kept))
-    assert found.summary in ("good", "nothing was acknowledged")
-    assert found.acknowledged + found.unknown + found.refused == len(records)
+    kept = [
+        record for record in records if record.kind == "ok" or (record.kind == "unknown" and record.number % 2)
+    ]
+    result = verdict(records, on_all_nodes(kept))
+    assert result.summary in ("good", "nothing was acknowledged")
+    assert result.acknowledged + result.unknown + result.refused == len(records)
 
 
 @given(ATTEMPTS, st.data())
 def test_every_single_loss_is_found(records: list[Record], data: st.DataObject) -> None:
-    kept = [each for each in records if each.kind == "ok"]
+    kept = [record for record in records if record.kind == "ok"]
     gone = set(data.draw(st.lists(st.sampled_from(kept)))) if kept else set()
-    found = verdict(records, {"a": rows_for(kept), "b": rows_for([each for each in kept if each not in gone])})
-    assert set(found.lost.get("b", ())) == {each.number for each in gone} == set(found.differences)
-    assert "a" not in found.lost
+    result = verdict(
+        records, {"a": rows_for(kept), "b": rows_for([record for record in kept if record not in gone])}
+    )
+    assert set(result.lost.get("b", ())) == {record.number for record in gone} == set(result.differences)
+    assert "a" not in result.lost
 
 
 @given(ATTEMPTS, st.floats(0, 200))
 def test_a_gap_is_within_the_run(records: list[Record], ended: float) -> None:
-    moments = [each.moment for each in records]
+    moments = [record.timestamp for record in records]
     assert 0 <= verdict(records, {"a": []}, ended).gap <= max([*moments, ended]) - min(moments)
 
 
 def test_the_table_is_plain_text() -> None:
-    rows = everywhere(oks())
+    rows = on_all_nodes(acknowledged_records())
     rows["b"].pop()
-    shown = table(
-        [("galera", "kill", verdict(oks(), everywhere(oks()), 1.9)), ("async", "cut", verdict(oks(), rows))]
+    shown = format_table(
+        [
+            ("galera", "kill", verdict(acknowledged_records(), on_all_nodes(acknowledged_records()), 1.9)),
+            ("async", "cut", verdict(acknowledged_records(), rows)),
+        ]
     )
     assert shown.splitlines() == [
         "mode    fault  gap     lost  verdict",
@@ -209,7 +223,7 @@ def test_the_table_is_plain_text() -> None:
 
 @pytest.mark.parametrize("code", [1047, 1213, 1290, 1836, 3100])
 def test_errors_before_a_commit_are_refusals(code: int) -> None:
-    assert kind_of(pymysql.OperationalError(code, "no")) == "refused"
+    assert classify_error(pymysql.OperationalError(code, "no")) == "refused"
 
 
 @pytest.mark.parametrize(
@@ -226,7 +240,7 @@ def test_errors_before_a_commit_are_refusals(code: int) -> None:
     ids=repr,
 )
 def test_ambiguous_errors_count_as_unknown(error: Exception) -> None:
-    assert kind_of(error) == "unknown"
+    assert classify_error(error) == "unknown"
 
 
 class Server:
@@ -258,36 +272,36 @@ def no_server() -> Any:
     raise ConnectionRefusedError("nobody listens")
 
 
-def test_an_ok_keeps_the_connection() -> None:
+def test_a_successful_write_keeps_the_connection() -> None:
     server: Any = Server()
-    assert attempt(server, no_server, "INSERT", (1,)).connection is server
+    assert try_insert(server, no_server, "INSERT", (1,)).connection is server
 
 
 @pytest.mark.parametrize("answer", [pymysql.OperationalError(1290, "read-only"), OSError("cut"), 0])
 def test_a_failure_drops_the_connection(answer: object) -> None:
     server: Any = Server(answer)
-    assert attempt(server, no_server, "INSERT", (1,)).connection is None
+    assert try_insert(server, no_server, "INSERT", (1,)).connection is None
     assert server.closed == 1
 
 
 def test_a_failed_connection_is_a_refusal() -> None:
-    assert attempt(None, no_server, "INSERT", (1,)).kind == "refused"
+    assert try_insert(None, no_server, "INSERT", (1,)).kind == "refused"
 
 
 def test_a_row_the_server_did_not_count_is_unknown() -> None:
     server: Any = Server(0)
-    assert attempt(server, no_server, "INSERT", (1,)).kind == "unknown"
+    assert try_insert(server, no_server, "INSERT", (1,)).kind == "unknown"
 
 
 @pytest.mark.parametrize("name", ["", "a b", "a`", "A", "1a", "a;drop"])
 def test_a_table_has_a_plain_name(name: str) -> None:
     with pytest.raises(ValueError, match="plain table name"):
-        named(name)
+        validate_table_name(name)
 
 
 def test_records_are_read_back_without_an_incomplete_line() -> None:
     text = "ok 7 1.500000\nunknown 8 2.0 OperationalError (2013, 'Lost')\nrefused 9 3.0 x\nok 1"
-    assert parsed(text) == [Record("ok", 7, 1.5), Record("unknown", 8, 2.0), Record("refused", 9, 3.0)]
+    assert parse_records(text) == [Record("ok", 7, 1.5), Record("unknown", 8, 2.0), Record("refused", 9, 3.0)]
 
 
 LedgerFactory = Callable[..., Ledger]
@@ -297,48 +311,48 @@ LedgerFactory = Callable[..., Ledger]
 def make_ledger(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> LedgerFactory:
     """Return a factory of ledgers that get the given connections in turn. Further connections are refused."""
 
-    def made(*servers: Server, **options: Any) -> Ledger:
+    def factory(*servers: Server, **options: Any) -> Ledger:
         waiting = list(servers)
         monkeypatch.setattr(ledger, "connect", lambda *_: waiting.pop(0) if waiting else no_server())
         options = {"writers": 1, "pause": 0.001, **options}
         return Ledger("db", 3306, "me", "hush", "proof", None, tmp_path / "account", **options)
 
-    return made
+    return factory
 
 
 def test_every_attempt_has_a_unique_id_and_is_recorded(make_ledger: LedgerFactory) -> None:
     servers = [Server(1, 1, OSError("cut")), Server(pymysql.OperationalError(1047, "wsrep")), Server(), Server()]
-    with make_ledger(*servers, writers=2) as writing:
-        writing.wait_for(20, 10)
-    sent = [each for server in servers for each in server.seen]
-    records = writing.records()
-    tried = [each.number for each in records if each.kind != "refused"]
+    with make_ledger(*servers, writers=2) as writers:
+        writers.wait_for(20, 10)
+    sent = [item for server in servers for item in server.seen]
+    records = writers.records()
+    tried = [item.number for item in records if item.kind != "refused"]
     assert len(sent) == len(set(sent)) > 20
-    assert set(tried) < set(sent) <= {each.number for each in records}
-    assert sum(each.kind == "ok" for each in records) == writing.acknowledged
-    assert [each.kind for each in records].count("unknown") == 1
-    assert {each // SPAN for each in sent} == {1, 2}
+    assert set(tried) < set(sent) <= {item.number for item in records}
+    assert sum(item.kind == "ok" for item in records) == writers.acknowledged
+    assert [item.kind for item in records].count("unknown") == 1
+    assert {item // IDS_PER_WRITER for item in sent} == {1, 2}
 
 
-def test_an_ok_is_on_disk_before_the_next_row_is_sent(
+def test_an_acknowledgement_is_on_disk_before_the_next_row_is_sent(
     make_ledger: LedgerFactory, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     server, synced = Server(), []
     monkeypatch.setattr(ledger.os, "fsync", lambda _: synced.append(len(server.seen)))
-    with make_ledger(server) as writing:
-        writing.wait_for(5, 10)
+    with make_ledger(server) as writers:
+        writers.wait_for(5, 10)
     assert synced == list(range(1, len(server.seen) + 1))
 
 
-def test_waiting_is_bounded_and_says_what_failed(make_ledger: LedgerFactory) -> None:
-    with make_ledger() as writing, pytest.raises(TimeoutError, match="0 of 1 rows .* nobody listens"):
-        writing.wait_for(1, 0.1)
-    assert {each.kind for each in writing.records()} == {"refused"}
+def test_waiting_times_out_with_the_last_error(make_ledger: LedgerFactory) -> None:
+    with make_ledger() as writers, pytest.raises(TimeoutError, match="0 of 1 rows .* nobody listens"):
+        writers.wait_for(1, 0.1)
+    assert {record.kind for record in writers.records()} == {"refused"}
 
 
 def test_a_used_folder_is_not_used_again(make_ledger: LedgerFactory) -> None:
-    with make_ledger(Server()) as writing:
-        writing.wait_for(1, 10)
+    with make_ledger(Server()) as writers:
+        writers.wait_for(1, 10)
     with pytest.raises(FileExistsError):
         make_ledger(Server()).start()
 
@@ -350,16 +364,16 @@ def test_an_error_of_the_record_file_is_raised(
         raise OSError("disk full")
 
     monkeypatch.setattr(ledger.os, "fsync", full)
-    writing = make_ledger(Server())
-    writing.start()
+    writers = make_ledger(Server())
+    writers.start()
     with pytest.raises(TimeoutError, match="disk full"):
-        writing.wait_for(1, 0.5)
+        writers.wait_for(1, 0.5)
     with pytest.raises(RuntimeError, match="could not record its results"):
-        writing.stop()
+        writers.stop()
 
 
-class Slow(Server):
-    """Answers when the test allows it."""
+class SlowServer(Server):
+    """A server that replies only when the test allows it."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -371,21 +385,21 @@ class Slow(Server):
         return super().execute(statement, values)
 
 
-def test_a_writer_that_does_not_end_is_an_error(
+def test_a_writer_that_does_not_stop_is_an_error(
     make_ledger: LedgerFactory, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    slow = Slow()
-    writing = make_ledger(slow)
-    writing.start()
+    slow = SlowServer()
+    writers = make_ledger(slow)
+    writers.start()
     assert slow.asked.wait(10)
-    monkeypatch.setattr(ledger, "JOIN_SECONDS", 0.05)
+    monkeypatch.setattr(ledger, "JOIN_TIMEOUT", 0.05)
     with pytest.raises(RuntimeError, match="did not end"):
-        writing.stop()
-    assert writing.ended is None
+        writers.stop()
+    assert writers.ended is None
     slow.go.set()
-    monkeypatch.setattr(ledger, "JOIN_SECONDS", 10.0)
-    writing.stop()
-    assert [each.kind for each in writing.records()] == ["ok"]
+    monkeypatch.setattr(ledger, "JOIN_TIMEOUT", 10.0)
+    writers.stop()
+    assert [record.kind for record in writers.records()] == ["ok"]
 
 
 def test_the_password_is_not_shown(make_ledger: LedgerFactory) -> None:

@@ -1,6 +1,6 @@
-"""The Debian mirrors of the host, from its apt files."""
+"""The Debian mirrors of the host are read from its apt configuration."""
 
-from cluster_cli.lab.apt_sources import apt_options, translated
+from cluster_cli.lab.apt_sources import apt_options, translate_sources
 
 DEB822 = """\
 Types: deb deb-src
@@ -39,7 +39,7 @@ deb-src http://mirror.example/debian bookworm main
 
 
 def test_deb822_keeps_debian_only():
-    assert translated([(".sources", DEB822)], "bookworm", "bookworm") == [
+    assert translate_sources([(".sources", DEB822)], "bookworm", "bookworm") == [
         "deb http://mirror.example/debian bookworm main non-free-firmware",
         "deb http://mirror.example/debian bookworm-updates main non-free-firmware",
         "deb http://mirror.example/debian-security bookworm-security main",
@@ -47,14 +47,15 @@ def test_deb822_keeps_debian_only():
 
 
 def test_a_one_line_source_is_translated_to_another_suite():
-    assert translated([(".list", ONE_LINE)], "bookworm", "trixie") == [
+    assert translate_sources([(".list", ONE_LINE)], "bookworm", "trixie") == [
         "deb http://mirror.example/debian trixie main contrib"
     ]
 
 
 def test_sources_without_the_main_suite_are_ignored():
     assert (
-        translated([(".list", "deb http://m.example/debian bookworm-updates main")], "bookworm", "bookworm") == []
+        translate_sources([(".list", "deb http://m.example/debian bookworm-updates main")], "bookworm", "bookworm")
+        == []
     )
 
 
@@ -72,6 +73,6 @@ def test_apt_options_of_the_host_are_used_except_a_local_proxy():
 
 
 def test_a_rolling_suite_has_no_suite_for_updates():
-    assert translated([(".sources", DEB822)], "bookworm", "sid") == [
+    assert translate_sources([(".sources", DEB822)], "bookworm", "sid") == [
         "deb http://mirror.example/debian sid main non-free-firmware"
     ]

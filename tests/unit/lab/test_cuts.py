@@ -1,4 +1,4 @@
-"""Cuts between the sites of a lab."""
+"""Network partitions (cuts) between the sites of a lab."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.lab.command import Done
-from cluster_cli.lab.cuts import RULES, current_cuts, dropped_addresses, rules, set_cuts
+from cluster_cli.lab.command import ProcessResult
+from cluster_cli.lab.cuts import RULES_FILE, current_cuts, dropped_addresses, nft_script, set_cuts
 from cluster_cli.render.load import parse
 
 TOPOLOGY = parse("""
@@ -27,21 +27,21 @@ class FakeLab:
     """A lab whose nodes store firewall rules. Only running nodes load them."""
 
     def __init__(self, error: str = "", **states: str) -> None:
-        self.error, self.known = error, dict.fromkeys(TOPOLOGY.nodes, "running") | states
+        self.error, self.node_states = error, dict.fromkeys(TOPOLOGY.nodes, "running") | states
         self.stored: dict[str, str] = {}
         self.loaded: dict[str, str] = {}
 
     def states(self) -> dict[str, str]:
-        return self.known
+        return self.node_states
 
     def copy_to(self, node: str, files: Mapping[str, str], **_: object) -> None:
-        self.stored[node] = files[RULES]
+        self.stored[node] = files[RULES_FILE]
 
-    def exec(self, node: str, argv: Sequence[str]) -> Done:
-        assert self.known[node] == "running"
+    def exec(self, node: str, argv: Sequence[str]) -> ProcessResult:
+        assert self.node_states[node] == "running"
         if argv[0] == "nft":
             self.loaded[node] = self.stored[node]
-        return Done(argv, 1 if self.error else 0, self.loaded.get(node, ""), self.error)
+        return ProcessResult(argv, 1 if self.error else 0, self.loaded.get(node, ""), self.error)
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def test_only_packets_to_and_from_the_cut_site_are_dropped(node: str, dropped: d
 
 
 def test_rules_drop_both_directions() -> None:
-    text = rules(TOPOLOGY, "e", ["west"])
+    text = nft_script(TOPOLOGY, "e", ["west"])
     assert text.startswith(NO_TABLE)
     assert "ip saddr { 192.0.2.12 } drop" in text
     assert "ip daddr { 192.0.2.12 } drop" in text

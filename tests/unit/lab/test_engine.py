@@ -10,10 +10,10 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.lab import command, engine
-from cluster_cli.lab.command import Done
+from cluster_cli.lab.command import ProcessResult
 from cluster_cli.lab.engine import DEAD, Engine
 from cluster_cli.lab.engine_differences import DOCKER, PODMAN
-from cluster_cli.lab.node_setup import parse
+from cluster_cli.lab.node_setup import parse_report
 
 
 def test_the_command_line_has_sudo_and_the_runtime():
@@ -39,9 +39,9 @@ def test_a_rootless_engine_is_refused_with_the_reason(monkeypatch):
     assert "bridge" in caught.value.why
 
 
-def test_a_daemon_that_does_not_answer_is_an_error(monkeypatch):
+def test_a_daemon_that_does_not_respond_is_an_error(monkeypatch):
     monkeypatch.setattr(engine.host, "program_path", lambda name: f"/usr/bin/{name}")
-    monkeypatch.setattr(engine, "_daemon_refusal", lambda *_: "Cannot connect to the Docker daemon")
+    monkeypatch.setattr(engine, "_daemon_error", lambda *_: "Cannot connect to the Docker daemon")
     with pytest.raises(ClusterError, match="docker daemon does not answer") as caught:
         Engine.detect("docker")
     assert caught.value.why == "Cannot connect to the Docker daemon"
@@ -54,25 +54,25 @@ def test_the_error_of_a_failed_program_is_its_output():
 
 
 def test_a_program_that_hangs_is_stopped():
-    with pytest.raises(ClusterError, match="did not answer in 0 s"):
+    with pytest.raises(ClusterError, match="did not finish within 0 s"):
         command.run_unchecked([sys.executable, "-c", "import time; time.sleep(30)"], timeout=0.2)
 
 
 def test_errors_name_the_program_and_its_subcommand():
-    assert command.program(["sudo", "-n", "podman", "--runtime", "runc", "run", "--rm"]) == "podman run"
-    assert command.program(["docker", "ps", "--all"]) == "docker ps"
+    assert command.command_name(["sudo", "-n", "podman", "--runtime", "runc", "run", "--rm"]) == "podman run"
+    assert command.command_name(["docker", "ps", "--all"]) == "docker ps"
 
 
 def test_the_setup_report_of_a_node_is_parsed():
-    settled = parse("failed nginx.service\ncarrier 1\nkey ssh-ed25519 AAAA\n")
-    assert settled.host_keys == ("ssh-ed25519 AAAA",)
-    assert settled.failed_units == ("nginx.service",)
-    assert settled.links_up
-    assert not parse("carrier 0\n").links_up
-    assert not parse("carrier 1\ncarrier 0\n").links_up
+    report = parse_report("failed nginx.service\ncarrier 1\nkey ssh-ed25519 AAAA\n")
+    assert report.host_keys == ("ssh-ed25519 AAAA",)
+    assert report.failed_units == ("nginx.service",)
+    assert report.links_up
+    assert not parse_report("carrier 0\n").links_up
+    assert not parse_report("carrier 1\ncarrier 0\n").links_up
 
 
-WAYS = [("net", IPv4Address("10.0.0.11")), ("net-service", IPv4Address("10.0.2.11"))]
+NETWORKS = [("net", IPv4Address("10.0.0.11")), ("net-service", IPv4Address("10.0.2.11"))]
 
 
 @pytest.mark.parametrize(
@@ -94,46 +94,49 @@ WAYS = [("net", IPv4Address("10.0.0.11")), ("net-service", IPv4Address("10.0.2.1
     ],
 )  # fmt: skip
 def test_a_node_is_on_all_its_networks_before_it_boots(monkeypatch, dialect, calls):
-    made = []
-    monkeypatch.setattr(Engine, "run", lambda _, *words, **__: made.append(" ".join(words)))
-    Engine(dialect).run_node("n1", WAYS, ["image"], "")
-    assert made == calls
+    commands = []
+    monkeypatch.setattr(Engine, "run", lambda _, *args, **__: commands.append(" ".join(args)))
+    Engine(dialect).run_node("n1", NETWORKS, ["image"], "")
+    assert commands == calls
 
 
 def test_a_node_on_one_network_needs_one_call(monkeypatch):
-    made = []
-    monkeypatch.setattr(Engine, "run", lambda _, *words, **__: made.append(" ".join(words)))
-    Engine(DOCKER).run_node("n1", WAYS[:1], ["image"], "")
-    assert made == ["run --detach --network net --ip 10.0.0.11 --mac-address 02:42:0a:00:00:0b image"]
+    commands = []
+    monkeypatch.setattr(Engine, "run", lambda _, *args, **__: commands.append(" ".join(args)))
+    Engine(DOCKER).run_node("n1", NETWORKS[:1], ["image"], "")
+    assert commands == ["run --detach --network net --ip 10.0.0.11 --mac-address 02:42:0a:00:00:0b image"]
 
 
 def test_a_network_that_disappears_during_a_listing_is_ignored(monkeypatch):
     lists = iter(["mine\ntheirs\n", "mine\n"])
     monkeypatch.setattr(Engine, "run", lambda *_, **__: next(lists))
-    gone, there = Done((), 125, "", "network theirs not found"), Done((), 0, "mine 10.0.0.0/24\n", "")
-    monkeypatch.setattr(Engine, "attempt", lambda _, *words, **__: gone if "theirs" in words else there)
+    gone, present = (
+        ProcessResult((), 125, "", "network theirs not found"),
+        ProcessResult((), 0, "mine 10.0.0.0/24\n", ""),
+    )
+    monkeypatch.setattr(Engine, "run_unchecked", lambda _, *args, **__: gone if "theirs" in args else present)
     assert Engine(DOCKER).networks() == {"mine": ["10.0.0.0/24"]}
 
 
 def test_the_error_of_a_failed_inspect_is_its_output(monkeypatch):
     monkeypatch.setattr(Engine, "run", lambda *_, **__: "mine\n")
-    monkeypatch.setattr(Engine, "attempt", lambda *_, **__: Done((), 125, "", "database is locked"))
+    monkeypatch.setattr(Engine, "run_unchecked", lambda *_, **__: ProcessResult((), 125, "", "database is locked"))
     with pytest.raises(ClusterError, match="inspect failed") as caught:
         Engine(DOCKER).networks()
     assert "database is locked" in (caught.value.why or "")
 
 
 def test_a_container_without_processes_is_dead(monkeypatch):
-    """This happens after a machine was restored from a snapshot: the engine missed that the processes ended."""
-    ended = subprocess.Popen(["true"])
-    ended.wait()
-    pids = {"live": os.getpid(), "ghost": ended.pid}
+    """This happens after a machine was restored from a snapshot, as the engine missed the processes' exit."""
+    exited = subprocess.Popen(["true"])
+    exited.wait()
+    pids = {"live": os.getpid(), "ghost": exited.pid}
     listed = [
         {"Names": [name], "State": "running", "Labels": None, "Networks": None, "Pid": pid}
         for name, pid in pids.items()
     ]
     monkeypatch.setattr(Engine, "run", lambda *_, **__: json.dumps(listed))
-    assert {each.name: each.state for each in Engine(PODMAN).containers("lab")} == {
+    assert {container.name: container.state for container in Engine(PODMAN).containers("lab")} == {
         "live": "running",
         "ghost": DEAD,
     }
@@ -147,6 +150,6 @@ def test_a_container_without_processes_is_dead(monkeypatch):
         for name, pid in pids.items()
     ]
     monkeypatch.setattr(Engine, "run", lambda *_, **__: "live\nghost\n")
-    monkeypatch.setattr(Engine, "attempt", lambda *_, **__: Done((), 0, json.dumps(rows), ""))
-    states = {each.name: each.state for each in Engine(DOCKER).containers("lab")}
+    monkeypatch.setattr(Engine, "run_unchecked", lambda *_, **__: ProcessResult((), 0, json.dumps(rows), ""))
+    states = {container.name: container.state for container in Engine(DOCKER).containers("lab")}
     assert states == {"live": "running", "ghost": DEAD}

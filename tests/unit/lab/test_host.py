@@ -1,4 +1,4 @@
-"""Facts about the machine, parsed from text."""
+"""Facts about the host of a lab: its cgroup layout, resource limits and free disk space."""
 
 import pytest
 

@@ -8,7 +8,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.lab import image
-from cluster_cli.lab.image import build_failed, mmdebstrap_command, progress_line, with_mariadb
+from cluster_cli.lab.image import build_error, mmdebstrap_command, progress_line, with_mariadb
 from cluster_cli.lab.recipe import Recipe
 
 RECIPE = Recipe(sources=("deb http://mirror.example/debian bookworm main",))
@@ -41,9 +41,9 @@ def test_mmdebstrap_uses_the_hosts_mirror_and_keeps_its_index():
 def test_the_image_with_mariadb_does_not_replace_the_plain_one():
     other = with_mariadb(RECIPE)
     assert (RECIPE.kind, other.kind) == ("debian:bookworm", "debian:bookworm+mariadb")
-    assert "mariadb.service" not in RECIPE.finish
-    assert other.finish.startswith(RECIPE.finish)
-    assert "rm -rf /var/lib/mysql" in other.finish
+    assert "mariadb.service" not in RECIPE.finish_script
+    assert other.finish_script.startswith(RECIPE.finish_script)
+    assert "rm -rf /var/lib/mysql" in other.finish_script
 
 
 def test_containerfile_builds_on_the_stock_image():
@@ -66,7 +66,7 @@ def test_containerfile_builds_on_the_stock_image():
     ],
 )
 def test_a_failed_build_names_the_remedy(output, remedy):
-    error = build_failed(25, output)
+    error = build_error(25, output)
     assert remedy in error.hint
     assert error.why
 
@@ -84,7 +84,7 @@ def test_an_interrupted_build_leaves_no_process(tmp_path):
 
     script = f"sleep 30 & echo $$ > {tmp_path}/pid; trap 'wait; exit' TERM; echo 'I: unpacking'; wait"
     with pytest.raises(KeyboardInterrupt):
-        image._stream(["sh", "-c", script], interrupt)
+        image._run_builder(["sh", "-c", script], interrupt)
     with pytest.raises(ProcessLookupError):
         os.kill(int((tmp_path / "pid").read_text()), 0)
 
@@ -92,5 +92,5 @@ def test_an_interrupted_build_leaves_no_process(tmp_path):
 def test_a_build_that_takes_too_long_is_stopped(monkeypatch):
     monkeypatch.setattr(image, "BUILD_SECONDS", 0.1)
     with pytest.raises(ClusterError) as raised:
-        image._stream(["sh", "-c", "sleep 600; true"], print)
+        image._run_builder(["sh", "-c", "sleep 600; true"], print)
     assert raised.value.why == "not finished after 0.1 s"

@@ -9,7 +9,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.lab import image, lab, network, plan
-from cluster_cli.lab.command import Done
+from cluster_cli.lab.command import ProcessResult
 from cluster_cli.lab.engine import DEAD, Container, Engine
 from cluster_cli.lab.engine_differences import PODMAN
 from cluster_cli.lab.lab import Lab, LabNode
@@ -18,36 +18,41 @@ SUBNET = IPv4Network("10.89.9.0/24")
 NODES = [LabNode("db1", IPv4Address("10.89.9.11"))]
 
 
-class FarEnoughError(Exception):
-    """The node was started or created."""
+class NodeStartedError(Exception):
+    """Stops the test as soon as the node is started or created."""
 
 
 class StoppedEngine(Engine):
-    """Has one stopped container, and records what is removed."""
+    """An engine with one stopped container. It records the containers that are removed."""
 
     def __init__(self, topology: Path, state: str, networks: Sequence[str], starts: bool) -> None:
         super().__init__(PODMAN)
-        labels = {plan.NODE: "db1", plan.ADDRESS: "10.89.9.11", plan.IMAGE: "old", plan.TOPOLOGY: str(topology)}
-        self.there, self.starts = Container("shop-db1", state, labels, tuple(networks)), starts
+        labels = {
+            plan.NODE_LABEL: "db1",
+            plan.ADDRESS_LABEL: "10.89.9.11",
+            plan.IMAGE_LABEL: "old",
+            plan.TOPOLOGY_LABEL: str(topology),
+        }
+        self.container, self.starts = Container("shop-db1", state, labels, tuple(networks)), starts
         self.removed: list[str] = []
 
     def containers(self, *_: Any) -> list[Container]:
-        return [self.there]
+        return [self.container]
 
-    def attempt(self, *args: str, **_: Any) -> Done:
-        return Done(list(args), 0 if self.starts else 125, "", "address in use")
+    def run_unchecked(self, *args: str, **_: Any) -> ProcessResult:
+        return ProcessResult(list(args), 0 if self.starts else 125, "", "address in use")
 
     def remove(self, containers: Sequence[str]) -> None:
         self.removed += containers
 
     def run_node(self, *_: Any) -> None:
-        raise FarEnoughError
+        raise NodeStartedError
 
 
 @pytest.fixture(autouse=True)
 def replaced(monkeypatch: pytest.MonkeyPatch) -> None:
     def started(*_: Any) -> None:
-        raise FarEnoughError
+        raise NodeStartedError
 
     monkeypatch.setattr(image, "ensure_image", lambda *_: None)
     monkeypatch.setattr(lab, "prepare_node", started)
@@ -58,8 +63,8 @@ def replaced(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def up(engine: Engine, topology: Path, subnet: IPv4Network = SUBNET, *, may_delete: bool = False) -> None:
-    found = Lab("shop", engine, {"cluster": subnet}, str(topology))
-    found.up(NODES, "admin", "key", lambda *_: None, may_delete=may_delete)
+    shop = Lab("shop", engine, {"cluster": subnet}, str(topology))
+    shop.up(NODES, "admin", "key", lambda *_: None, may_delete=may_delete)
 
 
 @pytest.mark.parametrize("moved", [True, False])
@@ -67,7 +72,7 @@ def test_a_stopped_node_starts_with_its_old_image_even_if_the_topology_was_moved
     tmp_path: Path, moved: bool
 ) -> None:
     engine = StoppedEngine(tmp_path / ("old" if moved else "topology.yml"), "exited", ["net"], starts=True)
-    with pytest.raises(FarEnoughError):
+    with pytest.raises(NodeStartedError):
         up(engine, tmp_path / "topology.yml")
     assert engine.removed == []
 
@@ -87,7 +92,7 @@ def test_a_node_that_must_be_created_again_needs_consent(tmp_path: Path, cause: 
         up(engine, topology, subnet)
     assert "--remove-nodes" in caught.value.hint
     assert engine.removed == []
-    with pytest.raises(FarEnoughError):
+    with pytest.raises(NodeStartedError):
         up(engine, topology, subnet, may_delete=True)
     assert engine.removed == ["shop-db1"]
 
@@ -103,7 +108,7 @@ def test_a_node_that_does_not_start_is_kept(tmp_path: Path, may_delete: bool) ->
 
 def test_a_node_that_never_ran_is_created_again(tmp_path: Path) -> None:
     engine = StoppedEngine(tmp_path / "topology.yml", plan.NEVER_STARTED, ["net"], starts=False)
-    with pytest.raises(FarEnoughError):
+    with pytest.raises(NodeStartedError):
         up(engine, tmp_path / "topology.yml")
     assert engine.removed == ["shop-db1"]
 
@@ -121,10 +126,10 @@ def test_an_unrelated_container_with_the_name_of_a_node_is_kept(tmp_path: Path, 
         raise ClusterError("the name is already in use")
 
     engine, commands = StoppedEngine(tmp_path, "running", [], starts=True), []
-    monkeypatch.setattr(engine, "containers", lambda *_: [])  # it has no label of the lab
+    monkeypatch.setattr(engine, "containers", lambda *_: [])  # the container lacks the lab's label
     monkeypatch.setattr(engine, "run_node", name_in_use)
     monkeypatch.setattr(engine, "node_flags", lambda **_: [])
-    monkeypatch.setattr(engine, "attempt", lambda *words, **_: commands.append(words[0]))
+    monkeypatch.setattr(engine, "run_unchecked", lambda *args, **_: commands.append(args[0]))
     with pytest.raises(ClusterError, match="already in use"):
         up(engine, tmp_path / "topology.yml")
     assert "rm" not in commands

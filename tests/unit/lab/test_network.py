@@ -1,20 +1,20 @@
-"""Subnets that are in use, and their errors."""
+"""Subnets that are already in use are detected and refused."""
 
 from ipaddress import IPv4Network
 
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.lab.network import purpose_of, refuse_overlap, routes
+from cluster_cli.lab.network import network_purpose, parse_routes, refuse_overlap
 
 
 def test_routes_are_parsed_except_the_default_route():
     text = '[{"dst":"default","dev":"eth0"},{"dst":"10.0.0.0/24","dev":"eth0"},{"dst":"10.9.9.9","dev":"tun0"}]'
-    assert routes(text) == {
+    assert parse_routes(text) == {
         "route 10.0.0.0/24 dev eth0": IPv4Network("10.0.0.0/24"),
         "route 10.9.9.9 dev tun0": IPv4Network("10.9.9.9/32"),
     }
-    assert routes("") == {}
+    assert parse_routes("") == {}
 
 
 @pytest.mark.parametrize(
@@ -27,7 +27,7 @@ def test_routes_are_parsed_except_the_default_route():
     ],
 )
 def test_the_purpose_of_a_network_is_in_its_name(lab, bridge, purpose):
-    assert purpose_of(lab, bridge) == purpose
+    assert network_purpose(lab, bridge) == purpose
 
 
 def test_an_overlap_names_the_network_and_the_next_step():

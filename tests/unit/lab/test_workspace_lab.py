@@ -34,4 +34,4 @@ def test_the_image_has_mariadb_if_all_databases_are_galera_groups(databases, sui
 
 def test_only_nodes_that_can_hold_a_virtual_ip_are_marked():
     topology = load(ROOT / "inventories/lab/topology.yml")
-    assert [node.name for node in lab_nodes(topology) if node.virtual_ips] == ["lb1", "lb2"]
+    assert [node.name for node in lab_nodes(topology) if node.holds_virtual_ips] == ["lb1", "lb2"]

@@ -1,4 +1,4 @@
-"""First contact with a node: errors of SSH, and stored host keys."""
+"""Tests for the first connection to a node: SSH errors and stored host keys."""
 
 from pathlib import Path
 
@@ -7,7 +7,7 @@ import pytest
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.nodes import contact
 from cluster_cli.nodes.contact import Contact
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.workspace import Workspace
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAmTDUwgdB2LJ9ZBqUxEQDpyZ9tc0sFiZ9dTbuvBGmKZ"
@@ -34,27 +34,29 @@ def workspace(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Workspace:
     ],
 )
 def test_ssh_errors_are_distinguished(err: str, verdict: str) -> None:
-    assert contact.verdict_of(Answer("a", 255, "", err)) == verdict
+    assert contact.classify_result(CommandResult("a", 255, "", err)) == verdict
 
 
-def test_missing_requirements_of_a_node_are_named() -> None:
-    assert contact.verdict_of(Answer("a", 0, "cluster-contact\n", "")) == "ok"
-    assert contact.verdict_of(Answer("a", 0, "no-sudo\ncluster-contact\n", "")) == "no-sudo"
-    assert contact.verdict_of(Answer("a", 0, "no-python\nno-sudo\ncluster-contact\n", "")) == "no-python"
+def test_missing_sudo_or_python_is_reported() -> None:
+    assert contact.classify_result(CommandResult("a", 0, "cluster-contact\n", "")) == "ok"
+    assert contact.classify_result(CommandResult("a", 0, "no-sudo\ncluster-contact\n", "")) == "no-sudo"
+    assert (
+        contact.classify_result(CommandResult("a", 0, "no-python\nno-sudo\ncluster-contact\n", "")) == "no-python"
+    )
 
 
 def test_keys_are_pinned_by_address_and_port_and_replaced(workspace: Workspace) -> None:
-    known = workspace.paths.known_hosts
-    assert contact.pin_given_keys(workspace, {"a": (KEY,), "b": (KEY,)})
-    assert [line.split()[0] for line in known.read_text().splitlines()] == ["10.0.0.1", "[10.0.0.2]:2222"]
-    assert not contact.pin_given_keys(workspace, {"b": (KEY,)})
-    other = KEY[:-1] + "Y"
-    assert contact.pin_given_keys(workspace, {"b": (other,)})
-    assert known.read_text().splitlines() == [f"10.0.0.1 {KEY}", f"[10.0.0.2]:2222 {other}"]
+    known_hosts = workspace.paths.known_hosts
+    assert contact.pin_host_keys(workspace, {"a": (KEY,), "b": (KEY,)})
+    assert [line.split()[0] for line in known_hosts.read_text().splitlines()] == ["10.0.0.1", "[10.0.0.2]:2222"]
+    assert not contact.pin_host_keys(workspace, {"b": (KEY,)})
+    other_key = KEY[:-1] + "Y"
+    assert contact.pin_host_keys(workspace, {"b": (other_key,)})
+    assert known_hosts.read_text().splitlines() == [f"10.0.0.1 {KEY}", f"[10.0.0.2]:2222 {other_key}"]
 
 
 def test_the_authority_is_stored_in_addition_to_pinned_keys(workspace: Workspace) -> None:
-    contact.pin_given_keys(workspace, {"a": (KEY,)})
+    contact.pin_host_keys(workspace, {"a": (KEY,)})
     contact.trust_authority(workspace, [KEY])
     contact.trust_authority(workspace, [KEY])
     lines = workspace.paths.known_hosts.read_text().splitlines()
@@ -65,19 +67,22 @@ def test_the_authority_is_stored_in_addition_to_pinned_keys(workspace: Workspace
 
 
 def test_a_changed_key_stops_everything_and_shows_both() -> None:
-    rows = {
+    contacts = {
         "a": Contact("a", "key-changed", "", pinned="SHA256:old", offered="SHA256:new"),
         "b": Contact("b", "ok"),
     }
     with pytest.raises(ClusterError) as caught:
-        contact.refuse_changed(rows)
+        contact.refuse_changed_keys(contacts)
     assert caught.value.code == Exit.UNREACHABLE
     assert "stored SHA256:old, presented SHA256:new" in caught.value.where
 
 
-def test_each_unusable_node_says_what_to_do() -> None:
-    rows = {name: Contact(name, name, "why") for name in ("denied", "no-sudo", "no-python", "unreachable")}  # type: ignore[arg-type]
-    errors = contact.unusable_nodes(rows)
+def test_the_error_for_each_unusable_node_has_a_hint() -> None:
+    contacts = {
+        name: Contact(name, name, "why")  # type: ignore[arg-type]
+        for name in ("denied", "no-sudo", "no-python", "unreachable")
+    }
+    errors = contact.unusable_node_errors(contacts)
     assert len(errors) == 4
     assert all(error.hint and error.code == Exit.UNREACHABLE for error in errors)
     assert "{{" not in "".join(error.hint for error in errors)

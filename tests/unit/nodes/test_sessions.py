@@ -1,4 +1,4 @@
-"""A session runs several programs in one process. In these tests, that process is a local Python."""
+"""A session runs several programs in one process. In these tests, that process is a local interpreter."""
 
 from collections.abc import Iterator
 
@@ -14,17 +14,17 @@ PID = "import os\nprint(os.getpid())"
 @pytest.fixture(autouse=True)
 def _local(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.setattr(ssh, "argv", lambda *_: ["sh", "-c"])
-    monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.Answer(host.name, 0, "a new process", ""))
+    monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.CommandResult(host.name, 0, "a new process", ""))
     yield
     sessions.close([NODE])
 
 
-def begin(command: str = sessions.INTERPRETER, program: str = PID) -> ssh.Answer:
-    return sessions.begin(NODE, command, program, timeout=5)
+def begin_session(command: str = sessions.INTERPRETER_COMMAND, program: str = PID) -> ssh.CommandResult:
+    return sessions.open_session(NODE, command, program, timeout=5)
 
 
 def test_all_programs_run_in_one_process() -> None:
-    first = begin(f"echo hello; {sessions.INTERPRETER}")
+    first = begin_session(f"echo hello; {sessions.INTERPRETER_COMMAND}")
     assert first.out == f"hello\n{sessions.run(NODE, PID).out}"
     assert sessions.run(NODE, "import sys\nprint(repr(sys.stdin.read()))").out == "''\n"
     failed = sessions.run(NODE, "1 / 0")
@@ -32,25 +32,27 @@ def test_all_programs_run_in_one_process() -> None:
 
 
 def test_a_command_that_starts_no_interpreter_returns_its_own_result() -> None:
-    assert begin("echo no-python; echo why >&2; exit 3") == ssh.Answer("web1", 3, "no-python\n", "why\n")
+    assert begin_session("echo no-python; echo why >&2; exit 3") == ssh.CommandResult(
+        "web1", 3, "no-python\n", "why\n"
+    )
     assert sessions.run(NODE, PID).out == "a new process"
 
 
 def test_a_program_is_not_repeated_if_the_connection_is_lost() -> None:
-    begin()
+    begin_session()
     assert sessions.run(NODE, "import os\nos._exit(1)").rc == 255
     assert sessions.run(NODE, PID).out == "a new process"
 
 
-def test_a_late_program_is_stopped() -> None:
-    begin()
+def test_a_program_is_stopped_after_its_timeout() -> None:
+    begin_session()
     assert sessions.run(NODE, "import time\ntime.sleep(9)", timeout=0.2).rc == 124
     assert sessions.run(NODE, PID).out == "a new process"
 
 
 def test_a_suspended_session_is_opened_again_by_the_next_program(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ssh, "as_root", lambda _, command: command)
-    before = begin().out
+    before = begin_session().out
     with sessions.suspended([NODE]):
         assert sessions.run(NODE, PID).out == "a new process"
     after = sessions.run(NODE, PID).out
@@ -63,7 +65,14 @@ def test_a_suspended_session_is_opened_again_by_the_next_program(monkeypatch: py
 
 
 def test_a_node_that_accepted_the_login_gets_more_time() -> None:
-    slow = "import time\ntime.sleep(1.5)"
-    assert sessions.begin(NODE, f"echo hello; {sessions.INTERPRETER}", slow, timeout=1, after_login=30).rc == 0
-    silent = sessions.begin(NODE, sessions.INTERPRETER, slow, timeout=0.2, after_login=30)
-    assert (silent.rc, silent.err) == (124, "no answer within 0.2 s")
+    slow_program = "import time\ntime.sleep(1.5)"
+    assert (
+        sessions.open_session(
+            NODE, f"echo hello; {sessions.INTERPRETER_COMMAND}", slow_program, timeout=1, after_login=30
+        ).rc
+        == 0
+    )
+    timed_out = sessions.open_session(
+        NODE, sessions.INTERPRETER_COMMAND, slow_program, timeout=0.2, after_login=30
+    )
+    assert (timed_out.rc, timed_out.err) == (124, "no answer within 0.2 s")

@@ -1,4 +1,4 @@
-"""The command line of ssh, as ssh itself reads it."""
+"""Tests for the ssh command line. The real ssh program parses it."""
 
 import subprocess
 from pathlib import Path
@@ -10,17 +10,15 @@ from cluster_cli.render.workspace import Workspace
 
 
 @pytest.mark.parametrize("folder", ["plain", "Ann Lee", "O'Neil", 'a "b"'])
-def test_ssh_gets_whole_paths(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, folder: str) -> None:
+def test_paths_may_contain_spaces_and_quotes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, folder: str) -> None:
     home = tmp_path / folder
     home.mkdir()
     monkeypatch.setenv("XDG_STATE_HOME", str(home))
     monkeypatch.setenv("XDG_RUNTIME_DIR", str(home))
     (home / "topology.yml").write_text("name: shop\nprovider: podman\nnodes: {a: {}}\n")
     workspace = Workspace.open(home)
-    words = ssh.argv(workspace.host("a"))[1:]
-    printed = subprocess.run(
-        ["ssh", "-F", "none", "-G", *words], capture_output=True, text=True, check=True
-    ).stdout
-    settings = dict(line.split(" ", 1) for line in printed.splitlines())
+    args = ssh.argv(workspace.host("a"))[1:]
+    output = subprocess.run(["ssh", "-F", "none", "-G", *args], capture_output=True, text=True, check=True).stdout
+    settings = dict(line.split(" ", 1) for line in output.splitlines())
     assert settings["userknownhostsfile"] == str(workspace.paths.known_hosts)
     assert Path(settings["controlpath"]).parent == workspace.paths.sockets

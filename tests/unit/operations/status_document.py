@@ -1,4 +1,4 @@
-"""The parts of a status document that tell which nodes of a service work, for any topology."""
+"""Build a minimal status document for any topology. It shows which nodes of each service are healthy."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -6,8 +6,8 @@ from typing import Any
 from cluster_cli.topology.model import Topology
 
 
-def first(nodes: Sequence[str], down: Sequence[str]) -> str | None:
-    """Return the first node that works."""
+def first_healthy(nodes: Sequence[str], down: Sequence[str]) -> str | None:
+    """Return the first node that is not down."""
     return next((node for node in nodes if node not in down), None)
 
 
@@ -28,23 +28,24 @@ def status_document(topology: Topology, *down: str) -> dict[str, Any]:
     }
     for name, balancer in topology.load_balancers.items():
         for vip in balancer.virtual_ips:
-            holder = first(balancer.nodes, down)
+            holder = first_healthy(balancer.nodes, down)
             document["virtual_ips"][str(vip.address)] = {"holders": [holder] if holder else []}
-        places = {
-            key: {each: each for each in backend.nodes} | {each: row.node for each, row in backend.servers.items()}
+        server_nodes = {
+            key: {member: member for member in backend.nodes}
+            | {member: row.node for member, row in backend.servers.items()}
             for key, backend in balancer.backends.items()
         }
         document["load_balancers"][name] = {
             "backends": {
                 key: {
                     "one_at_a_time": backend.one_at_a_time,
-                    "servers": {server: {"up": node not in down} for server, node in places[key].items()},
+                    "servers": {server: {"up": node not in down} for server, node in server_nodes[key].items()},
                 }
                 for key, backend in balancer.backends.items()
             }
         }
     for name, database in topology.databases.items():
-        primary = first(database.nodes, down)
+        primary = first_healthy(database.nodes, down)
         document["databases"][name] = {
             "primary": primary,
             "writable": primary is not None,
@@ -53,8 +54,10 @@ def status_document(topology: Topology, *down: str) -> dict[str, Any]:
         }
     for name, cache in topology.caches.items():
         if cache.engine != "memcached":
-            primary = first(cache.nodes, down)
-            states = {each: None if each in down else "replica" for each in cache.nodes} | {primary: "primary"}
+            primary = first_healthy(cache.nodes, down)
+            states = {member: None if member in down else "replica" for member in cache.nodes} | {
+                primary: "primary"
+            }
             rows = {node: {"state": states[node]} for node in cache.nodes}
             document["caches"][name] = {"primary": primary, "nodes": rows}
     for name, service in topology.coordination.items():

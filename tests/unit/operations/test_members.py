@@ -6,16 +6,16 @@ from typing import Any, cast
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.node_removal import has_to_retire, refusal
+from cluster_cli.commands.node_removal import needs_handover, removal_refusal
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Service
 from cluster_cli.operations import nodes_in_use
 from cluster_cli.operations.drills import catalogue
-from cluster_cli.operations.status.gather import missing_members
-from cluster_cli.operations.upgrade.losses import losses
-from cluster_cli.operations.upgrade.order import effects, in_order
-from cluster_cli.operations.upgrade.releases import only_copy
-from cluster_cli.operations.upgrade.safety import refuse_needed, waiting_for
+from cluster_cli.operations.status.gather import member_problems
+from cluster_cli.operations.upgrade.losses import data_only_on_node
+from cluster_cli.operations.upgrade.order import client_effects, order_nodes
+from cluster_cli.operations.upgrade.releases import describe_data_at_risk
+from cluster_cli.operations.upgrade.safety import refuse_needed_node, unhealthy_reasons
 from cluster_cli.render import cluster
 from cluster_cli.render.load import parse
 
@@ -45,53 +45,56 @@ WORKSPACE = cast("Any", SimpleNamespace(topology=TOPOLOGY, inventory=None))
 
 
 def test_the_order_is_servers_then_data_then_balancers() -> None:
-    found = in_order(TOPOLOGY, status_document(TOPOLOGY), list(TOPOLOGY.nodes))
-    assert found == ["web1", "web2", "ops", "db2", "db1", "s2", "s3", "s1", "c1", "c2", "c3", "lb2", "lb1"]
+    order = order_nodes(TOPOLOGY, status_document(TOPOLOGY), list(TOPOLOGY.nodes))
+    assert order == ["web1", "web2", "ops", "db2", "db1", "s2", "s3", "s1", "c1", "c2", "c3", "lb2", "lb1"]
 
 
 @pytest.mark.parametrize(
     ("node", "down", "replacing", "why"),
     [
-        ("db1", "db2", False, "no other node serves database main: db2 must work first"),
+        ("db1", "db2", False, "no other node serves database main: db2 must be healthy first"),
         ("db1", "c1", False, "database main would lose its majority, because c1 is down"),
         ("db1", "db2", True, "no other node has all data of database main"),
         ("s1", "s2", False, "cache sessions would lose its majority, because s2 is down"),
         ("s3", "s2", False, "cache sessions would lose its majority, because s2 is down"),
         ("c2", "c3", False, "coordination service locks would lose its majority, because c3 is down"),
-        ("web1", "web2", False, "no other node serves backend shop: web2 must work first"),
-        ("lb1", "lb2", False, "no other node serves load balancer edge: lb2 must work first"),
+        ("web1", "web2", False, "no other node serves backend shop: web2 must be healthy first"),
+        ("lb1", "lb2", False, "no other node serves load balancer edge: lb2 must be healthy first"),
         ("ops", "lb1", True, ""),
         ("lb1", "ops", True, ""),
     ],
 )
 def test_a_node_that_a_service_needs_is_not_changed(node: str, down: str, replacing: bool, why: str) -> None:
-    found = ""
+    reason = ""
     try:
-        refuse_needed(TOPOLOGY, status_document(TOPOLOGY, down), node, replacing=replacing)
+        refuse_needed_node(TOPOLOGY, status_document(TOPOLOGY, down), node, replacing=replacing)
     except ClusterError as error:
-        found = error.why
-    assert found == why
+        reason = error.why
+    assert reason == why
 
 
 def test_the_primary_of_a_cache_keeps_the_replicas_that_it_needs() -> None:
     """The replicas are needed even if all Sentinels are on other nodes and are working."""
-    spread = "nodes: {s1: {}, s2: {}, s3: {}, c1: {}, c2: {}, c3: {}}\nname: shop\nprovider: podman\n"
-    topology = parse(f"{spread}caches: {{sessions: {{nodes: [s1, s2, s3], sentinels: [c1, c2, c3]}}}}")
-    refuse_needed(topology, status_document(topology), "s1", replacing=False)
+    header = "nodes: {s1: {}, s2: {}, s3: {}, c1: {}, c2: {}, c3: {}}\nname: shop\nprovider: podman\n"
+    topology = parse(f"{header}caches: {{sessions: {{nodes: [s1, s2, s3], sentinels: [c1, c2, c3]}}}}")
+    refuse_needed_node(topology, status_document(topology), "s1", replacing=False)
     with pytest.raises(ClusterError, match="s1 cannot be changed now"):
-        refuse_needed(topology, status_document(topology, "s3"), "s1", replacing=False)
-    topology = parse(f"{spread}caches: {{sessions: {{nodes: [s1, s2], sentinels: [c1, c2, c3]}}}}")
-    (found,) = effects(topology, status_document(topology), "s2")
-    assert found == "cache sessions refuses writes, because it has too few replicas without s2"
+        refuse_needed_node(topology, status_document(topology, "s3"), "s1", replacing=False)
+    topology = parse(f"{header}caches: {{sessions: {{nodes: [s1, s2], sentinels: [c1, c2, c3]}}}}")
+    (effect,) = client_effects(topology, status_document(topology), "s2")
+    assert effect == "cache `sessions` will refuse writes, because it has too few replicas without s2"
 
 
 def test_effects_and_losses_are_listed_for_each_node() -> None:
     document = status_document(TOPOLOGY)
-    found = {node: [*effects(TOPOLOGY, document, node), *losses(TOPOLOGY, node)] for node in TOPOLOGY.nodes}
-    assert {node: texts for node, texts in found.items() if texts} == {
-        "lb1": ["10.89.44.100 moves to another node, which ends long-lived connections"],
-        "web1": ["cache pages loses its content on web1", "the content of cache pages on web1"],
-        "web2": ["cache pages loses its content on web2", "the content of cache pages on web2"],
+    by_node = {
+        node: [*client_effects(TOPOLOGY, document, node), *data_only_on_node(TOPOLOGY, node)]
+        for node in TOPOLOGY.nodes
+    }
+    assert {node: texts for node, texts in by_node.items() if texts} == {
+        "lb1": ["10.89.44.100 moves to another node, so long-lived connections are closed"],
+        "web1": ["cache `pages` will lose its content on web1", "the content of cache `pages` on web1"],
+        "web2": ["cache `pages` will lose its content on web2", "the content of cache `pages` on web2"],
         "db1": ["another node takes over the writes to main, and clients reconnect"],
         "s1": ["another node takes over the writes to sessions, and clients reconnect"],
         "ops": [
@@ -100,56 +103,68 @@ def test_effects_and_losses_are_listed_for_each_node() -> None:
             "the metrics of all nodes",
         ],
     }
-    assert not any(only_copy(TOPOLOGY, document, node) for node in TOPOLOGY.nodes)
+    assert not any(describe_data_at_risk(TOPOLOGY, document, node) for node in TOPOLOGY.nodes)
 
 
-def test_only_nodes_without_writes_are_drained_or_removed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_primary_is_neither_drained_nor_removed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: status_document(TOPOLOGY))
 
-    def is_refused(work: Any, *args: Any, **options: Any) -> bool:
+    def is_refused(check: Any, *args: Any, **options: Any) -> bool:
         try:
-            work(*args, **options)
+            check(*args, **options)
         except ClusterError:
             return True
         return False
 
-    used = [node for node in TOPOLOGY.nodes if not is_refused(nodes_in_use.refuse_idle, TOPOLOGY, [node])]
-    assert used == ["lb1", "lb2", "web1", "web2", "db1", "db2"]
+    drainable = [
+        node for node in TOPOLOGY.nodes if not is_refused(nodes_in_use.refuse_undrainable, TOPOLOGY, [node])
+    ]
+    assert drainable == ["lb1", "lb2", "web1", "web2", "db1", "db2"]
     for removing in (True, False):
         writers = [
             node
             for node in TOPOLOGY.nodes
-            if is_refused(nodes_in_use.refuse_writers, WORKSPACE, [node], removing=removing)
+            if is_refused(nodes_in_use.refuse_primaries, WORKSPACE, [node], removing=removing)
         ]
         assert writers == ["db1", "s1"]
 
 
-def test_some_nodes_give_up_their_services_before_a_lab_deletes_them() -> None:
-    assert [node for node in TOPOLOGY.nodes if has_to_retire(TOPOLOGY, [node])] == ["lb1", "lb2", "s1", "s2", "s3"]
+def test_some_nodes_hand_over_their_services_before_a_lab_deletes_them() -> None:
+    assert [node for node in TOPOLOGY.nodes if needs_handover(TOPOLOGY, [node])] == [
+        "lb1",
+        "lb2",
+        "s1",
+        "s2",
+        "s3",
+    ]
 
 
 @pytest.mark.parametrize(
     ("node", "hint"),
     [
         ("db1", "first replace it with a spare node: cluster db replace db1"),
-        ("s3", "replace it in `shares.files.arbiter` by another node, run `cluster up`, then repeat this command"),
+        (
+            "s3",
+            "replace it in `shares.files.arbiter` with another node, run `cluster up`, then repeat this command",
+        ),
         (
             "c2",
-            "replace it in `coordination.locks.nodes` by another node, run `cluster up`, then repeat this command",
+            "replace it in `coordination.locks.nodes` with another node, run `cluster up`, "
+            "then repeat this command",
         ),
         ("web1", "add another node first: cluster node add NAME --like web1"),
     ],
 )
 def test_a_node_that_the_topology_needs_is_replaced_first(node: str, hint: str) -> None:
-    assert refusal(WORKSPACE, [node]).hint == hint
+    assert removal_refusal(WORKSPACE, [node]).hint == hint
 
 
 def test_drills_know_how_many_nodes_may_fail() -> None:
-    document, found = status_document(TOPOLOGY), {}
-    for drill in catalogue.drills(TOPOLOGY):
+    document, targets = status_document(TOPOLOGY), {}
+    for drill in catalogue.list_drills(TOPOLOGY):
         target = drill.target
-        found[target.name] = target.nodes, target.tolerates, target.active(document)
-    assert found == {
+        targets[target.name] = target.nodes, target.tolerated_failures, target.active_node(document)
+    assert targets == {
         "coordination/locks": (("c1", "c2", "c3"), 1, None),
         "database/main": (("db1", "db2"), 1, "db1"),
         "cache/sessions": (("s1", "s2", "s3"), 1, "s1"),
@@ -166,11 +181,11 @@ def test_a_new_service_only_declares_its_members(monkeypatch: pytest.MonkeyPatch
     greeter = Service("greeter", "Greet", (), members=lambda _: [Members("greeter", "hello", ("web1", "web2"))])
     monkeypatch.setattr(cluster, "SERVICES", (greeter,))
     healthy, failed = status_document(TOPOLOGY), status_document(TOPOLOGY, "web1")
-    refuse_needed(TOPOLOGY, healthy, "web2", replacing=False)
+    refuse_needed_node(TOPOLOGY, healthy, "web2", replacing=False)
     with pytest.raises(ClusterError) as caught:
-        refuse_needed(TOPOLOGY, failed, "web2", replacing=False)
-    assert caught.value.why == "no other node serves greeter hello: web1 must work first"
-    assert "it does not serve greeter hello yet" in waiting_for(TOPOLOGY, failed, "web1")
-    assert not list(missing_members(TOPOLOGY, failed, [greeter]))
-    (problem,) = missing_members(TOPOLOGY, status_document(TOPOLOGY, "web1", "web2"), [greeter])
-    assert problem.text == "greeter hello: 0 of 2 nodes work, but it needs 1"
+        refuse_needed_node(TOPOLOGY, failed, "web2", replacing=False)
+    assert caught.value.why == "no other node serves greeter hello: web1 must be healthy first"
+    assert "it does not serve greeter hello yet" in unhealthy_reasons(TOPOLOGY, failed, "web1")
+    assert not list(member_problems(TOPOLOGY, failed, [greeter]))
+    (problem,) = member_problems(TOPOLOGY, status_document(TOPOLOGY, "web1", "web2"), [greeter])
+    assert problem.text == "greeter hello: 0 of 2 nodes are healthy; it needs 1"

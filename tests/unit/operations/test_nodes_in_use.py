@@ -7,7 +7,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations import nodes_in_use
-from cluster_cli.operations.nodes_in_use import refuse_idle, refuse_writers
+from cluster_cli.operations.nodes_in_use import refuse_primaries, refuse_undrainable
 from cluster_cli.render.load import parse
 from tests.paths import ROOT
 
@@ -15,42 +15,44 @@ TOPOLOGY = parse((ROOT / "tests/golden/inventories/databases.yml").read_text())
 CACHES = parse((ROOT / "tests/golden/inventories/caches.yml").read_text())
 
 
-def refusal(monkeypatch: pytest.MonkeyPatch, node: str, *, removing: bool, **database: Any) -> str:
+def refusal_message(monkeypatch: pytest.MonkeyPatch, node: str, *, removing: bool, **database: Any) -> str:
     """Return the error and its hint for this node, given the state of database `main`, or "" if there is none."""
     document = {"databases": {"main": {"primary": None, "writable": True} | database}, "caches": {}}
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: document)
     try:
-        refuse_writers(cast("Any", SimpleNamespace(topology=TOPOLOGY, inventory=None)), [node], removing=removing)
+        refuse_primaries(
+            cast("Any", SimpleNamespace(topology=TOPOLOGY, inventory=None)), [node], removing=removing
+        )
     except ClusterError as error:
         return f"{error.what}; {error.hint}"
     return ""
 
 
 @pytest.mark.parametrize("removing", [True, False])
-def test_a_node_that_takes_writes_is_refused(monkeypatch: pytest.MonkeyPatch, removing: bool) -> None:
-    found = refusal(monkeypatch, "db1", removing=removing, primary="db1")
-    assert found == "db1 takes the writes of main; move them first: cluster switchover main"
-    assert not refusal(monkeypatch, "db2", removing=removing, primary="db1")
-    assert not refusal(monkeypatch, "lb1", removing=removing, primary="db1")
+def test_a_node_that_accepts_writes_is_refused(monkeypatch: pytest.MonkeyPatch, removing: bool) -> None:
+    message = refusal_message(monkeypatch, "db1", removing=removing, primary="db1")
+    assert message == "db1 is the primary of main; switch to another primary first: cluster switchover main"
+    assert not refusal_message(monkeypatch, "db2", removing=removing, primary="db1")
+    assert not refusal_message(monkeypatch, "lb1", removing=removing, primary="db1")
 
 
 def test_the_last_copy_is_not_removed(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert "may have the last copy of main" in refusal(monkeypatch, "db2", removing=True, writable=False)
-    assert not refusal(monkeypatch, "db2", removing=False, writable=False)
+    assert "may have the last copy of main" in refusal_message(monkeypatch, "db2", removing=True, writable=False)
+    assert not refusal_message(monkeypatch, "db2", removing=False, writable=False)
 
 
 def test_the_primary_of_a_cache_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    name, cache = next((name, each) for name, each in CACHES.caches.items() if each.engine != "memcached")
-    rows = {each: {"primary": cache.nodes[0]} for each in CACHES.caches}
+    name, cache = next((name, item) for name, item in CACHES.caches.items() if item.engine != "memcached")
+    rows = {item: {"primary": cache.nodes[0]} for item in CACHES.caches}
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: {"databases": {}, "caches": rows})
     workspace = cast("Any", SimpleNamespace(topology=CACHES, inventory=None))
-    with pytest.raises(ClusterError, match=f"takes the writes of {name}"):
-        refuse_writers(workspace, [cache.nodes[0]], removing=False)
-    refuse_writers(workspace, [cache.nodes[1]], removing=True)
+    with pytest.raises(ClusterError, match=f"is the primary of {name}"):
+        refuse_primaries(workspace, [cache.nodes[0]], removing=False)
+    refuse_primaries(workspace, [cache.nodes[1]], removing=True)
 
 
-def test_only_nodes_with_requests_can_be_drained() -> None:
+def test_only_nodes_that_serve_requests_can_be_drained() -> None:
     topology = parse((ROOT / "inventories/lab/topology.yml").read_text())
-    refuse_idle(topology, ["lb1", "web1"])
+    refuse_undrainable(topology, ["lb1", "web1"])
     with pytest.raises(ClusterError, match="ops1 cannot be drained"):
-        refuse_idle(topology, ["web1", "ops1"])
+        refuse_undrainable(topology, ["web1", "ops1"])

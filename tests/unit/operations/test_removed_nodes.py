@@ -1,4 +1,4 @@
-"""Lab nodes that are no longer in the topology."""
+"""Tests for deleting lab nodes that are no longer in the topology."""
 
 import json
 from contextlib import nullcontext
@@ -10,9 +10,9 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.show import removed_nodes as asking
-from cluster_cli.lab.command import Done
+from cluster_cli.lab.command import ProcessResult
 from cluster_cli.operations import removed_nodes
-from cluster_cli.operations.removed_nodes import refuse_loss
+from cluster_cli.operations.removed_nodes import refuse_data_loss
 
 WORKSPACE = cast("Any", SimpleNamespace())
 
@@ -29,32 +29,32 @@ def test_nothing_is_removed_without_consent(
 
 def test_nodes_are_not_removed_while_the_database_is_not_writable() -> None:
     """A node is kept while the remaining nodes of its database accept no writes."""
-    refuse_loss(["db3"], {"main": {"writable": True}})
+    refuse_data_loss(["db3"], {"main": {"writable": True}})
     with pytest.raises(ClusterError, match="db3: not removed"):
-        refuse_loss(["db3"], {"main": {"writable": False}})
+        refuse_data_loss(["db3"], {"main": {"writable": False}})
 
 
-MADE = json.dumps({"databases": {"main": {"copies": {"good": {"at": 1}}}}})
+HAS_BACKUPS = json.dumps({"databases": {"main": {"copies": {"good": {"at": 1}}}}})
 TESTED, UNTESTED = ({"copies": {"at": "2026-12-01"}, "proof": {"at": at}} for at in ("2026-12-01", None))
 
 
 @pytest.mark.parametrize(
     ("answer", "other", "refused"),
     [
-        (Done((), 0, MADE, ""), UNTESTED, True),
-        (Done((), 0, MADE, ""), TESTED, False),
-        (Done((), 0, removed_nodes.NO_BACKUPS, ""), UNTESTED, False),
-        (Done((), 125, "", "it is not running"), UNTESTED, True),
+        (ProcessResult((), 0, HAS_BACKUPS, ""), UNTESTED, True),
+        (ProcessResult((), 0, HAS_BACKUPS, ""), TESTED, False),
+        (ProcessResult((), 0, removed_nodes.NO_BACKUPS, ""), UNTESTED, False),
+        (ProcessResult((), 125, "", "it is not running"), UNTESTED, True),
     ],
 )
 def test_the_only_tested_backups_are_not_removed(
-    monkeypatch: pytest.MonkeyPatch, answer: Done, other: Any, refused: bool
+    monkeypatch: pytest.MonkeyPatch, answer: ProcessResult, other: Any, refused: bool
 ) -> None:
     """In the topology, bak2 has replaced bak1. The backups of bak2 might not have been tested yet."""
     removed: list[str] = []
     lab = SimpleNamespace(exec=lambda *_: answer, remove=lambda names, _: removed.extend(names))
     document = {"databases": {}, "backups": {"main": {"bak2": other}}, "nodes": {"bak2": {"reachable": True}}}
-    monkeypatch.setattr(removed_nodes, "lab_of", lambda _: lab)
+    monkeypatch.setattr(removed_nodes, "open_lab", lambda _: lab)
     monkeypatch.setattr(removed_nodes, "gather", lambda *_: document)
     workspace = SimpleNamespace(topology=None, render=lambda: None)
     run = cast("Any", SimpleNamespace(workspace=workspace, stage=lambda *_: nullcontext()))

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.topology_change import Changed, Refusal, change
+from cluster_cli.operations.topology_change import Refusal, TopologyChange, prepare_change
 from cluster_cli.render.node_edits.removing import remove
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.workspace import Workspace
@@ -28,19 +28,19 @@ def own_state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
 
 
-def workspace(folder: Path, text: str) -> Workspace:
+def make_workspace(folder: Path, text: str) -> Workspace:
     (folder / "topology.yml").write_text(text, newline="")
     return Workspace.open(folder)
 
 
-def removal(folder: Path, text: str, node: str) -> Changed:
-    return change(workspace(folder, text), [node], lambda old: remove(old, node), REFUSAL)
+def remove_node(folder: Path, text: str, node: str) -> TopologyChange:
+    return prepare_change(make_workspace(folder, text), [node], lambda old: remove(old, node), REFUSAL)
 
 
 def test_nodes_of_a_lab_keep_their_automatic_addresses(tmp_path: Path) -> None:
     """Otherwise, the lab would assign the address of the removed node to the next one."""
-    changed = removal(tmp_path, LAB, "a")
-    assert changed.difference.splitlines()[2:] == [
+    changed = remove_node(tmp_path, LAB, "a")
+    assert changed.diff.splitlines()[2:] == [
         "@@ -5,3 +5,2 @@",
         "-  a: {}",
         "-  b: {}",
@@ -53,7 +53,7 @@ def test_nodes_of_a_lab_keep_their_automatic_addresses(tmp_path: Path) -> None:
 def test_reasons_are_shown_and_the_file_is_kept(tmp_path: Path) -> None:
     text = LAB + "web: {shop: {nodes: [a]}}\n"
     with pytest.raises(ClusterError) as caught:
-        change(workspace(tmp_path, text), ["a"], lambda old: old.replace("[a]", "[x, y]"), REFUSAL)
+        prepare_change(make_workspace(tmp_path, text), ["a"], lambda old: old.replace("[a]", "[x, y]"), REFUSAL)
     assert str(caught.value).startswith("not possible\n  why:   web.shop.nodes.0: there is no node")
     assert 'web.shop.nodes.1: there is no node "y"' in str(caught.value)
     assert (tmp_path / "topology.yml").read_text() == text
@@ -62,20 +62,22 @@ def test_reasons_are_shown_and_the_file_is_kept(tmp_path: Path) -> None:
 def test_a_shared_setting_is_not_changed(tmp_path: Path) -> None:
     text = "name: shop\nprovider: podman\nnodes:\n  a: &common {weight: 2}\n  b: {<<: *common}\n"
     with pytest.raises(ClusterError, match="not possible") as caught:
-        change(workspace(tmp_path, text), ["a"], lambda old: set_value(old, "a", "drained", "true"), REFUSAL)
+        prepare_change(
+            make_workspace(tmp_path, text), ["a"], lambda old: set_value(old, "a", "drained", "true"), REFUSAL
+        )
     assert "b would also change" in caught.value.why
 
 
-def test_line_ends_are_kept(tmp_path: Path) -> None:
-    changed = removal(tmp_path, LAB.replace("\n", "\r\n"), "d")
+def test_line_endings_are_kept(tmp_path: Path) -> None:
+    changed = remove_node(tmp_path, LAB.replace("\n", "\r\n"), "d")
     assert changed.new == LAB.replace("  d: {address: 10.89.1.99}\n", "").replace("\n", "\r\n")
 
 
 def test_a_file_that_was_edited_meanwhile_is_kept(tmp_path: Path) -> None:
-    changed = removal(tmp_path, LAB, "d")
+    changed = remove_node(tmp_path, LAB, "d")
     path = tmp_path / "topology.yml"
     path.write_text(LAB + "# a note\n")
-    with pytest.raises(ClusterError, match="was changed meanwhile"):
+    with pytest.raises(ClusterError, match="was changed while this command ran"):
         changed.write(tmp_path / "lock")
     path.write_text(LAB)
     changed.write(tmp_path / "lock")

@@ -1,4 +1,8 @@
-"""Topologies of any size: shops with load balancers, web servers and a database, and many plain nodes."""
+"""Generate topologies of any size.
+
+A topology has one or more shops, each with load balancers, web servers and a database. The remaining nodes run
+no application service.
+"""
 
 TEXT = """\
 name: fleet
@@ -30,14 +34,17 @@ BALANCER = """\
 DATABASE = "  data{shop}: {{nodes: [db{shop}-1, db{shop}-2, db{shop}-3], through: edge{shop}}}"
 
 
-def fleet(count: int, step: int = 1, each: int = 100) -> str:
+def fleet(count: int, step: int = 1, per_shop: int = 100) -> str:
     """Return the text of a topology of `count` nodes.
 
     Args:
         step: The distance between the addresses of two nodes.
-        each: The number of nodes per shop. Half of them are web servers.
+        per_shop: The number of nodes per shop. Half of them are web servers.
     """
-    web = {shop: [f"web{shop}-{number}" for number in range(each // 2)] for shop in range(max(1, count // each))}
+    web = {
+        shop: [f"web{shop}-{number}" for number in range(per_shop // 2)]
+        for shop in range(max(1, count // per_shop))
+    }
     nodes = ["ops1", "ops2", "ops3"]
     for shop, servers in web.items():
         nodes += [f"lb{shop}-1", f"lb{shop}-2", f"db{shop}-1", f"db{shop}-2", f"db{shop}-3", *servers]

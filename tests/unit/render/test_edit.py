@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.render.edit import exchange, revoke
+from cluster_cli.render.edit import revoke, swap_with_spare
 from cluster_cli.render.load import parse
 
 START = """\
@@ -38,16 +38,16 @@ access: # people
     ],
     ids=["no section", "blank lines first", "no list", "flow", "block", "other indentation", "all in one line"],
 )
-def test_only_the_entries_are_added(tmp_path: Path, text: str) -> None:
+def test_a_revocation_adds_its_entries_and_changes_nothing_else(tmp_path: Path, text: str) -> None:
     path = tmp_path / "topology.yml"
     path.write_text(text)
     path.chmod(0o640)
     revoke(path, ["bob-1", "SHA256:" + "a" * 43])
-    found = path.read_text()
-    before, after = parse(text).access, parse(found).access
+    edited = path.read_text()
+    before, after = parse(text).access, parse(edited).access
     assert after.revoked == (*before.revoked, "bob-1", "SHA256:" + "a" * 43)
     assert after.operators == before.operators
-    changed = [line for line in difflib.ndiff(text.splitlines(), found.splitlines()) if line[0] == "-"]
+    changed = [line for line in difflib.ndiff(text.splitlines(), edited.splitlines()) if line[0] == "-"]
     assert all("revoked" in line or line.startswith("- access: {") for line in changed), changed
     assert path.stat().st_mode & 0o777 == 0o640
 
@@ -92,33 +92,33 @@ databases:
 def test_a_node_and_a_spare_are_exchanged_in_all_lists(tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
     path.write_text(SHOP)
-    edited = exchange(path, "rep2", "free2")
-    found = parse(path.read_text()).databases
-    assert found["orders"].nodes == ("rep1", "db4", "free2")
-    assert found["orders"].delayed == {"free2": 3_600_000}
-    assert found["orders"].spares == ("rep2",)
-    assert found["main"].spares == ("free1", "rep2")
+    edited = swap_with_spare(path, "rep2", "free2")
+    databases = parse(path.read_text()).databases
+    assert databases["orders"].nodes == ("rep1", "db4", "free2")
+    assert databases["orders"].delayed == {"free2": 3_600_000}
+    assert databases["orders"].spares == ("rep2",)
+    assert databases["main"].spares == ("free1", "rep2")
     assert "# the big one" in path.read_text()
     assert "# against mistakes" in path.read_text()
     assert [line[0] for line in edited.splitlines()[2:]].count("+") == 4
-    exchange(path, "free2", "rep2")
+    swap_with_spare(path, "free2", "rep2")
     assert path.read_text().split() == SHOP.split()  # a comment may move by a space
 
 
 def test_an_aliased_list_is_changed_once(tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
     path.write_text(SHOP.replace("[free1, free2]", "&free [free1, free2]").replace("[free2]", "*free"))
-    exchange(path, "db1", "free2")
-    found = parse(path.read_text()).databases
-    assert found["main"].nodes == ("free2", "db2", "db3")
-    assert found["main"].spares == found["orders"].spares == ("free1", "db1")
+    swap_with_spare(path, "db1", "free2")
+    databases = parse(path.read_text()).databases
+    assert databases["main"].nodes == ("free2", "db2", "db3")
+    assert databases["main"].spares == databases["orders"].spares == ("free1", "db1")
 
 
 def test_an_invalid_exchange_is_not_written(tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
     path.write_text(SHOP)
     with pytest.raises(ClusterError):
-        exchange(path, "db1", "nobody")
+        swap_with_spare(path, "db1", "nobody")
     assert path.read_text() == SHOP
 
 
@@ -137,6 +137,6 @@ databases:
 def test_a_range_is_split_around_the_node_that_changes(tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
     path.write_text(RANGES)
-    exchange(path, "db3", "free1")
+    swap_with_spare(path, "db3", "free1")
     after = RANGES.replace("[free1]", "[db3]").replace('["db[1:5]"]', '["db1", db2, free1, db4, db5]')
     assert path.read_text().split() == after.split()  # a comment may move by a space

@@ -1,4 +1,4 @@
-"""The variables that are rendered for the roles, compared with literal values."""
+"""These tests compare the variables that are rendered for the roles with literal values."""
 
 import pytest
 
@@ -26,14 +26,14 @@ load_balancers:
 """
 
 
-def rendered(text: str) -> Inventory:
+def render_inventory(text: str) -> Inventory:
     return render(parse(text), ACCESS)
 
 
 def priorities(text: str) -> dict[str, list[int]]:
     return {
         host.name: [instance["priority"] for instance in host.vars["keepalived_instances"]]
-        for host in rendered(text).group("keepalived")
+        for host in render_inventory(text).group("keepalived")
     }
 
 
@@ -41,33 +41,33 @@ def test_priorities_are_all_different_and_the_preferred_node_is_first() -> None:
     assert priorities(LAB + NODES + EDGE) == {"lb1": [52, 150], "lb2": [150, 101], "lb3": [101, 52]}
 
 
-def test_keepalived() -> None:
-    found = rendered(LAB + NODES + EDGE).host("lb1").vars
-    assert found["keepalived_address"] == "10.89.50.11"
-    first, second = found["keepalived_instances"]
+def test_keepalived_variables_are_rendered() -> None:
+    host_vars = render_inventory(LAB + NODES + EDGE).host("lb1").vars
+    assert host_vars["keepalived_address"] == "10.89.50.11"
+    first, second = host_vars["keepalived_instances"]
     assert (first["name"], first["router_id"], first["virtual_address"]) == ("edge-vip1", 100, "10.89.50.100/24")
     assert (second["name"], second["router_id"], second["virtual_address"]) == ("edge-vip2", 7, "10.89.50.101/24")
     assert first["peers"] == second["peers"] == ["10.89.50.12", "10.89.50.13"]
-    assert found["keepalived_advert_ms"] == 100
-    assert found["keepalived_preempt"] is found["keepalived_unicast"] is True
-    assert found["keepalived_service"] == "haproxy"
-    assert found["keepalived_check_url"] == "http://127.0.0.1:8404/healthz"
+    assert host_vars["keepalived_advert_ms"] == 100
+    assert host_vars["keepalived_preempt"] is host_vars["keepalived_unicast"] is True
+    assert host_vars["keepalived_service"] == "haproxy"
+    assert host_vars["keepalived_check_url"] == "http://127.0.0.1:8404/healthz"
 
 
-def test_balancer() -> None:
-    found = rendered(LAB + NODES + EDGE).host("lb3").vars
-    assert found["haproxy_frontends"] == [
+def test_haproxy_variables_are_rendered() -> None:
+    host_vars = render_inventory(LAB + NODES + EDGE).host("lb3").vars
+    assert host_vars["haproxy_frontends"] == [
         {"name": "web", "mode": "http", "binds": ["*:80"], "backend": "web"},
         {"name": "tls", "mode": "tcp", "binds": ["10.89.50.100:443"], "backend": "tls"},
     ]
-    web, tls = found["haproxy_backends"]
+    web, tls = host_vars["haproxy_backends"]
     assert [(s["name"], s["address"], s["weight"]) for s in web["servers"]] == [
         ("web1", "10.89.50.14", 1),
         ("web2", "10.89.50.15", 3),
     ]
     assert (web["sticky"], web["check"]["type"], web["check"]["fast_interval_ms"]) == ("cookie", "http", 50)
     assert (tls["sticky"], tls["check"]["type"], tls["check"]["fast_interval_ms"]) == ("none", "tcp", 200)
-    assert found["haproxy_stats"] == {
+    assert host_vars["haproxy_stats"] == {
         "address": "10.89.50.13",
         "port": 8404,
         "allow": ["10.89.50.1/32", "10.89.50.11/32", "10.89.50.12/30"],  # this machine and the nodes
@@ -86,39 +86,41 @@ def test_balancer() -> None:
         (EDGE.replace("  edge:", "  edge:\n    engine: nginx").replace("{interval: 200ms}", "{}"), "lb1", None),
     ],
 )
-def test_packages(extra: str, node: str, packages: list[str] | None) -> None:
-    everywhere = {"openssh-client", "nftables", "libpam-passwdqc", "unattended-upgrades"}
-    found = [
-        name for name in rendered(LAB + NODES + extra).host(node).vars["base_packages"] if name not in everywhere
+def test_a_node_gets_the_packages_of_its_services(extra: str, node: str, packages: list[str] | None) -> None:
+    common = {"openssh-client", "nftables", "libpam-passwdqc", "unattended-upgrades"}
+    installed = [
+        name
+        for name in render_inventory(LAB + NODES + extra).host(node).vars["base_packages"]
+        if name not in common
     ]
     nginx = ["ca-certificates", "keepalived", "libnginx-mod-stream", "nginx-light"]
-    assert found == (nginx if packages is None else packages)
+    assert installed == (nginx if packages is None else packages)
 
 
-def test_time_with_two_servers() -> None:
-    inventory = rendered(LAB + NODES + "time: {servers: [lb1, lb2], upstream: [ntp.example.com]}\n")
+def test_time_servers_are_peers_and_clients_use_both() -> None:
+    inventory = render_inventory(LAB + NODES + "time: {servers: [lb1, lb2], upstream: [ntp.example.com]}\n")
     server, client = inventory.host("lb1").vars, inventory.host("web1").vars
     assert (server["ntp_role"], client["ntp_role"]) == ("server", "client")
     assert server["ntp_peers"] == [{"name": "lb2", "address": "10.89.50.12"}]
     assert (server["ntp_servers"], server["ntp_upstream"]) == ([], ["ntp.example.com"])
     assert server["ntp_allow"] == ["10.89.50.0/24"]
-    assert [found["name"] for found in client["ntp_servers"]] == ["lb1", "lb2"]
+    assert [source["name"] for source in client["ntp_servers"]] == ["lb1", "lb2"]
     assert (client["ntp_peers"], client["ntp_upstream"], client["ntp_allow"]) == ([], [], [])
 
 
 def test_groups_follow_the_stages() -> None:
-    inventory = rendered(LAB + NODES + EDGE + "web: {www: {nodes: [web1, web2]}}\n")
+    inventory = render_inventory(LAB + NODES + EDGE + "web: {www: {nodes: [web1, web2]}}\n")
     assert inventory.host("lb1").groups == (*EVERY_NODE, "haproxy", "keepalived")
     assert inventory.host("web1").groups == (*EVERY_NODE, "web")
     assert inventory.groups()["web"] == ["web1", "web2"]
 
 
-def test_connection_settings_of_existing_machines() -> None:
-    found = rendered(
+def test_existing_machines_get_their_ssh_settings() -> None:
+    inventory = render_inventory(
         "name: shop\nnetwork: {subnet: 10.0.0.0/24}\nssh: {user: deploy, jump: ops@bastion, key: keys/id}\n"
         "nodes: {a: {address: 10.0.0.1}, b: {address: 10.9.9.9, ssh: {user: root, sudo: false, port: 2222}}}\n"
     )
-    a, b = found.host("a").vars, found.host("b").vars
+    a, b = inventory.host("a").vars, inventory.host("b").vars
     assert (a["ansible_user"], a["ansible_become"], a["ansible_port"]) == ("deploy", True, 22)
     assert (b["ansible_user"], b["ansible_become"], b["ansible_port"]) == ("root", False, 2222)
     assert a["ansible_ssh_private_key_file"] == b["ansible_ssh_private_key_file"] == "/cluster/keys/id"
@@ -127,8 +129,8 @@ def test_connection_settings_of_existing_machines() -> None:
 
 
 def test_the_path_of_a_site_is_relative_to_the_topology() -> None:
-    found = rendered(LAB + NODES + "web: {www: {nodes: [web1], site: pages}}\n").host("web1").vars
-    assert [site["site"] for site in found["web_sites"]] == ["/cluster/pages"]
+    host_vars = render_inventory(LAB + NODES + "web: {www: {nodes: [web1], site: pages}}\n").host("web1").vars
+    assert [site["site"] for site in host_vars["web_sites"]] == ["/cluster/pages"]
 
 
 SEPARATE_NETWORKS = (
@@ -137,53 +139,58 @@ SEPARATE_NETWORKS = (
 )
 
 
-def with_separate_networks() -> Inventory:
-    return rendered(
+def inventory_with_networks() -> Inventory:
+    return render_inventory(
         SEPARATE_NETWORKS + NODES + EDGE.replace("10.89.50.", "10.89.52.") + "time: {servers: [lb1]}\n"
     )
 
 
-def test_each_network_has_its_purpose() -> None:
-    found = with_separate_networks().host("lb1").vars
-    assert found["ansible_host"] == found["haproxy_stats"]["address"] == "10.89.51.11"
-    assert {"10.89.51.1/32", "10.89.51.11/32"} <= set(found["haproxy_stats"]["allow"])
-    assert found["keepalived_address"] == "10.89.52.11"
-    assert found["keepalived_instances"][0]["virtual_address"] == "10.89.52.100/24"
-    assert found["keepalived_instances"][0]["peers"] == ["10.89.52.12", "10.89.52.13"]
-    assert found["haproxy_frontends"][0]["binds"] == ["10.89.52.11:80", "10.89.52.100:80", "10.89.52.101:80"]
-    assert found["haproxy_frontends"][1]["binds"] == ["10.89.52.100:443"]
-    assert found["haproxy_backends"][0]["servers"][0]["address"] == "10.89.50.14"
-    assert found["ntp_address"] == "10.89.50.11"
-    assert found["base_sysctl"]["net.ipv4.ip_nonlocal_bind"] == 1
+def test_each_service_uses_the_address_in_its_network() -> None:
+    host_vars = inventory_with_networks().host("lb1").vars
+    assert host_vars["ansible_host"] == host_vars["haproxy_stats"]["address"] == "10.89.51.11"
+    assert {"10.89.51.1/32", "10.89.51.11/32"} <= set(host_vars["haproxy_stats"]["allow"])
+    assert host_vars["keepalived_address"] == "10.89.52.11"
+    assert host_vars["keepalived_instances"][0]["virtual_address"] == "10.89.52.100/24"
+    assert host_vars["keepalived_instances"][0]["peers"] == ["10.89.52.12", "10.89.52.13"]
+    assert host_vars["haproxy_frontends"][0]["binds"] == ["10.89.52.11:80", "10.89.52.100:80", "10.89.52.101:80"]
+    assert host_vars["haproxy_frontends"][1]["binds"] == ["10.89.52.100:443"]
+    assert host_vars["haproxy_backends"][0]["servers"][0]["address"] == "10.89.50.14"
+    assert host_vars["ntp_address"] == "10.89.50.11"
+    assert host_vars["base_sysctl"]["net.ipv4.ip_nonlocal_bind"] == 1
 
 
 def test_every_address_of_a_node_has_a_name() -> None:
-    found = with_separate_networks().host("lb1").vars
-    names = {row["names"][-1]: row["address"] for row in found["base_hosts"]}
+    host_vars = inventory_with_networks().host("lb1").vars
+    names = {row["names"][-1]: row["address"] for row in host_vars["base_hosts"]}
     assert (names["lb1"], names["lb1-management"], names["lb1-service"]) == (
         *("10.89.50.11", "10.89.51.11", "10.89.52.11"),
     )
     assert "web1-service" not in names
-    assert set(found["ssh_trust_principals"]) >= {"lb1", "10.89.50.11", "10.89.51.11"}
-    assert found["ssh_trust_source_addresses"] == ["10.89.50.11"]
+    assert set(host_vars["ssh_trust_principals"]) >= {"lb1", "10.89.50.11", "10.89.51.11"}
+    assert host_vars["ssh_trust_source_addresses"] == ["10.89.50.11"]
 
 
 def test_without_separate_networks_one_address_serves_all_purposes() -> None:
-    found = rendered(LAB + NODES + EDGE).host("lb1")
-    assert found.address == found.vars["keepalived_address"] == found.vars["haproxy_stats"]["address"]
-    assert found.vars["haproxy_frontends"][0]["binds"] == ["*:80"]
+    host = render_inventory(LAB + NODES + EDGE).host("lb1")
+    assert host.address == host.vars["keepalived_address"] == host.vars["haproxy_stats"]["address"]
+    assert host.vars["haproxy_frontends"][0]["binds"] == ["*:80"]
 
 
-def may_run(text: str, node: str) -> set[str]:
-    return {"keepalived", "haproxy", "nginx", "apache2"} & set(rendered(text).host(node).vars["base_units"])
+def allowed_services(text: str, node: str) -> set[str]:
+    return {"keepalived", "haproxy", "nginx", "apache2"} & set(
+        render_inventory(text).host(node).vars["base_units"]
+    )
 
 
 def test_a_node_may_keep_a_service_unless_it_was_removed_from_its_section() -> None:
-    """After a section is removed or an engine changes, old services keep running, or all nodes would lose them."""
+    """Old services keep running after a section is removed or an engine changes.
+
+    Otherwise, they would stop on all nodes.
+    """
     web = "web: {shop: {nodes: [web1]}}\n"
-    assert may_run(LAB + NODES + EDGE + web, "lb1") == {"keepalived", "haproxy", "nginx"}
-    assert may_run(LAB + NODES + EDGE + web, "web1") == {"nginx", "apache2"}
-    assert may_run(LAB + NODES + EDGE + web, "web2") == set()
-    assert may_run(LAB + NODES + web, "lb1") == {"keepalived", "haproxy", "nginx"}
-    assert may_run(LAB + NODES + EDGE, "web2") == {"nginx", "apache2"}
-    assert "cluster-backup.target" not in rendered(LAB + NODES).host("lb1").vars["base_units"]
+    assert allowed_services(LAB + NODES + EDGE + web, "lb1") == {"keepalived", "haproxy", "nginx"}
+    assert allowed_services(LAB + NODES + EDGE + web, "web1") == {"nginx", "apache2"}
+    assert allowed_services(LAB + NODES + EDGE + web, "web2") == set()
+    assert allowed_services(LAB + NODES + web, "lb1") == {"keepalived", "haproxy", "nginx"}
+    assert allowed_services(LAB + NODES + EDGE, "web2") == {"nginx", "apache2"}
+    assert "cluster-backup.target" not in render_inventory(LAB + NODES).host("lb1").vars["base_units"]

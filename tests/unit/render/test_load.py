@@ -1,11 +1,11 @@
-"""Reading topology files: search, errors, and references to other files."""
+"""Tests for finding and loading topology files, including errors and references to other files."""
 
 from pathlib import Path
 
 import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.render.load import MAX_BYTES, TopologyError, find, load, parse
+from cluster_cli.render.load import MAX_BYTES, TopologyError, find_topology, load, parse
 from tests.paths import ROOT
 
 SMALL = "name: shop\nprovider: podman\nnodes: {web1: {}}\n"
@@ -31,14 +31,14 @@ def test_every_inventory_except_the_lab_has_a_readme() -> None:
     assert [folder.name for folder in folders if not (folder / "README.md").is_file()] in ([], ["lab"])
 
 
-def test_find_takes_a_directory_or_the_file(tmp_path: Path) -> None:
+def test_find_accepts_a_directory_or_the_file(tmp_path: Path) -> None:
     path = write(tmp_path, SMALL.encode())
-    assert find(tmp_path) == find(path) == find(str(path)) == path
+    assert find_topology(tmp_path) == find_topology(path) == find_topology(str(path)) == path
 
 
 def test_a_missing_topology_has_a_hint(tmp_path: Path) -> None:
     with pytest.raises(ClusterError, match="there is no topology file at") as raised:
-        find(tmp_path)
+        find_topology(tmp_path)
     assert raised.value.code is Exit.USAGE
     assert "cluster init DIR" in raised.value.hint
 
@@ -53,7 +53,7 @@ def test_a_missing_topology_has_a_hint(tmp_path: Path) -> None:
     ],
     ids=["plain", "bom", "crlf", "cr"],
 )
-def test_valid_encodings_and_line_ends(tmp_path: Path, content: bytes) -> None:
+def test_a_bom_and_all_line_endings_are_accepted(tmp_path: Path, content: bytes) -> None:
     assert load(write(tmp_path, content)).name == "shop"
 
 
@@ -66,7 +66,7 @@ def test_valid_encodings_and_line_ends(tmp_path: Path, content: bytes) -> None:
     ],
     ids=["utf-16", "latin-1", "huge"],
 )
-def test_unreadable_content(tmp_path: Path, content: bytes, why: str) -> None:
+def test_other_encodings_and_huge_files_are_refused(tmp_path: Path, content: bytes, why: str) -> None:
     with pytest.raises(ClusterError) as raised:
         load(write(tmp_path, content))
     assert (raised.value.why, raised.value.code) == (why, Exit.USAGE)

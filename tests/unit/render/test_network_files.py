@@ -17,20 +17,20 @@ TEMPLATES = Environment(  # as Ansible configures it
 TEXT = (ROOT / "tests/golden/inventories/interfaces.yml").read_text(encoding="utf-8")
 
 
-def written(node: str, interface: str, kind: str) -> list[str]:
-    """Return the lines of a file without empty lines and comments."""
+def rendered_lines(node: str, interface: str, kind: str) -> list[str]:
+    """Render the file of an interface, and return its lines without blank lines and comments."""
     rows = render(parse(TEXT), ACCESS).host(node).vars["network_interfaces"]
     row = next(row for row in rows if row["name"] == interface)
     text = TEMPLATES.get_template(f"interface.{kind}.j2").render(interface=row)
     return [line for line in text.splitlines() if line and not line.startswith("#")]
 
 
-def test_a_bond_with_a_vlan_on_it() -> None:
-    assert written("lb1", "bond0", "netdev") == [
+def test_a_bond_can_carry_a_vlan() -> None:
+    assert rendered_lines("lb1", "bond0", "netdev") == [
         *("[NetDev]", "Name=bond0", "Kind=bond", "[Bond]", "Mode=802.3ad", "MIIMonitorSec=100ms"),
         *("LACPTransmitRate=fast", "TransmitHashPolicy=layer3+4"),
     ]
-    assert written("lb1", "bond0", "network") == [
+    assert rendered_lines("lb1", "bond0", "network") == [
         *(
             "[Match]",
             "Name=bond0",
@@ -45,7 +45,7 @@ def test_a_bond_with_a_vlan_on_it() -> None:
 
 
 def test_a_member_of_a_bond_has_no_address() -> None:
-    assert written("lb1", "eno1", "network") == [
+    assert rendered_lines("lb1", "eno1", "network") == [
         *(
             "[Match]",
             "Name=eno1",
@@ -58,12 +58,22 @@ def test_a_member_of_a_bond_has_no_address() -> None:
     ]
 
 
-def test_a_vlan_with_the_default_route() -> None:
-    assert written("lb1", "bond0.20", "netdev") == ["[NetDev]", "Name=bond0.20", "Kind=vlan", "[VLAN]", "Id=20"]
-    assert written("lb1", "bond0.20", "network")[-3:] == ["[Route]", "Destination=0.0.0.0/0", "Gateway=10.0.2.1"]
+def test_a_vlan_can_have_the_default_route() -> None:
+    assert rendered_lines("lb1", "bond0.20", "netdev") == [
+        "[NetDev]",
+        "Name=bond0.20",
+        "Kind=vlan",
+        "[VLAN]",
+        "Id=20",
+    ]
+    assert rendered_lines("lb1", "bond0.20", "network")[-3:] == [
+        "[Route]",
+        "Destination=0.0.0.0/0",
+        "Gateway=10.0.2.1",
+    ]
 
 
 def test_a_dhcp_lease_is_kept_and_has_the_route() -> None:
-    lines = written("db1", "eno1", "network")
+    lines = rendered_lines("db1", "eno1", "network")
     assert {"DHCP=ipv4", "KeepConfiguration=dhcp-on-stop", "VLAN=eno1.40", "Gateway=10.9.9.1"} <= set(lines)
     assert "ConfigureWithoutCarrier=yes" not in lines

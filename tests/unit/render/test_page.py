@@ -1,4 +1,4 @@
-"""The status page is complete, loads no external files, and contains nothing that Ansible would replace."""
+"""The status page is complete, loads no external files, and contains nothing that Ansible would template."""
 
 import re
 
@@ -8,10 +8,10 @@ from cluster_cli.base.run_results import TONES
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
-from cluster_cli.render.page import page_urls, with_actions
-from cluster_cli.services.backup.status import kinds
+from cluster_cli.render.page import page_urls, placeholders_to_actions
+from cluster_cli.services.backup.status import kinds_by_backup
 from cluster_cli.services.monitoring.alerts import alerting_rules
-from cluster_cli.services.monitoring.health import problems
+from cluster_cli.services.monitoring.health import all_problem_rules
 from cluster_cli.topology.database_copies import backup_nodes_of
 from tests.connections import ACCESS
 from tests.e2e.support import alert_cases, health_cases
@@ -33,9 +33,9 @@ def test_ansible_finds_nothing_to_template(mark: str) -> None:
     assert mark not in PAGE
 
 
-def test_every_block_ends() -> None:
-    begins = re.findall(r"\[\[ (?:range|define|if|with) ", PAGE)
-    assert len(begins) == len(re.findall(r"\[\[ end -?\]\]", PAGE))
+def test_every_template_block_is_closed() -> None:
+    openings = re.findall(r"\[\[ (?:range|define|if|with) ", PAGE)
+    assert len(openings) == len(re.findall(r"\[\[ end -?\]\]", PAGE))
 
 
 def test_the_page_loads_no_external_files() -> None:
@@ -56,22 +56,24 @@ def test_the_page_shows_all_parts_of_the_cluster() -> None:
     assert re.findall(r'data-writes="([^"]+)"', PAGE) == list(TOPOLOGY.databases)
     rules = {rule["alert"] for rule in alerting_rules(cluster_of(TOPOLOGY))}
     assert set(re.findall(r'data-alert="([^"]+)"', PAGE)) == rules
-    for problem in problems(cluster_of(TOPOLOGY)):
+    for problem in all_problem_rules(cluster_of(TOPOLOGY)):
         assert f'{{problem="{problem.name}"}}' in PAGE or problem.name == "alert"
 
 
 def test_the_page_shows_all_backups_with_their_kinds() -> None:
     rows = dict(re.findall(r'data-backup="([^"]+)">(.*?)</tr>', PAGE))
-    assert set(rows) == {f"{name}/{node}" for name in kinds(TOPOLOGY) for node in backup_nodes_of(TOPOLOGY, name)}
-    for place, row in rows.items():
+    assert set(rows) == {
+        f"{name}/{node}" for name in kinds_by_backup(TOPOLOGY) for node in backup_nodes_of(TOPOLOGY, name)
+    }
+    for key, row in rows.items():
         for kind in ("copies", "binlogs", "proof", "files", "own"):
-            assert (f'kind="{kind}"' in row) == (kind in kinds(TOPOLOGY)[place.split("/")[0]])
+            assert (f'kind="{kind}"' in row) == (kind in kinds_by_backup(TOPOLOGY)[key.split("/")[0]])
 
 
 def test_every_result_of_a_run_has_a_colour() -> None:
     (tones,) = re.findall(r'<span class="pill (\S* if eq .Labels.result [^<]*?)">', PAGE)
-    for words, tone in TONES.items():
-        assert f'eq .Labels.result "{words}" ]]{tone}[[ else' in tones
+    for result, tone in TONES.items():
+        assert f'eq .Labels.result "{result}" ]]{tone}[[ else' in tones
 
 
 def test_the_page_of_a_small_cluster_has_no_empty_parts() -> None:
@@ -82,12 +84,12 @@ def test_the_page_of_a_small_cluster_has_no_empty_parts() -> None:
 
 
 def test_labels_in_a_summary_become_template_actions() -> None:
-    assert with_actions("<b> of <instance> has <value> & more") == (
+    assert placeholders_to_actions("<b> of <instance> has <value> & more") == (
         "[[ .Labels.b ]] of [[ .Labels.instance ]] has [[ humanize .Value ]] &amp; more"
     )
 
 
-def test_every_kind_of_problem_has_a_case() -> None:
-    """Every problem has a test case: in `health_cases`, or as an alert with the same expression."""
+def test_every_kind_of_problem_has_a_test_case() -> None:
+    """The test case is in `health_cases`, or it belongs to an alert with the same expression."""
     cases = {name for name, _, _ in health_cases.CASES} | {case.alert for case in alert_cases.CASES}
-    assert {problem.name for problem in problems(cluster_of(TOPOLOGY))} - cases == {"alert"}
+    assert {problem.name for problem in all_problem_rules(cluster_of(TOPOLOGY))} - cases == {"alert"}

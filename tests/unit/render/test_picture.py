@@ -1,4 +1,4 @@
-"""The addresses of a cluster for its clients."""
+"""Tests for the endpoints at which clients reach a cluster."""
 
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
@@ -22,8 +22,8 @@ databases: {main: {nodes: [db1, db2, db3], through: edge}}
 def test_databases_are_reached_over_tls_only() -> None:
     """The endpoints of a database are marked as TLS-only. Other endpoints are not."""
     topology = parse(TOPOLOGY)
-    found = endpoints(topology, render(topology, ACCESS))
-    assert [(each.url, each.tls_only) for each in found] == [
+    result = endpoints(topology, render(topology, ACCESS))
+    assert [(endpoint.url, endpoint.tls_only) for endpoint in result] == [
         ("tcp://10.0.0.1:25", False),
         ("tcp://10.0.0.1:3306", True),
         ("tcp://10.0.0.1:3307", True),

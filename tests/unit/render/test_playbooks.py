@@ -22,15 +22,15 @@ playbooks:
   users: {file: /opt/users.yml, before: web}
   more: {file: more.yml, after: web}
 """)
-FOUND = all_stages(TOPOLOGY, Path("/shop/topology.yml"))
+ALL_STAGES = all_stages(TOPOLOGY, Path("/shop/topology.yml"))
 
 
 def test_playbooks_run_where_the_topology_says() -> None:
-    names = [stage.name for stage in FOUND]
+    names = [stage.name for stage in ALL_STAGES]
     assert names[names.index("users") :][:4] == ["users", "web", "app", "more"]
     assert names[-1] == "last"
-    assert [stage for stage in FOUND if stage.file is None] == list(STAGES)
-    files = {stage.name: str(stage.file) for stage in FOUND if stage.file}
+    assert [stage for stage in ALL_STAGES if stage.file is None] == list(STAGES)
+    files = {stage.name: str(stage.file) for stage in ALL_STAGES if stage.file}
     assert (files["app"], files["users"]) == ("/shop/ansible/app.yml", "/opt/users.yml")
 
 
@@ -42,6 +42,6 @@ def test_playbooks_run_only_on_their_nodes() -> None:
 
 
 def test_a_playbook_can_be_selected() -> None:
-    assert [stage.name for stage in selected_stages({"web"}, ["app"], FOUND)] == ["app"]
+    assert [stage.name for stage in selected_stages({"web"}, ["app"], ALL_STAGES)] == ["app"]
     with pytest.raises(ClusterError, match='there is no stage "apps"'):
-        selected_stages({"web"}, ["apps"], FOUND)
+        selected_stages({"web"}, ["apps"], ALL_STAGES)

@@ -1,4 +1,4 @@
-"""The services that stop if a site fails."""
+"""Validation reports the services that would stop if a site failed."""
 
 import pytest
 

@@ -5,7 +5,7 @@ import yaml
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.render.stages import STAGES, selected_stages, stages_for
-from cluster_cli.runs.ansible_events import stage_of
+from cluster_cli.runs.ansible_events import stage_for_play
 from tests.paths import ROOT
 
 PLAYBOOKS = ROOT / "playbooks"
@@ -22,7 +22,7 @@ def test_every_play_is_recognised_and_applies_the_roles_of_its_stage() -> None:
         roles = [role["role"] if isinstance(role, dict) else role for play in plays for role in play["roles"]]
         assert tuple(roles) == stage.roles
         for play in plays:
-            assert stage_of(play["name"]) == stage, play["name"]
+            assert stage_for_play(play["name"]) == stage, play["name"]
             assert "tasks" not in play
 
 
@@ -40,6 +40,6 @@ def test_a_stage_that_no_node_needs_is_refused() -> None:
     assert raised.value.hint.endswith("base, web")
 
 
-def test_the_stage_lab_alone_is_accepted() -> None:
+def test_the_lab_stage_can_be_selected_alone() -> None:
     """`--only lab` creates the nodes and runs no other stage."""
     assert selected_stages({"base", "web"}, ("lab",)) == ()

@@ -1,8 +1,8 @@
-"""Failed assertions as sentences."""
+"""Failed assertions are rewritten as sentences."""
 
 import pytest
 
-from cluster_cli.runs.assertion import in_words
+from cluster_cli.runs.assertion import describe_assertion
 
 
 @pytest.mark.parametrize(
@@ -21,7 +21,7 @@ from cluster_cli.runs.assertion import in_words
 )
 def test_a_comparison_says_what_was_found_and_expected(message: str, words: str) -> None:
     """The result of a check can be read without knowledge of Python."""
-    assert in_words(message) == words
+    assert describe_assertion(message) == words
 
 
 @pytest.mark.parametrize(
@@ -29,4 +29,4 @@ def test_a_comparison_says_what_was_found_and_expected(message: str, words: str)
 )
 def test_other_messages_stay_as_they_are(message: str) -> None:
     """Unknown messages are kept."""
-    assert in_words(message) == message
+    assert describe_assertion(message) == message

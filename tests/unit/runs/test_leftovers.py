@@ -1,4 +1,4 @@
-"""No process of a run is left on the control machine, however the run ends."""
+"""No process of a run remains on the control machine, however the run ends."""
 
 import os
 import signal
@@ -12,89 +12,89 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.runs import lock, supervise
-from cluster_cli.runs.leftovers import MARK, Supervised, environment_of
+from cluster_cli.runs.leftovers import RUN_FOLDER_VARIABLE, SupervisedCommand, environment_of
 
 # Workers that have their own sessions, like those of Ansible. One of them is an orphan.
 WORKERS = "setsid sh -c 'sleep 300 & exec sleep 300' & sh -c 'setsid sleep 300 &' ; echo ready; exec sleep 300"
 PARENT = """
 import subprocess, sys
 from pathlib import Path
-from cluster_cli.runs.leftovers import Supervised
-subprocess.run(Supervised(Path(sys.argv[1])).command(["sh", "-c", sys.argv[2]]))
+from cluster_cli.runs.leftovers import SupervisedCommand
+subprocess.run(SupervisedCommand(Path(sys.argv[1])).command(["sh", "-c", sys.argv[2]]))
 """
 
 
-def until(condition: Callable[[], object]) -> bool:
+def wait_until(condition: Callable[[], object]) -> bool:
     """Wait up to ten seconds for a condition, and return whether it became true."""
-    end = time.monotonic() + 10
-    while not condition() and time.monotonic() < end:
+    deadline = time.monotonic() + 10
+    while not condition() and time.monotonic() < deadline:
         time.sleep(0.02)
     return bool(condition())
 
 
-class Begun:
+class ProcessTree:
     """A parent, its supervisor, and a program with workers."""
 
     def __init__(self, state: Path) -> None:
         self.pid_file = state / "pid"
-        self.mark = f"{MARK}={state}/runs/one"
-        words = [sys.executable, "-c", PARENT, str(self.pid_file), WORKERS]
-        environment = {**os.environ, MARK: f"{state}/runs/one"}
-        self.parent = subprocess.Popen(words, env=environment, stdout=subprocess.PIPE)
+        self.mark = f"{RUN_FOLDER_VARIABLE}={state}/runs/one"
+        args = [sys.executable, "-c", PARENT, str(self.pid_file), WORKERS]
+        environment = {**os.environ, RUN_FOLDER_VARIABLE: f"{state}/runs/one"}
+        self.parent = subprocess.Popen(args, env=environment, stdout=subprocess.PIPE)
         assert self.parent.stdout
         assert self.parent.stdout.readline() == b"ready\n"
 
-    def left(self) -> list[int]:
-        """Return the processes with the mark, except the parent."""
-        found = (pid for pid, _ in supervise.parents() if self.mark.encode() in environment_of(pid))
-        return [pid for pid in found if pid != self.parent.pid]
+    def remaining(self) -> list[int]:
+        """Return the processes that have the run's marker in their environment, except the parent."""
+        marked = (pid for pid, _ in supervise.process_parents() if self.mark.encode() in environment_of(pid))
+        return [pid for pid in marked if pid != self.parent.pid]
 
 
 @pytest.fixture
-def begun(tmp_path: Path) -> Iterator[Begun]:
-    found = Begun(tmp_path)
-    assert until(lambda: len(found.left()) == 5)
-    yield found
-    found.parent.kill()
-    for pid in found.left():  # they would keep the output open for five minutes
+def begun(tmp_path: Path) -> Iterator[ProcessTree]:
+    tree = ProcessTree(tmp_path)
+    assert wait_until(lambda: len(tree.remaining()) == 5)
+    yield tree
+    tree.parent.kill()
+    for pid in tree.remaining():  # they would keep the stdout pipe open for five minutes
         with suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)
-    found.parent.communicate()
+    tree.parent.communicate()
 
 
-def test_nothing_is_left_of_a_killed_parent(begun: Begun) -> None:
-    """The supervisor ends all workers after `cluster` was killed with SIGKILL."""
+def test_no_process_remains_after_the_parent_is_killed(begun: ProcessTree) -> None:
+    """The supervisor kills all workers after `cluster` was killed with SIGKILL."""
     os.kill(begun.parent.pid, signal.SIGKILL)
-    assert until(lambda: not begun.left())
+    assert wait_until(lambda: not begun.remaining())
 
 
-def test_no_process_is_left_after_sigterm(begun: Begun) -> None:
-    """The supervisor ends all workers on SIGTERM."""
-    assert Supervised(begun.pid_file).stop()
-    assert until(lambda: not begun.left())
+def test_no_process_remains_after_sigterm(begun: ProcessTree) -> None:
+    """The supervisor kills all workers on SIGTERM."""
+    assert SupervisedCommand(begun.pid_file).stop()
+    assert wait_until(lambda: not begun.remaining())
 
 
-def test_the_next_run_ends_remaining_processes(begun: Begun, tmp_path: Path) -> None:
-    """If the supervisor was killed, too, the next holder of the lock ends the remaining processes."""
+def test_the_next_run_ends_remaining_processes(begun: ProcessTree, tmp_path: Path) -> None:
+    """If the supervisor was killed, too, the next holder of the lock kills the remaining processes."""
     os.kill(int(begun.pid_file.read_text()), signal.SIGKILL)
     os.kill(begun.parent.pid, signal.SIGKILL)
     begun.parent.wait()
-    assert begun.left()
+    assert begun.remaining()
     with lock.held(tmp_path / "lock", "up"):
-        assert until(lambda: not begun.left())
+        assert wait_until(lambda: not begun.remaining())
 
 
-def test_an_exception_ends_the_program(tmp_path: Path) -> None:
-    """The context waits for the end of the program after an exception."""
-    supervised = Supervised(tmp_path / "pid")
+def test_an_exception_stops_the_program(tmp_path: Path) -> None:
+    """After an exception, the context manager waits until the program has exited."""
+    supervised = SupervisedCommand(tmp_path / "pid")
     program = subprocess.Popen(supervised.command(["sleep", "300"]))
-    assert until(lambda: list(supervise.descendants(program.pid)))
+    assert wait_until(lambda: list(supervise.descendants(program.pid)))
     with pytest.raises(ValueError, match="a listener failed"), supervised:
         raise ValueError("a listener failed")
     assert not Path("/proc", str(program.pid)).exists()
 
 
-def test_the_exit_code_is_the_programs(tmp_path: Path) -> None:
+def test_the_exit_code_of_the_program_is_returned(tmp_path: Path) -> None:
     """The supervisor returns the exit code of its program."""
-    command = Supervised(tmp_path / "pid").command(["sh", "-c", "exit 4"])
+    command = SupervisedCommand(tmp_path / "pid").command(["sh", "-c", "exit 4"])
     assert subprocess.run(command, check=False).returncode == 4

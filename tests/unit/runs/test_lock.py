@@ -30,10 +30,10 @@ def test_released_lock_can_be_taken_again(tmp_path: Path) -> None:
 
 
 def test_lock_of_a_killed_owner_is_free(tmp_path: Path) -> None:
-    code = (
+    script = (
         "import os, signal, pathlib; from cluster_cli.runs import lock\n"
         f"with lock.held(pathlib.Path({str(tmp_path / 'lock')!r}), 'up'): os.kill(os.getpid(), signal.SIGKILL)"
     )
-    assert subprocess.run([sys.executable, "-c", code], check=False).returncode == -9
+    assert subprocess.run([sys.executable, "-c", script], check=False).returncode == -9
     with lock.held(tmp_path / "lock", "up"):
         pass

@@ -1,4 +1,4 @@
-"""The command that is suggested after a failure."""
+"""After a task fails, the error suggests the command to run next."""
 
 from pathlib import Path
 
@@ -6,7 +6,7 @@ import pytest
 
 from cluster_cli.base.events import TaskEnded
 from cluster_cli.runs.history.rundir import RunDir
-from cluster_cli.runs.outcome import failed_task
+from cluster_cli.runs.outcome import task_error
 
 
 @pytest.mark.parametrize(
@@ -18,6 +18,6 @@ from cluster_cli.runs.outcome import failed_task
         ("database", "cluster up shop --only database"),
     ],
 )
-def test_the_hint_repeats_a_stage_on_all_nodes_if_they_decide_together(stage: str, command: str) -> None:
+def test_the_hint_repeats_a_stage_on_all_nodes_if_they_must_coordinate(stage: str, command: str) -> None:
     task = TaskEnded(stage, "role", "Install packages", "n1", "failed", 1.0, "no space")
-    assert failed_task(task, RunDir(Path("run")), Path("shop")).hint == f"fix it, then: {command}"
+    assert task_error(task, RunDir(Path("run")), Path("shop")).hint == f"fix it, then: {command}"

@@ -12,7 +12,7 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import Stage
 from cluster_cli.runs import in_order
 from cluster_cli.runs.playbook_settings import PlaybookSettings
-from cluster_cli.runs.runner import Converged, converge
+from cluster_cli.runs.runner import ConvergeResult, converge
 from cluster_cli.security.secrets.vault import VaultKey, encrypt
 
 PLAYBOOK = """\
@@ -52,7 +52,7 @@ def write(folder: Path, files: dict[str, str | bytes]) -> None:
 def test_roles_variables_and_facts_are_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
     monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
-    key = VaultKey.of("shop").existing_or_new()
+    key = VaultKey.for_cluster("shop").read_or_create()
     target, run, shop = tmp_path / "app.conf", tmp_path / "run", tmp_path / "shop"
     run.mkdir()
     files: dict[str, str | bytes] = {
@@ -68,10 +68,12 @@ def test_roles_variables_and_facts_are_found(tmp_path: Path, monkeypatch: pytest
     stage = Stage("app", "Run app.yml", ("app",), file=shop / "ansible/app.yml")
     events: list[Event] = []
     settings = PlaybookSettings(shop / "topology.yml", "shop")
-    done = converge(inventory, [stage], run, events.append, limit=["web1", "localhost"], own=settings)
-    assert not done.failed, (done.failures, done.error)
+    converged = converge(
+        inventory, [stage], run, events.append, limit=["web1", "localhost"], user_playbook=settings
+    )
+    assert not converged.failed, (converged.failures, converged.error)
     assert target.read_text() == "8082 from-the-vault Linux web1,web2"
-    assert done.changed == 1
+    assert converged.changed == 1
     assert {event.stage for event in events if isinstance(event, StageStarted)} == {"app"}
     assert {event.node for event in events if isinstance(event, TaskEnded)} == {"web1", "localhost"}
 
@@ -83,14 +85,20 @@ def test_a_failure_counts_only_if_it_is_not_rescued(tmp_path: Path, monkeypatch:
     inventory = Inventory("shop", tuple(Host(name, "127.0.0.1", ("web",), LOCAL) for name in ("web1", "web2")))
     stage = Stage("app", "Run app.yml", ("app",), file=tmp_path / "app.yml")
     events: list[Event] = []
-    converge(inventory, [stage], tmp_path, events.append, own=PlaybookSettings(tmp_path / "topology.yml", "shop"))
-    failed = [each for each in events if isinstance(each, TaskEnded) and each.status == "failed"]
-    assert sorted((each.task, each.node, each.ignored) for each in failed) == [
+    converge(
+        inventory,
+        [stage],
+        tmp_path,
+        events.append,
+        user_playbook=PlaybookSettings(tmp_path / "topology.yml", "shop"),
+    )
+    failed = [event for event in events if isinstance(event, TaskEnded) and event.status == "failed"]
+    assert sorted((event.task, event.node, event.ignored) for event in failed) == [
         ("First attempt", "web1", True),
         ("First attempt", "web2", True),
         ("Second attempt", "web2", False),
     ]
-    assert [each.failed for each in events if isinstance(each, StageEnded)] == [1]
+    assert [event.failed for event in events if isinstance(event, StageEnded)] == [1]
 
 
 def failure(stage: str, status: TaskStatus = "failed") -> TaskEnded:
@@ -101,33 +109,39 @@ def failure(stage: str, status: TaskStatus = "failed") -> TaskEnded:
     ("result", "check", "expected"),
     [
         (
-            Converged(changed=1),
+            ConvergeResult(changed=1),
             False,
             ["base,ntp: web1 web2", "app: web1 localhost", "late: web2 localhost", "web: web1 web2"],
         ),
-        (Converged(failures=(failure("ntp"),)), False, ["base,ntp: web1 web2"]),
-        (Converged(interrupted=True), True, ["base,ntp: web1 web2"]),
-        (Converged(unreachable=("web1",)), False, ["base,ntp: web1 web2", "late: web2 localhost", "web: web2"]),
+        (ConvergeResult(failures=(failure("ntp"),)), False, ["base,ntp: web1 web2"]),
+        (ConvergeResult(interrupted=True), True, ["base,ntp: web1 web2"]),
+        (
+            ConvergeResult(unreachable=("web1",)),
+            False,
+            ["base,ntp: web1 web2", "late: web2 localhost", "web: web2"],
+        ),
     ],
     ids=["success", "failure", "ctrl-c", "unreachable"],
 )
-def test_the_order_of_processes(
-    result: Converged, check: bool, expected: list[str], monkeypatch: pytest.MonkeyPatch
+def test_ansible_processes_run_in_order_and_stop_after_a_failure(
+    result: ConvergeResult, check: bool, expected: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     calls = []
 
-    def fake(_inventory: Inventory, stages: list[Stage], *_: Any, limit: list[str], **_options: Any) -> Converged:
+    def fake_converge(
+        _inventory: Inventory, stages: list[Stage], *_: Any, limit: list[str], **_options: Any
+    ) -> ConvergeResult:
         calls.append(f"{','.join(stage.name for stage in stages)}: {' '.join(limit)}")
-        return result if len(calls) == 1 else Converged(changed=1)
+        return result if len(calls) == 1 else ConvergeResult(changed=1)
 
-    monkeypatch.setattr(in_order, "converge", fake)
+    monkeypatch.setattr(in_order, "converge", fake_converge)
     paths = SimpleNamespace(topology=Path("/shop/topology.yml"), name="shop")
     workspace = SimpleNamespace(render=lambda: None, paths=paths)
     run: Any = SimpleNamespace(workspace=workspace, folder=SimpleNamespace(path=Path()), redact=None)
-    own = [Stage(name, "", (name,), file=Path(f"/shop/{name}.yml")) for name in ("app", "late")]
-    stages = [Stage("base", "", ("base",)), Stage("ntp", "", ("ntp",)), *own, Stage("web", "", ("web",))]
+    user_stages = [Stage(name, "", (name,), file=Path(f"/shop/{name}.yml")) for name in ("app", "late")]
+    stages = [Stage("base", "", ("base",)), Stage("ntp", "", ("ntp",)), *user_stages, Stage("web", "", ("web",))]
     inventory = Inventory("shop", (Host("web1", "", ("app",), {}), Host("web2", "", ("late",), {})))
-    done = in_order.converge_in_order(run, inventory, stages, ["web1", "web2"], lambda _: None, check=check)
+    converged = in_order.converge_in_order(run, inventory, stages, ["web1", "web2"], lambda _: None, check=check)
     assert calls == expected
-    assert done.changed == result.changed + len(calls) - 1
-    assert (done.failures, done.unreachable) == (result.failures, result.unreachable)
+    assert converged.changed == result.changed + len(calls) - 1
+    assert (converged.failures, converged.unreachable) == (result.failures, result.unreachable)

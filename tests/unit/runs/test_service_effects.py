@@ -1,10 +1,10 @@
-"""Effects of a plan on services."""
+"""A plan reports which services would be reloaded, restarted or stopped."""
 
 from typing import Any
 
 import pytest
 
-from cluster_cli.runs.service_effects import SERVICE, STOPPED, Expected, effect
+from cluster_cli.runs.service_effects import SERVICE_MODULE, STOP_MODULE, CheckModeCorrector, describe_effect
 
 
 def event(module: str, changed: bool, args: dict[str, Any], node: str = "lb1", **result: Any) -> dict[str, Any]:
@@ -32,19 +32,21 @@ HAPROXY = {
 )
 def test_a_changed_file_reloads_or_restarts_its_service(path: str, action: str | None) -> None:
     """Check mode reports the reload or restart that `up` would do, but only on the node whose file changes."""
-    expected = Expected()
+    expected = CheckModeCorrector()
     expected(event("cluster.core.managed_files", True, {}, paths=[path]))
-    found = expected(event(SERVICE, False, HAPROXY, action="none"))["event_data"]["res"]
-    assert (found["changed"], found["action"]) == (action is not None, action or "none")
-    elsewhere = event(SERVICE, False, HAPROXY, node="lb2", action="none")
-    assert expected(elsewhere) == elsewhere
+    result = expected(event(SERVICE_MODULE, False, HAPROXY, action="none"))["event_data"]["res"]
+    assert (result["changed"], result["action"]) == (action is not None, action or "none")
+    other_node = event(SERVICE_MODULE, False, HAPROXY, node="lb2", action="none")
+    assert expected(other_node) == other_node
 
 
 def test_each_effect_has_its_own_text() -> None:
     """Changed and stopped services have different texts."""
-    result = event(SERVICE, True, HAPROXY, action="reload")["event_data"]["res"]
-    assert effect(SERVICE, result) == "reload haproxy"
-    assert effect(SERVICE, result | {"restart_omitted": True, "action": "none"}) == "restart haproxy"
-    stopped = event(STOPPED, True, {"names": ["keepalived", "haproxy"]})["event_data"]["res"]
-    assert effect(STOPPED, stopped) == "stop keepalived, haproxy"
-    assert effect("ansible.builtin.user", {"changed": True}) == ""
+    result = event(SERVICE_MODULE, True, HAPROXY, action="reload")["event_data"]["res"]
+    assert describe_effect(SERVICE_MODULE, result) == "reload haproxy"
+    assert (
+        describe_effect(SERVICE_MODULE, result | {"restart_omitted": True, "action": "none"}) == "restart haproxy"
+    )
+    stopped = event(STOP_MODULE, True, {"names": ["keepalived", "haproxy"]})["event_data"]["res"]
+    assert describe_effect(STOP_MODULE, stopped) == "stop keepalived, haproxy"
+    assert describe_effect("ansible.builtin.user", {"changed": True}) == ""

@@ -7,70 +7,70 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.cluster.core.plugins.callback.stop_between_tasks import has_ended
+from ansible_collections.cluster.core.plugins.callback.stop_between_tasks import has_expired
 
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs import stopping as brake
-from cluster_cli.runs.interruption import ends_cleanly
+from cluster_cli.runs.interruption import interrupt_on_signals
 
 SECONDS = 1000
 
 
 @pytest.fixture
-def fitted(tmp_path: Path) -> Iterator[tuple[brake.Brake, list[str]]]:
+def fitted(tmp_path: Path) -> Iterator[tuple[brake.StopController, list[str]]]:
     """Return a handler for the signals of this process, and its messages."""
     messages: list[str] = []
 
     def emit(event: Event) -> None:
         messages.append(event.text if isinstance(event, Step) else "")
 
-    found = brake.Brake(tmp_path / "stop", emit)
-    with found.handling_signals():
-        yield found, messages
+    handler = brake.StopController(tmp_path / "stop", emit)
+    with handler.handling_signals():
+        yield handler, messages
 
 
 def test_the_first_ctrl_c_stops_after_the_task_and_the_second_stops_at_once(
-    fitted: tuple[brake.Brake, list[str]],
+    fitted: tuple[brake.StopController, list[str]],
 ) -> None:
     """After the first Ctrl-C, the task has no time limit, because the user can press Ctrl-C again."""
-    found, messages = fitted
+    handler, messages = fitted
     os.kill(os.getpid(), signal.SIGINT)
-    assert found.stop_file.exists()
-    assert not found.at_once
-    assert found.limit == float("inf")
+    assert handler.stop_file.exists()
+    assert not handler.must_stop_now
+    assert handler.limit == float("inf")
     os.kill(os.getpid(), signal.SIGINT)
-    assert found.at_once
+    assert handler.must_stop_now
     assert messages == ["stopping after the current task; Ctrl-C again stops at once", "stopping now"]
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_other_signals_give_the_task_a_time_limit(
-    fitted: tuple[brake.Brake, list[str]], number: int, monkeypatch: pytest.MonkeyPatch
+    fitted: tuple[brake.StopController, list[str]], number: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Nobody sends SIGTERM or SIGHUP a second time, so the task gets a time limit."""
-    found, _ = fitted
+    handler, _ = fitted
     os.kill(os.getpid(), number)
-    assert not found.at_once
-    end = time.monotonic() + brake.UNATTENDED_SECONDS
-    monkeypatch.setattr(brake, "monotonic", lambda: end)
-    assert found.at_once
+    assert not handler.must_stop_now
+    deadline = time.monotonic() + brake.UNATTENDED_SECONDS
+    monkeypatch.setattr(brake, "monotonic", lambda: deadline)
+    assert handler.must_stop_now
 
 
 def test_sigterm_outside_ansible_interrupts_as_ctrl_c_does() -> None:
-    """The holder of a lock can clean up, and nohup keeps its effect."""
+    """SIGTERM raises KeyboardInterrupt, so that the lock holder can clean up. SIGHUP stays ignored under nohup."""
     before = signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
-        with ends_cleanly():
+        with interrupt_on_signals():
             os.kill(os.getpid(), signal.SIGHUP)
-        with pytest.raises(KeyboardInterrupt), ends_cleanly():
+        with pytest.raises(KeyboardInterrupt), interrupt_on_signals():
             os.kill(os.getpid(), signal.SIGTERM)
     finally:
         signal.signal(signal.SIGHUP, before)
 
 
-def test_ansible_stops_when_the_lease_has_ended(tmp_path: Path) -> None:
-    """A lost or expired lease ends the run before the next task."""
+def test_ansible_stops_when_the_lease_has_expired(tmp_path: Path) -> None:
+    """A lost or expired lease stops the run before the next task."""
     now, lease = time.clock_gettime(time.CLOCK_BOOTTIME), tmp_path / "lease"
     for until, ended in ((now + SECONDS, False), (now - 1, True), (0, True)):
         lease.write_text(str(until))
-        assert has_ended(lease, patience=0) is ended
+        assert has_expired(lease, timeout=0) is ended

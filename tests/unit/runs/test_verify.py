@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from cluster_cli.runs.verify import reason, unload_tests, without_secrets
+from cluster_cli.runs.verify import redact_report, report_message, unload_tests
 from cluster_cli.security.secrets.redact import Redactor
 
 SECRET = "a-very-secret-value"
@@ -21,21 +21,21 @@ def test_secrets_are_removed_from_a_report() -> None:
         longrepr=f"assert '{SECRET}' == 'x'",
         sections=[("Captured stdout call", f"asked with {SECRET}")],
     )
-    without_secrets(failed, Redactor({"db": [SECRET]}))
-    assert reason(failed) == "found [secret db]; expected x"
+    redact_report(failed, Redactor({"db": [SECRET]}))
+    assert report_message(failed) == "found [secret db]; expected x"
     assert failed.sections == [("Captured stdout call", "asked with [secret db]")]
 
 
 def test_a_passed_check_can_have_a_note() -> None:
     passed = report(outcome="passed", user_properties=[("node", "db1"), ("note", "database main is fenced")])
-    assert reason(passed) == "database main is fenced"
-    assert reason(report(outcome="passed", user_properties=[("node", "db1")])) == ""
+    assert report_message(passed) == "database main is fenced"
+    assert report_message(report(outcome="passed", user_properties=[("node", "db1")])) == ""
 
 
 def test_a_report_without_secrets_is_unchanged() -> None:
     crash = SimpleNamespace(reprcrash=SimpleNamespace(message="assert 1 == 2"))
     failed = report(longrepr=crash)
-    without_secrets(failed, Redactor({"db": [SECRET]}))
+    redact_report(failed, Redactor({"db": [SECRET]}))
     assert failed.longrepr is crash
 
 

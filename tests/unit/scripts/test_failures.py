@@ -1,4 +1,4 @@
-"""The list of failed tests at the end of `make test`, from literal logs."""
+"""`make test` ends with a list of the failed tests. These tests build that list from literal logs."""
 
 import runpy
 from collections.abc import Callable
@@ -30,10 +30,10 @@ FAILED in 9 s, 0 tests
 
 @pytest.fixture
 def failures(monkeypatch: pytest.MonkeyPatch) -> Callable[[str, str], list[str]]:
-    """Return the function of the script."""
+    """Return the function `failures` from scripts/failures."""
     monkeypatch.syspath_prepend(SCRIPTS)  # for side_by_side
-    found: Callable[[str, str], list[str]] = runpy.run_path(str(SCRIPTS / "failures"))["failures"]
-    return found
+    function: Callable[[str, str], list[str]] = runpy.run_path(str(SCRIPTS / "failures"))["failures"]
+    return function
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""The queue of long tests: its order, its reruns and its verdict."""
+"""Tests for the queue that runs long tests: the order of jobs, reruns, and the exit code."""
 
 import importlib
 

@@ -1,9 +1,9 @@
-"""The simulated distance between the sites of a lab, and how the status shows a site that is cut off."""
+"""Tests for the simulated latency between the sites of a lab, and for the status of a site that is cut off."""
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.lab.cuts import rules
-from cluster_cli.operations.status.gather import describe
-from cluster_cli.operations.status.questions import questions
+from cluster_cli.lab.cuts import nft_script
+from cluster_cli.operations.status.gather import build_document
+from cluster_cli.operations.status.questions import node_queries
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from tests.connections import ACCESS
@@ -24,13 +24,15 @@ def test_only_labs_with_a_distance_have_the_role() -> None:
     assert not render(parse(LAB), ACCESS).group("distance")
 
 
-def test_status_names_a_cut_and_the_command_that_ends_it() -> None:
+def test_status_names_a_cut_off_site_and_the_command_to_reconnect_it() -> None:
     topology = parse(LAB)
     inventory = render(topology, ACCESS)
-    found = {host.name: dict.fromkeys(questions(topology, host), Outcome(0, "", "")) for host in inventory.hosts}
-    assert describe(topology, inventory, found)["cut_sites"] == {}
-    found["a"]["cuts"] = Outcome(0, rules(topology, "a", ["west"]), "")
-    document = describe(topology, inventory, found)
+    outputs = {
+        host.name: dict.fromkeys(node_queries(topology, host), Outcome(0, "", "")) for host in inventory.hosts
+    }
+    assert build_document(topology, inventory, outputs)["cut_sites"] == {}
+    outputs["a"]["cuts"] = Outcome(0, nft_script(topology, "a", ["west"]), "")
+    document = build_document(topology, inventory, outputs)
     assert document["cut_sites"] == {"west": ["a"]}
     assert document["problems"][0] == "site west is cut off from the other sites"
     assert document["next"][0] == "cluster site reconnect"

@@ -1,4 +1,4 @@
-"""The script that moves a virtual IP after its open connections have ended, with the node's programs faked."""
+"""Tests for the script that moves a virtual IP after its connections have closed. System programs are faked."""
 
 import os
 import subprocess
@@ -6,13 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from .load_balancer.role_files import rendered
+from .load_balancer.role_files import render_template
 
 INSTANCES = [
     {"name": f"vip{i}", "router_id": i, "priority": 100, "virtual_address": f"10.0.0.{i}/24", "peers": []}
     for i in (1, 2)
 ]
-# The node holds the first address until its priority file no longer has 200. One connection is open for one check.
+# The node holds the first address while its priority file contains 200.
+# One connection is open at the first check, and closed at the second.
 PROGRAMS = {
     "ip": 'case "$*" in *.1) grep -x 200 priority-vip1 || echo "moved with $(cat priority-vip1)" >>log;; esac',
     "ss": 'echo "open with $(cat priority-vip1)" >>log; [ -e seen ] || { touch seen; echo ESTAB; }',
@@ -24,7 +25,7 @@ PROGRAMS = {
 
 @pytest.mark.parametrize(("preempt", "priority"), [(True, 0), (False, -254)])
 def test_the_address_moves_after_the_last_connection(tmp_path: Path, preempt: bool, priority: int) -> None:
-    known = {
+    variables = {
         "keepalived_instances": INSTANCES,
         "keepalived_address": "10.0.0.11",
         "keepalived_service": "haproxy",
@@ -36,7 +37,7 @@ def test_the_address_moves_after_the_last_connection(tmp_path: Path, preempt: bo
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
     for name in ("keepalived.conf", "hand-over.sh"):
-        (tmp_path / name).write_text(rendered("keepalived", name, known))
+        (tmp_path / name).write_text(render_template("keepalived", name, variables))
     (tmp_path / "priority-vip1").write_text("200\n")
     held = subprocess.check_output(
         ["bash", "hand-over.sh", "move", "vip1", "vip2"],

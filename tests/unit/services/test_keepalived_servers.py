@@ -1,4 +1,4 @@
-"""The script that decides whether a node without a working server may have virtual IPs."""
+"""Tests for the script that decides whether a node without a working backend server may hold virtual IPs."""
 
 import subprocess
 from collections.abc import Iterator
@@ -9,9 +9,9 @@ from threading import Thread
 
 import pytest
 
-from .load_balancer.role_files import rendered
+from .load_balancer.role_files import render_template
 
-SERVES, EMPTY, SILENT = 200, 503, 0  # answers of a load balancer
+SERVES, EMPTY, SILENT = 200, 503, 0  # HTTP status of a load balancer; 0 is no response
 
 
 @pytest.mark.parametrize(
@@ -22,7 +22,7 @@ SERVES, EMPTY, SILENT = 200, 503, 0  # answers of a load balancer
         ("BACKUP", EMPTY, [EMPTY], False, True),
         ("MASTER", EMPTY, [EMPTY, SERVES], True, False),
         ("MASTER", EMPTY, [EMPTY, SILENT], True, True),
-        ("MASTER", EMPTY, [SILENT], False, True),  # this node was cut off, so another one has the address, too
+        ("MASTER", EMPTY, [SILENT], False, True),  # this node was cut off, so another node has the address too
         ("BACKUP", SILENT, [SERVES], True, True),  # another check detects this
     ],
 )
@@ -32,7 +32,7 @@ def test_a_node_without_a_working_server_yields_the_virtual_ip(
     (tmp_path / "edge-vip1").write_text(f"{state}\n")
     with ExitStack() as running:
         urls = [running.enter_context(balancer(status)) for status in (own, *others)]
-        known = {
+        variables = {
             "__keepalived_library": str(tmp_path),
             "__keepalived_states": str(tmp_path),
             "keepalived_servers_url": urls[0],
@@ -40,17 +40,19 @@ def test_a_node_without_a_working_server_yields_the_virtual_ip(
         }
         for name in ("check-url", "check-servers"):
             script = tmp_path / name
-            script.write_text(rendered("keepalived", f"{name}.sh", known))
+            script.write_text(render_template("keepalived", f"{name}.sh", variables))
             script.chmod(0o755)
-        found = [subprocess.run([tmp_path / "check-servers", what]).returncode == 0 for what in ("take", "keep")]
-    assert found == [may_take, may_keep]
+        allowed = [
+            subprocess.run([tmp_path / "check-servers", action]).returncode == 0 for action in ("take", "keep")
+        ]
+    assert allowed == [may_take, may_keep]
 
 
 @contextmanager
 def balancer(status: int) -> Iterator[str]:
-    """Yield the URL of a load balancer that answers with this status."""
+    """Yield the URL of a load balancer that responds with this status."""
 
-    class Answer(BaseHTTPRequestHandler):
+    class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             self.send_response(status)
             self.end_headers()
@@ -58,7 +60,7 @@ def balancer(status: int) -> Iterator[str]:
         def log_message(self, *_: object) -> None:
             """Print nothing."""
 
-    with HTTPServer(("127.0.0.1", 0), Answer) as server:
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
         url = f"http://127.0.0.1:{server.server_port}/healthz/servers"
         if status == SILENT:
             server.server_close()

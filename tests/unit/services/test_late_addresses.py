@@ -1,4 +1,4 @@
-"""Some services can start only once the node has its address. After a power failure, that can take long."""
+"""Some services can start only once the node has its address. After a power failure, that can be slow."""
 
 import re
 from pathlib import Path
@@ -8,23 +8,23 @@ import pytest
 from tests.paths import ROOT
 
 COMMAND_WITH_ADDRESS = re.compile(r"^ExecStart=.+_address }}", re.MULTILINE)
-UNTIL_IT_WORKS = ("StartLimitIntervalSec=0", "RestartSec=1s")  # otherwise systemd gives up after five attempts
+RESTART_FOREVER = ("StartLimitIntervalSec=0", "RestartSec=1s")  # otherwise systemd gives up after five attempts
 
 
-def with_address(role: Path) -> int:
+def count_units_with_address(role: Path) -> int:
     """Return how many units of a role get an address in their command."""
     return sum(bool(COMMAND_WITH_ADDRESS.search(path.read_text())) for path in role.glob("templates/*.j2"))
 
 
-ROLES = [role for role in sorted((ROOT / "roles").iterdir()) if with_address(role)]
+ROLES = [role for role in sorted((ROOT / "roles").iterdir()) if count_units_with_address(role)]
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
 def test_units_that_need_an_address_keep_restarting_until_the_node_has_it(role: Path) -> None:
     """The settings may be in a drop-in of their own, so they are counted per role."""
     text = "".join(path.read_text() for path in role.glob("templates/*.j2"))
-    for setting in UNTIL_IT_WORKS:
-        assert text.count(setting) >= with_address(role), setting
+    for setting in RESTART_FOREVER:
+        assert text.count(setting) >= count_units_with_address(role), setting
 
 
 def test_changing_the_restart_policy_of_memcached_does_not_restart_it() -> None:

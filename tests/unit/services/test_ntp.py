@@ -1,9 +1,9 @@
-"""Clusters whose clocks follow no outside clock."""
+"""A cluster is reported if its time servers have no external time source."""
 
 import pytest
 
 from cluster_cli.render.load import parse
-from cluster_cli.services.ntp import free_running
+from cluster_cli.services.ntp import no_upstream_warning
 
 MACHINES = "name: s\nprovider: existing\nnetwork: {subnet: 192.0.2.0/24}\nnodes: {a: {address: 192.0.2.1}}\n"
 LAB = "name: s\nprovider: podman\nnodes: {a: {}}\n"
@@ -19,5 +19,5 @@ LAB = "name: s\nprovider: podman\nnodes: {a: {}}\n"
     ],
     ids=["alone", "with an upstream", "without the section", "lab"],
 )
-def test_machines_without_an_outside_clock_are_reported(text: str, warned: bool) -> None:
-    assert bool(free_running(parse(text))) == warned
+def test_machines_without_an_external_time_source_are_reported(text: str, warned: bool) -> None:
+    assert bool(no_upstream_warning(parse(text))) == warned

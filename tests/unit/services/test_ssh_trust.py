@@ -1,4 +1,4 @@
-"""Settings of SSH servers."""
+"""Tests for the settings of SSH servers."""
 
 import pytest
 

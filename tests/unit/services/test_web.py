@@ -1,15 +1,15 @@
-"""The configuration of web servers that forward requests to an application."""
+"""Tests for the configuration of web servers that forward requests to an application."""
 
 import pytest
 
-from tests.unit.services.load_balancer.role_files import rendered
+from tests.unit.services.load_balancer.role_files import render_template
 
 
 @pytest.mark.parametrize("scheme", ["http", "https"])
 def test_apache_enables_tls_only_for_an_application_that_uses_it(scheme: str) -> None:
-    """Without these lines, apache starts and passes its health check, but answers requests with status 500."""
+    """Without these lines, apache starts and passes its health check, but responds with status 500."""
     site = {"name": "app", "port": 80, "health_path": "/healthz", "upstream": f"{scheme}://127.0.0.1:8443"}
-    text = rendered("web", "apache/apache2.conf", {"web_node_name": "web1", "web_sites": [site]})
+    text = render_template("web", "apache/apache2.conf", {"web_node_name": "web1", "web_sites": [site]})
     assert [line in text for line in ("LoadModule ssl_module", "SSLProxyEngine On")] == [scheme == "https"] * 2
 
 
@@ -17,5 +17,5 @@ def test_apache_enables_tls_only_for_an_application_that_uses_it(scheme: str) ->
 def test_nginx_appends_requests_to_the_path_of_an_application(path: str, expected: str) -> None:
     """Without the slash, a request for /cart would be forwarded as /appcart."""
     site = {"name": "app", "port": 80, "health_path": "/healthz", "upstream": f"http://127.0.0.1:3000{path}"}
-    text = rendered("web", "nginx/nginx.conf", {"web_node_name": "web1", "web_sites": [site]})
+    text = render_template("web", "nginx/nginx.conf", {"web_node_name": "web1", "web_sites": [site]})
     assert f"proxy_pass http://127.0.0.1:3000{expected};" in text

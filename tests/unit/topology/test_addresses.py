@@ -1,4 +1,4 @@
-"""Automatic addresses."""
+"""Tests for the automatic assignment of addresses to nodes."""
 
 from ipaddress import IPv4Address, IPv4Network
 
@@ -6,31 +6,36 @@ import pytest
 
 from cluster_cli.render.load import parse
 from cluster_cli.topology.addresses import (
+    address_on_network,
     cluster_addresses,
     cluster_subnet,
+    is_usable,
     lab_subnet,
-    own_address,
     separate_addresses,
     traffic_addresses,
     traffic_subnet,
-    usable,
 )
 
 LAB = "name: shop\nprovider: podman\n"
 
 
-def assigned(text: str) -> dict[str, str]:
+def assigned_addresses(text: str) -> dict[str, str]:
     return {name: str(address) for name, address in cluster_addresses(parse(text)).items()}
 
 
 def test_addresses_are_assigned_in_the_order_of_the_file() -> None:
     text = LAB + "network: {subnet: 10.89.50.0/24}\nnodes: {b: {}, a: {}, c: {address: 10.89.50.12}, d: {}}\n"
-    assert assigned(text) == {"b": "10.89.50.11", "a": "10.89.50.13", "c": "10.89.50.12", "d": "10.89.50.14"}
+    assert assigned_addresses(text) == {
+        "b": "10.89.50.11",
+        "a": "10.89.50.13",
+        "c": "10.89.50.12",
+        "d": "10.89.50.14",
+    }
 
 
 def test_a_new_last_node_changes_no_addresses() -> None:
-    before = assigned(LAB + "nodes: {a: {}, b: {}}\n")
-    assert assigned(LAB + "nodes: {a: {}, b: {}, c: {}}\n") | before == assigned(
+    before = assigned_addresses(LAB + "nodes: {a: {}, b: {}}\n")
+    assert assigned_addresses(LAB + "nodes: {a: {}, b: {}, c: {}}\n") | before == assigned_addresses(
         LAB + "nodes: {a: {}, b: {}, c: {}}\n"
     )
 
@@ -41,11 +46,11 @@ def test_virtual_ips_are_not_assigned_to_nodes() -> None:
         "load_balancers: {edge: {nodes: [a, b], virtual_ips: [{address: 10.89.50.11}],"
         " frontends: {w: {bind: 80, backend: w}}, backends: {w: {nodes: [a], port: 81}}}}\n"
     )
-    assert assigned(text) == {"a": "10.89.50.12", "b": "10.89.50.13"}
+    assert assigned_addresses(text) == {"a": "10.89.50.12", "b": "10.89.50.13"}
 
 
 def test_a_small_subnet_begins_after_the_gateway() -> None:
-    assert assigned(LAB + "network: {subnet: 10.89.50.32/27}\nnodes: {a: {}}\n") == {"a": "10.89.50.34"}
+    assert assigned_addresses(LAB + "network: {subnet: 10.89.50.32/27}\nnodes: {a: {}}\n") == {"a": "10.89.50.34"}
 
 
 def test_a_lab_without_a_subnet_gets_one_from_its_name() -> None:
@@ -58,7 +63,7 @@ def test_existing_machines_keep_their_addresses() -> None:
     text = (
         "name: shop\nnetwork: {subnet: 10.0.0.0/24}\nnodes: {a: {address: 10.0.0.5}, b: {address: 192.168.7.9}}\n"
     )
-    assert assigned(text) == {"a": "10.0.0.5", "b": "192.168.7.9"}
+    assert assigned_addresses(text) == {"a": "10.0.0.5", "b": "192.168.7.9"}
 
 
 @pytest.mark.parametrize(
@@ -71,8 +76,8 @@ def test_existing_machines_keep_their_addresses() -> None:
         ("10.0.0.0", "10.0.0.0/31", True),
     ],
 )
-def test_usable(address: str, subnet: str, expected: bool) -> None:
-    assert usable(IPv4Address(address), IPv4Network(subnet)) is expected
+def test_only_host_addresses_of_a_subnet_are_usable(address: str, subnet: str, expected: bool) -> None:
+    assert is_usable(IPv4Address(address), IPv4Network(subnet)) is expected
 
 
 SEPARATE = (
@@ -84,20 +89,20 @@ SEPARATE = (
 
 def test_separate_networks_assign_their_own_addresses() -> None:
     topology = parse(SEPARATE)
-    on = {name: str(address) for name, address in separate_addresses(topology, "management").items()}
-    assert on == {"a": "10.89.51.12", "b": "10.89.51.11", "c": "10.89.51.13"}
+    addresses = {name: str(address) for name, address in separate_addresses(topology, "management").items()}
+    assert addresses == {"a": "10.89.51.12", "b": "10.89.51.11", "c": "10.89.51.13"}
     assert list(separate_addresses(topology, "service")) == ["b"]
     assert separate_addresses(topology, "storage") == {}
 
 
 def test_nodes_outside_of_a_network_use_their_main_address() -> None:
-    found = {name: str(address) for name, address in traffic_addresses(parse(SEPARATE), "service").items()}
-    assert found == {"a": "10.89.50.11", "b": "10.89.52.11", "c": "10.89.50.30"}
+    addresses = {name: str(address) for name, address in traffic_addresses(parse(SEPARATE), "service").items()}
+    assert addresses == {"a": "10.89.50.11", "b": "10.89.52.11", "c": "10.89.50.30"}
 
 
-def test_the_clusters_network_serves_purposes_without_a_network() -> None:
+def test_traffic_without_a_separate_network_uses_the_cluster_network() -> None:
     topology = parse(SEPARATE)
     assert traffic_addresses(topology, "storage") == cluster_addresses(topology)
     assert traffic_subnet(topology, "storage") == cluster_subnet(topology)
-    assert str(own_address(topology, "b", "service")) == "10.89.52.11/24"
-    assert own_address(topology, "a", "service") is None
+    assert str(address_on_network(topology, "b", "service")) == "10.89.52.11/24"
+    assert address_on_network(topology, "a", "service") is None

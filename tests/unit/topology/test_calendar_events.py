@@ -1,4 +1,4 @@
-"""The same calendar events are accepted as by `systemd-analyze calendar`, version 252."""
+"""A topology accepts the same calendar events as `systemd-analyze calendar` of systemd 252."""
 
 import pytest
 from pydantic import TypeAdapter, ValidationError

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory import Inventory
-from cluster_cli.render.inventory_file import document
+from cluster_cli.render.inventory_file import build_document
 from cluster_cli.render.load import TopologyError, parse
 from cluster_cli.topology import templates
 from cluster_cli.topology.model import Topology
@@ -23,7 +23,7 @@ SETTINGS = settings(
     print_blob=True,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large],
 )
-VALID = [read(templates.text(name, "shop"))[0].plain for name in templates.names()]
+VALID = [read(templates.render_template(name, "shop"))[0].plain for name in templates.template_names()]
 WORDS = st.sampled_from(
     [
         "name",
@@ -53,22 +53,22 @@ REPEATED = "repetition of "  # a key prefix that is removed from the final text,
 YAMLISH = st.text(alphabet=st.sampled_from(list("ab1:-? \n\t{}[],&*!|>'\"#%@<.~0\r\u2028\x85é")), max_size=60)
 
 
-def check(text: str) -> Topology | None:
+def parse_or_check_error(text: str) -> Topology | None:
     """Return the topology, or None after checking the error."""
     try:
         return parse(text)
     except TopologyError as error:
-        check_places(error, text)
+        check_positions(error, text)
         return None
 
 
-def check_places(error: TopologyError, text: str) -> None:
-    """Check that every problem has a place in the text and is printable."""
+def check_positions(error: TopologyError, text: str) -> None:
+    """Check that every problem has a position in the text and is printable."""
     lines = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n").split("\n")
     assert error.rows
-    for place, problem in error.problems:
-        assert 1 <= place.line <= len(lines), (place, problem)
-        assert 1 <= place.column <= len(lines[place.line - 1]) + 1, (place, problem)
+    for position, problem in error.problems:
+        assert 1 <= position.line <= len(lines), (position, problem)
+        assert 1 <= position.column <= len(lines[position.line - 1]) + 1, (position, problem)
     for row in error.rows:
         assert row.isprintable(), row
         assert "[key]" not in row, "this is how pydantic marks an error in the key of a map"
@@ -76,57 +76,63 @@ def check_places(error: TopologyError, text: str) -> None:
 
 @SETTINGS
 @given(st.text(max_size=200) | YAMLISH)
-def test_any_text(text: str) -> None:
-    check(text)
+def test_random_text_is_parsed_or_rejected(text: str) -> None:
+    parse_or_check_error(text)
 
 
 @SETTINGS
-@given(YAMLISH, st.sampled_from([templates.text(name, "shop") for name in templates.names()]), st.data())
-def test_text_put_anywhere_into_a_valid_file(inserted: str, valid: str, data: st.DataObject) -> None:
+@given(
+    YAMLISH,
+    st.sampled_from([templates.render_template(name, "shop") for name in templates.template_names()]),
+    st.data(),
+)
+def test_a_file_with_inserted_text_is_parsed_or_rejected(inserted: str, valid: str, data: st.DataObject) -> None:
     at = data.draw(st.integers(0, len(valid)))
-    check(valid[:at] + inserted + valid[at:])
+    parse_or_check_error(valid[:at] + inserted + valid[at:])
 
 
 @SETTINGS
 @given(TREES | st.fixed_dictionaries({"name": SCALARS, "nodes": TREES, "load_balancers": TREES, "web": TREES}))
-def test_any_structure(tree: Any) -> None:
-    check(json.dumps(tree))
+def test_a_random_structure_is_parsed_or_rejected(tree: Any) -> None:
+    parse_or_check_error(json.dumps(tree))
 
 
-def place(draw: st.DrawFn, tree: Any) -> tuple[Any, Any]:
+def pick_entry(draw: st.DrawFn, tree: Any) -> tuple[Any, Any]:
     """Return a map or a list in the tree, and one of its keys or positions."""
     key = draw(st.sampled_from(sorted(tree) if isinstance(tree, dict) else range(len(tree))))
-    inside = isinstance(tree[key], dict | list) and tree[key] and draw(st.booleans())
-    return place(draw, tree[key]) if inside else (tree, key)
+    descend = isinstance(tree[key], dict | list) and tree[key] and draw(st.booleans())
+    return pick_entry(draw, tree[key]) if descend else (tree, key)
 
 
-def change(draw: st.DrawFn, parent: Any, key: Any) -> None:
+def mutate(draw: st.DrawFn, parent: Any, key: Any) -> None:
     """Delete, replace, rename or repeat a part of a tree."""
-    how = draw(st.sampled_from(["delete", "replace", *(["rename", "repeat"] if isinstance(parent, dict) else [])]))
-    if how == "repeat":
+    action = draw(
+        st.sampled_from(["delete", "replace", *(["rename", "repeat"] if isinstance(parent, dict) else [])])
+    )
+    if action == "repeat":
         parent[REPEATED + key] = parent[key]
-    elif how == "replace":
+    elif action == "replace":
         parent[key] = draw(TREES)
     else:
         old = parent.pop(key)
-        if how == "rename":
+        if action == "rename":
             parent[draw(WORDS | st.text(max_size=5))] = old
 
 
 @st.composite
-def mutated(draw: st.DrawFn) -> str:
+def mutated_topologies(draw: st.DrawFn) -> str:
     """Return the text of a valid topology after up to three changes."""
     tree = copy.deepcopy(draw(st.sampled_from(VALID)))
     for _ in range(draw(st.integers(1, 3))):
         if tree:
-            change(draw, *place(draw, tree))
+            mutate(draw, *pick_entry(draw, tree))
     return json.dumps(tree).replace(REPEATED, "")
 
 
 @SETTINGS
-@given(mutated())
-def test_mutations_of_a_valid_topology(text: str) -> None:
-    topology = check(text)
+@given(mutated_topologies())
+def test_a_mutated_topology_is_rendered_or_rejected(text: str) -> None:
+    topology = parse_or_check_error(text)
     if topology:
         check_inventory(topology, render(topology, ACCESS))
 
@@ -183,11 +189,11 @@ def topologies(draw: st.DrawFn) -> dict[str, Any]:
 
 
 def check_inventory(topology: Topology, inventory: Inventory) -> None:
-    """Check what is true for every inventory."""
-    json.dumps(document(inventory), allow_nan=False)
+    """Check the invariants that hold for every inventory."""
+    json.dumps(build_document(inventory), allow_nan=False)
     addresses = [host.address for host in inventory.hosts]
     assert len(set(addresses)) == len(addresses) == len(topology.nodes)
-    inside = {host.addresses["cluster"] for host in inventory.hosts}
+    internal = {host.addresses["cluster"] for host in inventory.hosts}
     priorities: dict[str, list[int]] = {}
     for host in inventory.hosts:
         for instance in host.vars.get("keepalived_instances", []):
@@ -198,10 +204,10 @@ def check_inventory(topology: Topology, inventory: Inventory) -> None:
             assert instance["virtual_address"].split("/")[0] not in addresses
         for backend in host.vars.get("haproxy_backends", []) + host.vars.get("nginx_backends", []):
             assert backend["servers"]
-            assert all(server["address"] in inside for server in backend["servers"])
-    for found in priorities.values():
-        assert len(set(found)) == len(found)
-        assert all(1 <= priority <= 254 for priority in found)
+            assert all(server["address"] in internal for server in backend["servers"])
+    for values in priorities.values():
+        assert len(set(values)) == len(values)
+        assert all(1 <= priority <= 254 for priority in values)
 
 
 @SETTINGS

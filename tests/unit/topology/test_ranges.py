@@ -1,4 +1,4 @@
-"""Ranges in the notation of Ansible's inventories."""
+"""Ranges of node names use the notation of Ansible's inventories."""
 
 import pytest
 
@@ -16,7 +16,7 @@ from cluster_cli.topology.ranges import as_range, expand
         ("r[1:2]n[1:2]", ["r1n1", "r1n2", "r2n1", "r2n2"]),
     ],
 )
-def test_expand(text: str, names: list[str]) -> None:
+def test_a_range_is_expanded_to_names(text: str, names: list[str]) -> None:
     assert expand(text) == names
 
 

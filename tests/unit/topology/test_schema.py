@@ -8,7 +8,7 @@ from cluster_cli.topology.schema import duration_in_largest_unit, schema
 from cluster_cli.topology.syntax import read
 from tests.paths import ROOT
 
-VALID = {name: templates.text(name, "shop") for name in templates.names()}
+VALID = {name: templates.render_template(name, "shop") for name in templates.template_names()}
 VALID |= {str(path.relative_to(ROOT)): path.read_text() for path in ROOT.glob("inventories/*/topology.yml")}
 VALID |= {path.stem: path.read_text() for path in ROOT.glob("tests/golden/inventories/*.yml")}
 VALIDATOR = Draft202012Validator(schema())
@@ -41,8 +41,8 @@ def test_invalid_topologies_fail(text: str) -> None:
 
 
 def test_every_field_is_described() -> None:
-    whole = schema()
-    for model in (whole, *whole["$defs"].values()):
+    root = schema()
+    for model in (root, *root["$defs"].values()):
         assert model["description"]
         for name, field in model["properties"].items():
             assert field["description"], name
@@ -57,5 +57,5 @@ def test_defaults_are_as_written_in_the_file() -> None:
     ("milliseconds", "text"),
     [(0, "0ms"), (250, "250ms"), (1500, "1500ms"), (90_000, "90s"), (7_200_000, "2h"), (1_209_600_000, "14d")],
 )
-def test_defaults_are_written_as_people_write_them(milliseconds: int, text: str) -> None:
+def test_default_durations_use_the_largest_whole_unit(milliseconds: int, text: str) -> None:
     assert duration_in_largest_unit(milliseconds) == text

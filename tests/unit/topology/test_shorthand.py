@@ -15,23 +15,23 @@ system: {packages: ["a[1:3]"]}
 """
 
 
-def test_ranges_defaults_and_anchors() -> None:
+def test_ranges_defaults_and_anchors_are_expanded() -> None:
     tree, problems = read_expanded(TEXT)
-    found = tree.plain
+    expanded = tree.plain
     assert problems == []
-    assert "x-anchors" not in found
-    assert {name: (node["address"], node["weight"], node["site"]) for name, node in found["nodes"].items()} == {
+    assert "x-anchors" not in expanded
+    assert {name: (node["address"], node["weight"], node["site"]) for name, node in expanded["nodes"].items()} == {
         "db1": ("10.0.0.9", 2, "rack1"),
         "db2": ("10.0.0.10", 0, "rack1"),
         "db3": ("10.0.0.11", 2, "rack1"),
     }
-    assert found["nodes"]["db2"]["addresses"] == {"storage": "10.1.1.0"}
-    assert found["nodes"]["db3"]["ssh"] == {"host": "h:2203"}
-    assert found["databases"]["shop"] == {"nodes": ["db1", "db2", "db3"], "delayed": {"db2": "1h", "db3": "1h"}}
-    assert found["system"] == {"packages": ["a[1:3]"]}  # not names of nodes
+    assert expanded["nodes"]["db2"]["addresses"] == {"storage": "10.1.1.0"}
+    assert expanded["nodes"]["db3"]["ssh"] == {"host": "h:2203"}
+    assert expanded["databases"]["shop"] == {"nodes": ["db1", "db2", "db3"], "delayed": {"db2": "1h", "db3": "1h"}}
+    assert expanded["system"] == {"packages": ["a[1:3]"]}  # not names of nodes
 
 
-def test_places_are_those_in_the_file() -> None:
+def test_positions_refer_to_the_original_file() -> None:
     tree, _ = read_expanded(TEXT)
     assert tree.position(("nodes", "db3", "address")) == Position(4, 21)
     assert tree.position(("nodes", "db3", "weight")) == Position(2, 17)

@@ -1,4 +1,4 @@
-"""The YAML syntax of topologies."""
+"""Tests for the YAML syntax of topologies."""
 
 import pytest
 
@@ -37,18 +37,18 @@ def plain(text: str) -> object:
         ("a: []", []),
     ],
 )
-def test_scalars(text: str, value: object) -> None:
-    found = plain(text)
-    assert found == {"a": value}
-    assert isinstance(found, dict)
-    assert type(found["a"]) is type(value)
+def test_scalars_have_the_expected_type_and_value(text: str, value: object) -> None:
+    parsed = plain(text)
+    assert parsed == {"a": value}
+    assert isinstance(parsed, dict)
+    assert type(parsed["a"]) is type(value)
 
 
 def test_keys_are_text() -> None:
     assert plain("1: a\ntrue: b\n~: c\n2.5: d\n") == {"1": "a", "true": "b", "~": "c", "2.5": "d"}
 
 
-def test_aliases_and_merges() -> None:
+def test_aliases_and_merges_are_resolved() -> None:
     text = "a: &a {x: 1, y: 2}\nb: *a\nc: {<<: *a, y: 3}\nd: {<<: [{y: 4}, *a]}\n"
     assert plain(text) == {
         "a": {"x": 1, "y": 2},
@@ -58,7 +58,7 @@ def test_aliases_and_merges() -> None:
     }
 
 
-def test_places() -> None:
+def test_each_path_has_its_position_in_the_text() -> None:
     tree, _ = read("a:\n  b: [1,\n      {c: 2}]\n")
     assert tree.position(("a",)) == Position(1, 1)
     assert tree.position(("a", "b")) == Position(2, 3)

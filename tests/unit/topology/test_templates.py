@@ -10,14 +10,14 @@ from cluster_cli.topology import schema, templates
 from tests.paths import ROOT
 
 
-def test_the_names_of_the_templates() -> None:
-    assert templates.names() == ["full", "lab", "web"]
+def test_the_templates_are_listed() -> None:
+    assert templates.template_names() == ["full", "lab", "web"]
 
 
-@pytest.mark.parametrize("template", templates.names())
+@pytest.mark.parametrize("template", templates.template_names())
 def test_templates_are_valid(template: str, tmp_path: Path) -> None:
     path = tmp_path / "topology.yml"
-    path.write_text(templates.text(template, "my-shop"))
+    path.write_text(templates.render_template(template, "my-shop"))
     assert load(path).name == "my-shop"
     assert path.read_text().splitlines()[0] == schema.HEADER
     assert not {"{name}", "{net}"} & set(path.read_text().split())
@@ -25,33 +25,36 @@ def test_templates_are_valid(template: str, tmp_path: Path) -> None:
 
 def test_the_lab_template_matches_the_lab_of_the_checkout() -> None:
     lab = load(ROOT / "inventories" / "lab" / "topology.yml")
-    made = parse(templates.text("lab", "lab"))
-    assert list(made.nodes) == list(lab.nodes)
-    assert (made.time, made.web) == (lab.time, lab.web)
-    assert made.load_balancers["edge"].backends == lab.load_balancers["edge"].backends
+    parsed = parse(templates.render_template("lab", "lab"))
+    assert list(parsed.nodes) == list(lab.nodes)
+    assert (parsed.time, parsed.web) == (lab.time, lab.web)
+    assert parsed.load_balancers["edge"].backends == lab.load_balancers["edge"].backends
 
 
-def test_two_labs_have_two_networks() -> None:
-    assert parse(templates.text("lab", "one")).network != parse(templates.text("lab", "two")).network
+def test_different_labs_get_different_networks() -> None:
+    assert (
+        parse(templates.render_template("lab", "one")).network
+        != parse(templates.render_template("lab", "two")).network
+    )
 
 
 EXAMPLES = sorted((ROOT / "inventories").glob("*/topology.yml"))
 
 
 @pytest.mark.parametrize(
-    "example", [*templates.names(), *EXAMPLES], ids=lambda each: getattr(each, "parent", each)
+    "example", [*templates.template_names(), *EXAMPLES], ids=lambda each: getattr(each, "parent", each)
 )
 def test_nothing_outside_the_cluster_is_contacted(example: str | Path) -> None:
     """Public servers and placeholders such as example.com are only in comments."""
-    made = load(example) if isinstance(example, Path) else parse(templates.text(example, "shop"))
-    assert not (made.time and made.time.upstream)
-    assert "example." not in made.model_dump_json()
+    parsed = load(example) if isinstance(example, Path) else parse(templates.render_template(example, "shop"))
+    assert not (parsed.time and parsed.time.upstream)
+    assert "example." not in parsed.model_dump_json()
 
 
 def test_full_has_every_field() -> None:
-    text = templates.text("full", "shop")
-    whole = schema.schema()
-    fields = {name for model in (whole, *whole["$defs"].values()) for name in model["properties"]}
+    text = templates.render_template("full", "shop")
+    root = schema.schema()
+    fields = {name for model in (root, *root["$defs"].values()) for name in model["properties"]}
     assert {name for name in fields if f"{name}:" not in text} == set()
 
 
@@ -61,4 +64,4 @@ def test_full_has_every_field() -> None:
 )
 def test_unknown_templates_are_refused(template: str, name: str, what: str) -> None:
     with pytest.raises(ClusterError, match=what):
-        templates.text(template, name)
+        templates.render_template(template, name)

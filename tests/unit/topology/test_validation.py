@@ -1,4 +1,4 @@
-"""Each invalid part is reported once, without problems that only follow from it."""
+"""Each invalid part is reported once, without follow-on errors."""
 
 import json
 from collections.abc import Iterator
@@ -10,21 +10,21 @@ from cluster_cli.render.load import TopologyError, parse
 from cluster_cli.topology import templates
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.syntax import read
-from cluster_cli.topology.validation import known_keys, valid_parts, without
+from cluster_cli.topology.validation import valid_keys, valid_parts, without_path
 from tests.paths import ROOT
 
 GARBAGE = [{"x": 1}]
-SOURCES = {name: templates.text(name, "demo") for name in templates.names()}
+SOURCES = {name: templates.render_template(name, "demo") for name in templates.template_names()}
 SOURCES |= {path.parent.name: path.read_text() for path in (ROOT / "inventories").glob("*/topology.yml")}
 
 
-def paths(tree: Any, at: FieldPath = ()) -> Iterator[FieldPath]:
+def paths(tree: Any, prefix: FieldPath = ()) -> Iterator[FieldPath]:
     """Return every path of a tree."""
     for step, value in (
         tree.items() if isinstance(tree, dict) else enumerate(tree) if isinstance(tree, list) else ()
     ):
-        yield (*at, step)
-        yield from paths(value, (*at, step))
+        yield (*prefix, step)
+        yield from paths(value, (*prefix, step))
 
 
 def with_value(tree: Any, path: FieldPath, value: Any) -> Any:
@@ -37,7 +37,7 @@ def with_value(tree: Any, path: FieldPath, value: Any) -> Any:
     return [with_value(old, tuple(rest), value) if i == step else old for i, old in enumerate(tree)]
 
 
-def text(tree: Any) -> str:
+def to_yaml(tree: Any) -> str:
     """Return the tree as YAML (JSON is YAML)."""
     return json.dumps(tree)
 
@@ -47,27 +47,27 @@ def test_a_broken_part_is_the_only_problem(source: str) -> None:
     tree = read(SOURCES[source])[0].plain
     for path in paths(tree):
         with pytest.raises(TopologyError) as raised:
-            parse(text(with_value(tree, path, GARBAGE)))
+            parse(to_yaml(with_value(tree, path, GARBAGE)))
         for _, problem in raised.value.problems:
-            assert problem.path[: len(path)] == path, f"{path} broken, and it says {problem}"
+            assert problem.path[: len(path)] == path, f"{path} is broken, but the error is: {problem}"
 
 
 @pytest.mark.parametrize("source", SOURCES)
 def test_a_misspelt_field_is_the_only_problem(source: str) -> None:
     tree = read(SOURCES[source])[0].plain
     for path in paths(tree):
-        fields = set(known_keys(path))
+        fields = set(valid_keys(path))
         parent, key = path[:-1], path[-1]
         if key not in fields or (
             parent and parent[-1] in ("nodes", "web", "frontends", "backends", "load_balancers")
         ):
             continue
-        inside = tree
+        section = tree
         for step in parent:
-            inside = inside[step]
-        renamed = {(f"{key}q" if name == key else name): value for name, value in inside.items()}
+            section = section[step]
+        renamed = {(f"{key}q" if name == key else name): value for name, value in section.items()}
         with pytest.raises(TopologyError) as raised:
-            parse(text(with_value(tree, parent, renamed)))
+            parse(to_yaml(with_value(tree, parent, renamed)))
         messages = {str(problem) for _, problem in raised.value.problems}
         dotted = ".".join(map(str, parent))
         prefix = f"{dotted}." if dotted else ""
@@ -77,8 +77,8 @@ def test_a_misspelt_field_is_the_only_problem(source: str) -> None:
 
 
 def test_a_node_can_have_the_same_name_as_a_field() -> None:
-    assert set(known_keys(("nodes", "ssh", "wieght"))) == set(known_keys(("nodes", "web1", "wieght")))
-    assert "weight" in known_keys(("nodes", "ssh", "wieght"))
+    assert set(valid_keys(("nodes", "ssh", "wieght"))) == set(valid_keys(("nodes", "web1", "wieght")))
+    assert "weight" in valid_keys(("nodes", "ssh", "wieght"))
 
 
 def test_rules_check_the_valid_parts() -> None:
@@ -86,7 +86,7 @@ def test_rules_check_the_valid_parts() -> None:
     tree = with_value(tree, ("nodes", "web1"), {"weight": "much"})
     tree = with_value(tree, ("time", "servers"), ["ops1", "nobody"])
     with pytest.raises(TopologyError) as raised:
-        parse(text(tree))
+        parse(to_yaml(tree))
     assert [problem.path for _, problem in raised.value.problems] == [
         ("nodes", "web1", "weight"),
         ("time", "servers", 1),
@@ -99,6 +99,6 @@ def test_an_invalid_provider_gives_no_partial_topology() -> None:
 
 def test_without_removes_a_path_from_a_tree() -> None:
     tree = {"a": [{"b": 1, "c": 2}], "d": 3}
-    assert without(tree, ("a", 0, "b")) == {"a": [{"c": 2}], "d": 3}
-    assert without(tree, ("d",)) == {"a": [{"b": 1, "c": 2}]}
-    assert without(tree, ("e", "f")) == tree
+    assert without_path(tree, ("a", 0, "b")) == {"a": [{"c": 2}], "d": 3}
+    assert without_path(tree, ("d",)) == {"a": [{"b": 1, "c": 2}]}
+    assert without_path(tree, ("e", "f")) == tree

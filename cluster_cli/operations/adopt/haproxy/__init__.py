@@ -1,1 +1,1 @@
-"""Express the configuration of haproxy in a topology."""
+"""Convert haproxy's configuration to topology fields."""

@@ -1,150 +1,177 @@
-"""Convert haproxy backends to backends of the topology."""
+"""Convert haproxy backends to topology backends."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from cluster_cli.operations.adopt.haproxy.covered import own_lines
-from cluster_cli.operations.adopt.haproxy.lines import config, inherited, is_for_servers, sources_of
+from cluster_cli.operations.adopt.haproxy.covered import lines_to_copy
+from cluster_cli.operations.adopt.haproxy.lines import (
+    config_field,
+    inherited_lines,
+    is_backend_setting,
+    sources_of,
+)
 from cluster_cli.operations.adopt.haproxy.sections import Line, Section
-from cluster_cli.operations.adopt.haproxy.servers import Server, duration, entries, is_host, server, timing
+from cluster_cli.operations.adopt.haproxy.servers import (
+    Server,
+    check_timing,
+    convert_duration,
+    is_host,
+    parse_server,
+    server_entries,
+)
 from cluster_cli.operations.adopt.names import unique_names
-from cluster_cli.operations.adopt.source import CopyError, From, Left
+from cluster_cli.operations.adopt.source import CopyError, ReviewNote, Sourced
 
-BALANCES = ("roundrobin", "leastconn", "source")
-MOST_RETRIES = 10
+BALANCE_ALGORITHMS = ("roundrobin", "leastconn", "source")
+MAX_RETRIES = 10
 
 
-def all_backends(
-    proxies: Sequence[Section], nodes: Mapping[str, str], statuses: Mapping[str, int], left: list[Left]
+def convert_backends(
+    proxies: Sequence[Section], nodes: Mapping[str, str], statuses: Mapping[str, int], notes: list[ReviewNote]
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Convert all backends that a topology can express.
 
     Returns:
         The topology name for each original backend name, and the converted backends by their topology names.
     """
-    sections = [each for each in proxies if each.kind != "frontend"]
-    names, found = unique_names((each.name for each in sections), "backend"), {}
-    fixed, by_name = named_backends(proxies)
-    for each in sections:
+    sections = [section for section in proxies if section.kind != "frontend"]
+    names, backends = unique_names((section.name for section in sections), "backend"), {}
+    referenced, has_dynamic_names = referenced_backends(proxies)
+    for section in sections:
         try:
-            if by_name and (each.name not in fixed or names[each.name] != each.name):
-                raise CopyError("requests choose a backend by its name")
-            found[names[each.name]] = backend(each, nodes, statuses.get(each.name), left)
+            if has_dynamic_names and (section.name not in referenced or names[section.name] != section.name):
+                raise CopyError("a rule computes backend names from the request")
+            backends[names[section.name]] = convert_backend(section, nodes, statuses.get(section.name), notes)
         except CopyError as error:
-            if each.kind == "backend":
-                left.append(Left(each.source, f"backend {each.name}", f"it is copied as it is: {error}"))
-    return {old: new for old, new in names.items() if new in found}, found
+            if section.kind == "backend":
+                notes.append(
+                    ReviewNote(section.source, f"backend {section.name}", f"it is copied as it is: {error}")
+                )
+    return {old: new for old, new in names.items() if new in backends}, backends
 
 
-def named_backends(proxies: Sequence[Section]) -> tuple[set[str], bool]:
+def referenced_backends(proxies: Sequence[Section]) -> tuple[set[str], bool]:
     """Return the backend names in `use_backend` and `default_backend` lines, and whether any name is dynamic.
 
     A dynamic name is computed from the request, for example with a map.
     """
-    lines = [line for each in proxies for line in (*each.lines, *each.inherited)]
-    found = {line.words[1] for line in lines if line.words[0] in ("use_backend", "default_backend")}
-    return found, any("%[" in name for name in found)
+    lines = [line for section in proxies for line in (*section.lines, *section.inherited)]
+    names = {line.words[1] for line in lines if line.words[0] in ("use_backend", "default_backend")}
+    return names, any("%[" in name for name in names)
 
 
-def backend(section: Section, nodes: Mapping[str, str], status: int | None, left: list[Left]) -> dict[str, Any]:
+def convert_backend(
+    section: Section, nodes: Mapping[str, str], status: int | None, all_notes: list[ReviewNote]
+) -> dict[str, Any]:
     """Convert a section to a backend of the topology. Raises CopyError if a topology cannot express it.
 
     Args:
         nodes: The node name for each IP address.
         status: The HTTP status of the backend's last health check.
-        left: Receives the configuration lines that the user must review.
+        all_notes: Receives the configuration lines that the user must review.
     """
-    section, notes = for_servers(section), list[Left]()
-    defaults = section.take("default-server")
-    servers = [server(line, defaults) for line in section.take("server")]
-    if not servers or not all(is_host(each.address) for each in servers):
-        raise CopyError("its servers are not hosts" if servers else "it has no servers")
+    section, notes = backend_part(section), list[ReviewNote]()
+    defaults = section.pop_all("default-server")
+    servers = [parse_server(line, defaults) for line in section.pop_all("server")]
+    if not servers or not all(is_host(item.address) for item in servers):
+        raise CopyError("a server's address is not an IP address or host name" if servers else "it has no servers")
     port = servers[0].port
-    if not port or not all(each.port for each in servers):  # haproxy then uses the port that the client chose
+    if not port or not all(item.port for item in servers):  # haproxy then uses the port that the client chose
         raise CopyError("a server has no fixed port")
-    mode, balance, retries = section.last("mode"), section.last("balance"), section.last("retries")
+    mode, balance, retries = section.pop_last("mode"), section.pop_last("balance"), section.pop_last("retries")
     is_tcp = mode is None or mode.words[1] == "tcp"
-    found: dict[str, Any] = {
-        "port": From(port, servers[0].line.source, sources_of(defaults)),
-        "servers": entries(servers, port, nodes),
-        **({"mode": From("tcp", section.source)} if is_tcp else {}),
+    fields: dict[str, Any] = {
+        "port": Sourced(port, servers[0].line.source, sources_of(defaults)),
+        "servers": server_entries(servers, port, nodes),
+        **({"mode": Sourced("tcp", section.source)} if is_tcp else {}),
         **({"backup": names} if (names := backup_names(servers)) else {}),
-        **({"balance": From(balance.words[1], balance.source)} if balance and is_known(balance) else {}),
         **(
-            {"retries": From(int(retries.words[1]), retries.source)}
+            {"balance": Sourced(balance.words[1], balance.source)}
+            if balance and is_supported_balance(balance)
+            else {}
+        ),
+        **(
+            {"retries": Sourced(int(retries.words[1]), retries.source)}
             if retries and is_custom_retries(retries)
             else {}
         ),
-        **timeouts(section, "tcp" if is_tcp else "http"),
+        **timeout_fields(section, "tcp" if is_tcp else "http"),
     }
-    others = [balance] if balance and not is_known(balance) else []
-    found["check"], check_lines = health_check(section, servers, status)
-    lines = [*others, *check_lines, *own_lines(section.lines, notes)]
-    left += notes
-    return found | config(lines, [line.text for line in lines])
+    balance_lines = [balance] if balance and not is_supported_balance(balance) else []
+    fields["check"], check_lines = health_check(section, servers, status)
+    lines = [*balance_lines, *check_lines, *lines_to_copy(section.lines, notes)]
+    all_notes += notes
+    return fields | config_field(lines, [line.text for line in lines])
 
 
-def for_servers(section: Section) -> Section:
+def backend_part(section: Section) -> Section:
     """Return a copy of a section with only its backend settings, including those inherited from `defaults`.
 
     A `listen` section also has frontend settings, which are dropped.
     """
     copy, is_listen = section.copy(), section.kind == "listen"
-    own = [line for line in section.lines if not is_listen or is_for_servers(line) or line.begins("mode")]
-    mode = [line for line in section.inherited if line.begins("mode") and not section.has("mode")]
-    copy.lines, copy.inherited = [*mode, *inherited(section, servers=True), *own], []
+    backend_lines = [
+        line for line in section.lines if not is_listen or is_backend_setting(line) or line.starts_with("mode")
+    ]
+    mode = [line for line in section.inherited if line.starts_with("mode") and not section.has("mode")]
+    copy.lines, copy.inherited = [*mode, *inherited_lines(section, for_backend=True), *backend_lines], []
     return copy
 
 
 def is_custom_retries(retries: Line) -> bool:
     """Return whether a `retries` line differs from the default and is within the range that a topology allows."""
-    return retries.words[1] != "3" and int(retries.words[1]) <= MOST_RETRIES
+    return retries.words[1] != "3" and int(retries.words[1]) <= MAX_RETRIES
 
 
-def is_known(balance: Line | None) -> bool:
-    """Return whether the topology has this balancing algorithm."""
-    return balance is not None and balance.words[1:] in [(name,) for name in BALANCES]
+def is_supported_balance(balance: Line | None) -> bool:
+    """Return whether a topology supports this balancing algorithm."""
+    return balance is not None and balance.words[1:] in [(name,) for name in BALANCE_ALGORITHMS]
 
 
 def backup_names(servers: list[Server]) -> list[str]:
     """Return the names of backup servers."""
-    names = unique_names((each.name for each in servers), "server")
-    return [names[each.name] for each in servers if each.settings.get("backup")]
+    names = unique_names((item.name for item in servers), "server")
+    return [names[item.name] for item in servers if item.settings.get("backup")]
 
 
-def timeouts(section: Section, mode: str) -> dict[str, Any]:
+def timeout_fields(section: Section, mode: str) -> dict[str, Any]:
     """Return the timeouts of a backend. In mode tcp, `timeout server` limits how long a connection may be idle."""
     fields = {"connect_timeout": "connect", "server_timeout": "server", "stream_timeout": "tunnel"}
     if mode == "tcp":
         fields = {"connect_timeout": "connect", "stream_timeout": "server"}
-    found = {field: section.last("timeout", name) for field, name in fields.items()}
-    return {field: From(duration(line.words[2]), line.source) for field, line in found.items() if line}
+    lines = {field: section.pop_last("timeout", name) for field, name in fields.items()}
+    return {field: Sourced(convert_duration(line.words[2]), line.source) for field, line in lines.items() if line}
 
 
 def health_check(section: Section, servers: list[Server], status: int | None) -> tuple[dict[str, Any], list[Line]]:
-    """Return the health check, and haproxy lines for a check that the topology cannot express.
+    """Return the topology's health check, and the haproxy lines to copy if the topology cannot express the check.
 
     Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology expects exactly one.
     So if that line is missing, the topology expects `status`, the status of the last health check.
     """
-    request, rules = section.last("option", "httpchk"), section.take("http-check")
-    limit = section.last("timeout", "check")
-    if not any(each.settings.get("check") for each in servers):
+    request, rules = section.pop_last("option", "httpchk"), section.pop_all("http-check")
+    timeout_line = section.pop_last("timeout", "check")
+    if not any(item.settings.get("check") for item in servers):
         return {"type": "none"}, []
-    times = timing(servers, limit)
+    timing_fields = check_timing(servers, timeout_line)
     if request is None:
-        return {"type": "tcp", **times}, rules
+        return {"type": "tcp", **timing_fields}, rules
     expected = [rule for rule in rules if rule.words[1:3] == ("expect", "status") and len(rule.words) == 4]
     code = expected[-1].words[3] if expected else str(status or "")
-    if len(rules) > len(expected) or not code.isdigit() or not is_plain(request):
-        return {"type": "tcp", **times}, [request, *rules]
+    if len(rules) > len(expected) or not code.isdigit() or not is_simple_request(request):
+        return {"type": "tcp", **timing_fields}, [request, *rules]
     path = next((word for word in request.words[2:] if word.startswith("/")), "/")
-    wanted = {"expect": int(code)} if code != "200" else {}
-    return {"type": "http", "path": From(path, request.source, sources_of(expected)), **wanted, **times}, []
+    expect_field = {"expect": int(code)} if code != "200" else {}
+    return {
+        "type": "http",
+        "path": Sourced(path, request.source, sources_of(expected)),
+        **expect_field,
+        **timing_fields,
+    }, []
 
 
-def is_plain(request: Line) -> bool:
-    """Return whether a health check only asks for a page, without headers such as `Host`."""
+def is_simple_request(request: Line) -> bool:
+    """Return whether a health check only requests a page, without headers such as `Host`."""
     words = request.words[2:]
     return words[2:] in ((), ("HTTP/1.0",), ("HTTP/1.1",)) and (
         len(words) < 2 or words[0] in ("GET", "HEAD", "OPTIONS")

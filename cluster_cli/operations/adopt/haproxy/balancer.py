@@ -5,28 +5,33 @@ from dataclasses import replace
 from typing import Any
 
 from cluster_cli.operations.adopt.balancer import Balancer, used_backends
-from cluster_cli.operations.adopt.haproxy.backends import all_backends
-from cluster_cli.operations.adopt.haproxy.binds import binds
-from cluster_cli.operations.adopt.haproxy.copies import copies
-from cluster_cli.operations.adopt.haproxy.covered import is_covered, shown
-from cluster_cli.operations.adopt.haproxy.frontends import HTTPS_PORT, Surroundings, frontends
-from cluster_cli.operations.adopt.haproxy.general import client_timeout, is_statistics, process, statistics
-from cluster_cli.operations.adopt.haproxy.sections import PROXIES, Section, read
+from cluster_cli.operations.adopt.haproxy.backends import convert_backends
+from cluster_cli.operations.adopt.haproxy.binds import parse_binds
+from cluster_cli.operations.adopt.haproxy.copies import copy_sections
+from cluster_cli.operations.adopt.haproxy.covered import display_text, is_covered
+from cluster_cli.operations.adopt.haproxy.frontends import HTTPS_PORT, FrontendContext, convert_frontends
+from cluster_cli.operations.adopt.haproxy.general import (
+    client_timeout,
+    convert_global,
+    convert_statistics,
+    is_statistics,
+)
+from cluster_cli.operations.adopt.haproxy.sections import PROXY_KINDS, Section, parse_sections
 from cluster_cli.operations.adopt.listening import Addresses, is_local
 from cluster_cli.operations.adopt.names import unique_names
 from cluster_cli.operations.adopt.source import (
     CopyError,
-    From,
-    Left,
     OmitError,
+    ReviewNote,
+    Sourced,
     SourceLine,
-    plain,
     source_lines,
-    unexpressed,
+    strip_sources,
+    unaccounted_lines,
 )
 
-FORGOTTEN = "it is not in the topology: there is no field for it, or it has no effect"
-RANGE = "the firewall does not open these ports; add them to `firewall.open`"
+NOT_CONVERTED = "it is not in the topology: there is no field for it, or it has no effect"
+PORTS_NOT_OPENED = "the firewall does not open these ports; add them to `firewall.open`"
 
 
 def haproxy_balancer(
@@ -36,110 +41,139 @@ def haproxy_balancer(
 
     `statuses` has the HTTP status of the last health check of each backend.
     """
-    sections, left = read(addresses.node, files)
-    pages = [each for each in sections if each.kind in PROXIES and is_statistics(each)]
-    proxies = [each for each in sections if each.kind in PROXIES and each not in pages]
-    if all(each.kind == "backend" for each in proxies):
+    sections, notes = parse_sections(addresses.node, files)
+    statistics_pages = [section for section in sections if section.kind in PROXY_KINDS and is_statistics(section)]
+    proxies = [section for section in sections if section.kind in PROXY_KINDS and section not in statistics_pages]
+    if all(section.kind == "backend" for section in proxies):
         return None
-    times = client_timeout(sections)
-    names, backends = all_backends(proxies, addresses.nodes, statuses, left)
-    around = surroundings(proxies, names, addresses, plain(times.get("client_timeout", "")))
-    found, copied, omitted = all_frontends(proxies, around, left)
-    copied += [each for each in proxies if each.kind == "backend" and each.name not in names]
-    settings = {"frontends": found, "backends": backends, **times, **statistics(pages, left)}
-    settings |= general(sections, copied, settings, names, left)
-    omitted += without_unused(settings, names, [each for each in proxies if each not in copied], left)
-    left += forgotten([each for each in sections if each not in (*omitted, *pages)], settings, left)
-    return Balancer(addresses.node, settings, left, opened(copied, found, left))
+    timeout_fields = client_timeout(sections)
+    names, backends = convert_backends(proxies, addresses.nodes, statuses, notes)
+    context = frontend_context(proxies, names, addresses, strip_sources(timeout_fields.get("client_timeout", "")))
+    frontend_fields, copied, omitted = convert_all_frontends(proxies, context, notes)
+    copied += [section for section in proxies if section.kind == "backend" and section.name not in names]
+    settings = {
+        "frontends": frontend_fields,
+        "backends": backends,
+        **timeout_fields,
+        **convert_statistics(statistics_pages, notes),
+    }
+    settings |= global_fields(sections, copied, settings, names, notes)
+    omitted += remove_unused_backends(
+        settings, names, [section for section in proxies if section not in copied], notes
+    )
+    notes += unconverted_lines(
+        [section for section in sections if section not in (*omitted, *statistics_pages)], settings, notes
+    )
+    return Balancer(addresses.node, settings, notes, ports_to_open(copied, frontend_fields, notes))
 
 
-def surroundings(
+def frontend_context(
     proxies: Sequence[Section], names: Mapping[str, str], addresses: Addresses, client_timeout: str
-) -> Surroundings:
+) -> FrontendContext:
     """Return the context for converting frontends. `names` maps original backend names to topology names."""
-    named = unique_names((each.name for each in proxies if each.kind != "backend"), "web")
-    around = Surroundings(names, named, addresses, "", client_timeout)
-    return replace(around, secure=secure(all_frontends(proxies, around, [])[0]))
+    frontend_names = unique_names((section.name for section in proxies if section.kind != "backend"), "web")
+    context = FrontendContext(names, frontend_names, addresses, "", client_timeout)
+    return replace(context, https_frontend=find_https_frontend(convert_all_frontends(proxies, context, [])[0]))
 
 
-def general(
+def global_fields(
     sections: Sequence[Section],
     copied: Sequence[Section],
     settings: Mapping[str, Any],
     names: Mapping[str, str],
-    left: list[Left],
-) -> dict[str, From]:
-    """Return the settings of the process, and `config` with all sections that must be copied."""
-    found = settings["frontends"]
-    own_tls = uses_tls(copied) and not any("tls" in each for each in found.values())
-    fields, blocks = process(sections, left, own_tls=own_tls)
-    others = [each for each in sections if each.kind not in (*PROXIES, "defaults", "global")]
-    blocks += copies([*others, *copied], names, {*source_lines(found), *source_lines(settings["backends"])}, left)
+    notes: list[ReviewNote],
+) -> dict[str, Sourced]:
+    """Return the process-wide settings, and a `config` field with all sections that must be copied."""
+    frontend_fields = settings["frontends"]
+    own_tls = uses_tls(copied) and not any("tls" in item for item in frontend_fields.values())
+    fields, blocks = convert_global(sections, notes, copy_tls_defaults=own_tls)
+    other_sections = [item for item in sections if item.kind not in (*PROXY_KINDS, "defaults", "global")]
+    blocks += copy_sections(
+        [*other_sections, *copied],
+        names,
+        {*source_lines(frontend_fields), *source_lines(settings["backends"])},
+        notes,
+    )
     if blocks:
-        text = "\n".join(each.value for each in blocks)
-        fields["config"] = From(text, blocks[0].source, tuple(source_lines(blocks)))
+        text = "\n".join(item.value for item in blocks)
+        fields["config"] = Sourced(text, blocks[0].source, tuple(source_lines(blocks)))
     return fields
 
 
-def all_frontends(
-    proxies: Sequence[Section], around: Surroundings, left: list[Left]
+def convert_all_frontends(
+    proxies: Sequence[Section], context: FrontendContext, notes: list[ReviewNote]
 ) -> tuple[dict[str, Any], list[Section], list[Section]]:
-    """Return the frontends, the sections that must be copied, and those that are left out."""
-    found: dict[str, Any] = {}
+    """Return the frontends, the sections that must be copied, and the sections that are omitted."""
+    converted: dict[str, Any] = {}
     copied, omitted = list[Section](), list[Section]()
-    for section in (each for each in proxies if each.kind != "backend"):
+    for section in (proxy for proxy in proxies if proxy.kind != "backend"):
         title = f"{section.kind} {section.name}"
         try:
-            found |= frontends(section, around, left)
+            converted |= convert_frontends(section, context, notes)
         except CopyError as error:
             copied.append(section)
-            left.append(Left(section.source, title, f"it is copied as it is: {error}"))
+            notes.append(ReviewNote(section.source, title, f"it is copied as it is: {error}"))
         except OmitError as error:
             omitted.append(section)
-            left.append(Left(section.source, title, f"it is left out: {error}"))
-    return found, copied, omitted
+            notes.append(ReviewNote(section.source, title, f"it is left out: {error}"))
+    return converted, copied, omitted
 
 
-def secure(found: Mapping[str, Any]) -> str:
+def find_https_frontend(converted: Mapping[str, Any]) -> str:
     """Return the name of the HTTPS frontend on port 443, or "" if there is none."""
-    wanted = (name for name, each in found.items() if "tls" in each and plain(each["bind"]) == HTTPS_PORT)
-    return next((name for name in wanted if "mode" not in found[name]), "")
+    candidates = (
+        name
+        for name, frontend in converted.items()
+        if "tls" in frontend and strip_sources(frontend["bind"]) == HTTPS_PORT
+    )
+    return next((name for name in candidates if "mode" not in converted[name]), "")
 
 
-def without_unused(
-    settings: dict[str, Any], names: Mapping[str, str], proxies: Sequence[Section], left: list[Left]
+def remove_unused_backends(
+    settings: dict[str, Any], names: Mapping[str, str], proxies: Sequence[Section], notes: list[ReviewNote]
 ) -> list[Section]:
     """Remove the backends that are not used by any frontend or copied haproxy line. Return their sections."""
-    used = used_backends(settings["frontends"], plain(settings.get("config", "")))
+    used = used_backends(settings["frontends"], strip_sources(settings.get("config", "")))
     for name in [name for name in settings["backends"] if name not in used]:
         del settings["backends"][name]
-    unused = [each for each in proxies if each.kind == "backend" and names.get(each.name, "") not in used]
-    left += [Left(each.source, f"backend {each.name}", "it is left out: no frontend uses it") for each in unused]
+    unused = [
+        section for section in proxies if section.kind == "backend" and names.get(section.name, "") not in used
+    ]
+    notes += [
+        ReviewNote(section.source, f"backend {section.name}", "it is left out: no frontend uses it")
+        for section in unused
+    ]
     return unused
 
 
-def forgotten(sections: Sequence[Section], settings: Mapping[str, Any], left: Collection[Left]) -> list[Left]:
-    """Return the lines that would be lost unnoticed.
+def unconverted_lines(
+    sections: Sequence[Section], settings: Mapping[str, Any], notes: Collection[ReviewNote]
+) -> list[ReviewNote]:
+    """Return notes for the lines that would otherwise be lost unnoticed.
 
-    These lines are not in the topology, do not match a setting that the cluster makes anyway, and are not in
-    `left`.
+    These lines are not in the topology, do not match a setting that the cluster applies anyway, and are not in
+    `notes` (the lines that the user must review).
     """
     lines = [line for section in sections for line in section.lines if not is_covered(line)]
-    return unexpressed([Left(line.source, shown(line), FORGOTTEN) for line in lines], settings, left)
+    return unaccounted_lines(
+        [ReviewNote(line.source, display_text(line), NOT_CONVERTED) for line in lines], settings, notes
+    )
 
 
 def uses_tls(copied: Sequence[Section]) -> bool:
     """Return whether any of the copied sections accepts TLS connections."""
-    return any(bind.is_secure for section in copied for bind in binds(section))
+    return any(bind.is_secure for section in copied for bind in parse_binds(section))
 
 
-def opened(copied: Sequence[Section], frontends: Mapping[str, Any], left: list[Left]) -> dict[int, SourceLine]:
-    """Return the ports of copied sections, which the firewall must open besides those of the frontends."""
-    known = {plain(each["bind"]) for each in frontends.values()}
-    found = [bind for each in copied for bind in binds(each) if not is_local(bind.address)]
-    left += [
-        Left(bind.source, "bind", RANGE)
-        for bind in found
+def ports_to_open(
+    copied: Sequence[Section], frontends: Mapping[str, Any], notes: list[ReviewNote]
+) -> dict[int, SourceLine]:
+    """Return the ports of copied sections, which the firewall must open in addition to the frontends' ports."""
+    frontend_ports = {strip_sources(item["bind"]) for item in frontends.values()}
+    external_binds = [bind for item in copied for bind in parse_binds(item) if not is_local(bind.address)]
+    notes += [
+        ReviewNote(bind.source, "bind", PORTS_NOT_OPENED)
+        for bind in external_binds
         if not bind.port and not bind.address.startswith(("/", "unix@"))
     ]
-    return {bind.port: bind.source for bind in found if bind.port and bind.port not in known}
+    return {bind.port: bind.source for bind in external_binds if bind.port and bind.port not in frontend_ports}

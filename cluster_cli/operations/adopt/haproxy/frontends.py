@@ -1,62 +1,75 @@
-"""Convert haproxy frontends to frontends of the topology."""
+"""Convert haproxy frontends to topology frontends."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from cluster_cli.operations.adopt.haproxy.binds import Bind, binds, distinct, tls
-from cluster_cli.operations.adopt.haproxy.covered import own_lines
-from cluster_cli.operations.adopt.haproxy.lines import BACKEND, config, inherited, is_for_servers, sources_of
-from cluster_cli.operations.adopt.haproxy.routes import routes
+from cluster_cli.operations.adopt.haproxy.binds import Bind, distinct_binds, parse_binds, tls_fields
+from cluster_cli.operations.adopt.haproxy.covered import lines_to_copy
+from cluster_cli.operations.adopt.haproxy.lines import (
+    BEFORE_BACKEND_NAME,
+    config_field,
+    inherited_lines,
+    is_backend_setting,
+    sources_of,
+)
+from cluster_cli.operations.adopt.haproxy.routes import extract_routes
 from cluster_cli.operations.adopt.haproxy.sections import Line, Section
-from cluster_cli.operations.adopt.haproxy.servers import duration
+from cluster_cli.operations.adopt.haproxy.servers import convert_duration
 from cluster_cli.operations.adopt.listening import Addresses
-from cluster_cli.operations.adopt.names import renamed
-from cluster_cli.operations.adopt.source import CopyError, From, Left, OmitError
+from cluster_cli.operations.adopt.names import replace_names
+from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, Sourced
 
 HTTPS_PORT = 443
-RULES = ("http-request", "redirect", "tcp-request", "use_backend")  # can handle a request before it is redirected
-PLAIN = ((), ("if", "!{", "ssl_fc", "}"), ("unless", "{", "ssl_fc", "}"))  # conditions that mean "without TLS"
+# These rules can handle a request before it is redirected, so a section that has them gets no `redirect` field.
+EARLY_RULES = ("http-request", "redirect", "tcp-request", "use_backend")
+# These conditions match every request without TLS.
+PLAIN_HTTP_CONDITIONS = ((), ("if", "!{", "ssl_fc", "}"), ("unless", "{", "ssl_fc", "}"))
 
 
 @dataclass(frozen=True)
-class Surroundings:
+class FrontendContext:
     """The context that is needed to convert a frontend.
 
     Attributes:
         backends: The topology name for each original backend name.
         frontends: The topology name for each original frontend name.
         addresses: The addresses of the machine.
-        secure: The name of the HTTPS frontend to which other frontends can redirect, or "" if there is none.
+        https_frontend: The name of the HTTPS frontend that others can redirect to, or "" if there is none.
         client_timeout: The client timeout of the whole load balancer.
     """
 
     backends: Mapping[str, str]
     frontends: Mapping[str, str]
     addresses: Addresses
-    secure: str
+    https_frontend: str
     client_timeout: str
 
 
-def frontends(section: Section, around: Surroundings, left: list[Left]) -> dict[str, dict[str, Any]]:
+def convert_frontends(
+    section: Section, context: FrontendContext, all_notes: list[ReviewNote]
+) -> dict[str, dict[str, Any]]:
     """Return a frontend for each address and port of a section.
 
-    Raises CopyError if the topology cannot express the whole section, and OmitError if no frontend would be left.
+    Raises CopyError if the topology cannot express the whole section, and OmitError if no frontend would remain.
     """
-    found = distinct(list(binds(section)))
-    if not found or not all(bind.port for bind in found):
+    section_binds = distinct_binds(list(parse_binds(section)))
+    if not section_binds or not all(bind.port for bind in section_binds):
         raise CopyError("a frontend needs a single port in each `bind` line")
     if section.kind == "listen" and section.has("stick-table") and tracks_clients(section):
-        raise CopyError("its `stick-table` is used by rules for clients")
-    notes: list[Left] = []
-    heads = list(listening(found, around, notes))
-    base, redirect = content(section, around, notes)
-    names = names_of(around.frontends[section.name], found)
-    ports = {names[bind]: head | (redirect if redirect and not bind.is_secure else base) for bind, head in heads}
-    if not all("redirect" in each or each["backend"].value for each in ports.values()):
+        raise CopyError("its `stick-table` is used by rules that track clients")
+    notes: list[ReviewNote] = []
+    listeners = list(bind_fields(section_binds, context, notes))
+    base, redirect = routing_fields(section, context, notes)
+    names = frontend_names(context.frontends[section.name], section_binds)
+    by_name = {
+        names[bind]: listener | (redirect if redirect and not bind.is_secure else base)
+        for bind, listener in listeners
+    }
+    if not all("redirect" in fields or fields["backend"].value for fields in by_name.values()):
         raise CopyError("it has no `default_backend`, or that backend is copied too")
-    left += notes
-    return ports
+    all_notes += notes
+    return by_name
 
 
 def tracks_clients(section: Section) -> bool:
@@ -64,78 +77,96 @@ def tracks_clients(section: Section) -> bool:
     return any(word.startswith("track-sc") for line in section.lines for word in line.words)
 
 
-def listening(
-    found: Sequence[Bind], around: Surroundings, left: list[Left]
+def bind_fields(
+    section_binds: Sequence[Bind], context: FrontendContext, notes: list[ReviewNote]
 ) -> Iterator[tuple[Bind, dict[str, Any]]]:
-    """Yield the addresses that a topology can have, with their fields. Raises OmitError if there are none."""
-    reasons = []
-    for bind in found:
+    """Yield each bind that a topology can express, with its fields. Raises OmitError if there is none."""
+    omitted = []
+    for bind in section_binds:
         try:
-            address = around.addresses.field(bind.address, bind.source, left)
+            address = context.addresses.field(bind.address, bind.source, notes)
         except OmitError as error:
-            reasons.append(Left(bind.source, f"bind {bind.address}:{bind.port}", f"it is left out: {error}"))
+            omitted.append(ReviewNote(bind.source, f"bind {bind.address}:{bind.port}", f"it is left out: {error}"))
             continue
         proxy = {"accept_proxy": True} if "accept-proxy" in bind.options else {}
-        yield bind, {"bind": From(bind.port, bind.source), **address, **proxy, **tls(bind, left)}
-    if len(reasons) == len(found):
-        raise OmitError(reasons[0].why.removeprefix("it is left out: "))
-    left += reasons
+        yield bind, {"bind": Sourced(bind.port, bind.source), **address, **proxy, **tls_fields(bind, notes)}
+    if len(omitted) == len(section_binds):
+        raise OmitError(omitted[0].why.removeprefix("it is left out: "))
+    notes += omitted
 
 
-def content(section: Section, around: Surroundings, left: list[Left]) -> tuple[dict[str, Any], dict[str, Any]]:
+def routing_fields(
+    section: Section, context: FrontendContext, notes: list[ReviewNote]
+) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return the fields of a frontend that forwards requests, and those of a frontend that redirects to HTTPS.
 
     The second dictionary is empty if the section does not redirect plain HTTP requests.
     """
-    section, names = for_clients(section), around.backends
-    mode, default = section.last("mode"), section.last("default_backend")
+    section, names = frontend_part(section), context.backends
+    mode, default = section.pop_last("mode"), section.pop_last("default_backend")
     is_tcp = mode is None or mode.words[1] == "tcp"
-    times = [line for line in section.lines if line.begins("timeout", "client")]
-    same = [line for line in times if is_tcp or duration(line.words[2]) == around.client_timeout]
-    section.lines = [line for line in section.lines if line not in same]
-    chosen = routes(section, names)
-    lines = own_lines(section.lines, left)
-    redirects = [line for line in lines if around.secure and not is_tcp and is_redirect(line)]
+    timeouts = [line for line in section.lines if line.starts_with("timeout", "client")]
+    covered_timeouts = [
+        line for line in timeouts if is_tcp or convert_duration(line.words[2]) == context.client_timeout
+    ]
+    section.lines = [line for line in section.lines if line not in covered_timeouts]
+    host_routes = extract_routes(section, names)
+    lines = lines_to_copy(section.lines, notes)
+    redirects = [line for line in lines if context.https_frontend and not is_tcp and is_redirect(line)]
     base: dict[str, Any] = {
-        # In mode tcp, the timeout of the servers also applies to the clients.
-        **({"mode": From("tcp", mode.source if mode else section.source, sources_of(same))} if is_tcp else {}),
-        "backend": target(section, default, names),
-        **({"routes": chosen} if chosen else {}),
+        # In mode tcp, the server timeout also applies to clients, so the `timeout client` lines need no field.
+        **(
+            {"mode": Sourced("tcp", mode.source if mode else section.source, sources_of(covered_timeouts))}
+            if is_tcp
+            else {}
+        ),
+        "backend": default_backend(section, default, names),
+        **({"routes": host_routes} if host_routes else {}),
     }
-    rest = [line for line in lines if line not in redirects]
-    if not redirects or any(line.words[0] in RULES for line in rest):
-        return base | config(lines, [renamed(line.text, names, BACKEND) for line in lines]), {}
-    own = config(rest, [renamed(line.text, names, BACKEND) for line in rest])
-    return base | own, {"redirect": From(around.secure, redirects[0].source, sources_of(redirects))} | own
+    other_lines = [line for line in lines if line not in redirects]
+    if not redirects or any(line.words[0] in EARLY_RULES for line in other_lines):
+        return base | config_field(
+            lines, [replace_names(line.text, names, BEFORE_BACKEND_NAME) for line in lines]
+        ), {}
+    extra_config = config_field(
+        other_lines, [replace_names(line.text, names, BEFORE_BACKEND_NAME) for line in other_lines]
+    )
+    return base | extra_config, {
+        "redirect": Sourced(context.https_frontend, redirects[0].source, sources_of(redirects))
+    } | extra_config
 
 
-def for_clients(section: Section) -> Section:
+def frontend_part(section: Section) -> Section:
     """Return a copy of a section with only its frontend settings, including those inherited from `defaults`."""
     copy, is_listen = section.copy(), section.kind == "listen"
-    own = [line for line in section.lines if not (is_listen and is_for_servers(line)) and not line.begins("bind")]
-    copy.lines, copy.inherited = [*inherited(section, servers=False), *own], []
+    frontend_lines = [
+        line
+        for line in section.lines
+        if not (is_listen and is_backend_setting(line)) and not line.starts_with("bind")
+    ]
+    copy.lines, copy.inherited = [*inherited_lines(section, for_backend=False), *frontend_lines], []
     return copy
 
 
-def target(section: Section, default: Line | None, names: Mapping[str, str]) -> From:
+def default_backend(section: Section, default: Line | None, names: Mapping[str, str]) -> Sourced:
     """Return the backend for requests that match no route. If there is none, the result's `value` is None."""
     if default:
-        return From(names.get(default.words[1]), default.source)
-    return From(names.get(section.name) if section.kind == "listen" else None, section.source)
+        return Sourced(names.get(default.words[1]), default.source)
+    return Sourced(names.get(section.name) if section.kind == "listen" else None, section.source)
 
 
 def is_redirect(line: Line) -> bool:
     """Return whether a line redirects all plain HTTP requests to HTTPS."""
     words = line.words[1:] if line.words[0] == "http-request" else line.words
-    rest = words[5:] if words[3:4] == ("code",) else words[3:]
-    return words[:3] == ("redirect", "scheme", "https") and rest in PLAIN
+    condition = words[5:] if words[3:4] == ("code",) else words[3:]
+    return words[:3] == ("redirect", "scheme", "https") and condition in PLAIN_HTTP_CONDITIONS
 
 
-def names_of(name: str, found: Sequence[Bind]) -> dict[Bind, str]:
-    """Return a different name for each address and port."""
+def frontend_names(name: str, section_binds: Sequence[Bind]) -> dict[Bind, str]:
+    """Return a unique frontend name for each address and port."""
     names: dict[Bind, str] = {}
-    for bind in found:
+    for bind in section_binds:
         base = name if not names else f"{name}-{bind.port}"
-        taken = sum(each == base or each.startswith(f"{base}-at-") for each in names.values())
+        taken = sum(other == base or other.startswith(f"{base}-at-") for other in names.values())
         names[bind] = f"{base}-at-{taken + 1}" if taken else base
     return names

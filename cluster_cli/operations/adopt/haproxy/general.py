@@ -1,72 +1,80 @@
-"""haproxy settings that are not about a single frontend or backend."""
+"""Convert the haproxy settings that do not belong to a single frontend or backend."""
 
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from cluster_cli.operations.adopt.haproxy.binds import binds
-from cluster_cli.operations.adopt.haproxy.covered import STATISTICS, own_lines
+from cluster_cli.operations.adopt.haproxy.binds import parse_binds
+from cluster_cli.operations.adopt.haproxy.covered import STATISTICS_ADVICE, lines_to_copy
 from cluster_cli.operations.adopt.haproxy.lines import sources_of
 from cluster_cli.operations.adopt.haproxy.sections import Section
-from cluster_cli.operations.adopt.haproxy.servers import duration
-from cluster_cli.operations.adopt.source import From, Left
+from cluster_cli.operations.adopt.haproxy.servers import convert_duration
+from cluster_cli.operations.adopt.source import ReviewNote, Sourced
 from cluster_cli.topology.fields import milliseconds
 
-ONLY_ERRORS = (
-    "the cluster logs only errors; for all requests, add `no option dontlog-normal` to `config` of the frontends"
+LOGGING_ADVICE = (
+    "the cluster logs only errors; to log all requests, add `no option dontlog-normal` to the frontends' `config`"
 )
 
 
 def is_statistics(section: Section) -> bool:
-    """Return whether a section has only the statistics page."""
-    shows = section.has("stats", "enable") or section.has("stats", "uri")
-    leads = ("server", "default_backend", "use_backend")
-    return shows and not any(line.words[0] in leads for line in (*section.lines, *section.inherited))
+    """Return whether a section serves only the statistics page."""
+    has_page = section.has("stats", "enable") or section.has("stats", "uri")
+    routing_keywords = ("server", "default_backend", "use_backend")
+    return has_page and not any(line.words[0] in routing_keywords for line in (*section.lines, *section.inherited))
 
 
-def client_timeout(sections: Iterable[Section]) -> dict[str, From]:
+def client_timeout(sections: Iterable[Section]) -> dict[str, Sourced]:
     """Return the longest `timeout client` of the sections in mode http, with all lines that set this value."""
-    found = [line for each in sections if is_http(each) for line in each.lines if line.begins("timeout", "client")]
-    if not found:
+    timeouts = [
+        line
+        for section in sections
+        if is_http(section)
+        for line in section.lines
+        if line.starts_with("timeout", "client")
+    ]
+    if not timeouts:
         return {}
-    longest = max(found, key=lambda line: milliseconds(duration(line.words[2])) or 0)
-    text = duration(longest.words[2])
-    same = [line for line in found if duration(line.words[2]) == text]
-    return {"client_timeout": From(text, longest.source, sources_of(same))}
+    longest = max(timeouts, key=lambda line: milliseconds(convert_duration(line.words[2])) or 0)
+    text = convert_duration(longest.words[2])
+    matching = [line for line in timeouts if convert_duration(line.words[2]) == text]
+    return {"client_timeout": Sourced(text, longest.source, sources_of(matching))}
 
 
 def is_http(section: Section) -> bool:
     """Return whether a section is not in mode tcp. Sections in mode tcp usually have longer timeouts."""
-    mode = section.copy().last("mode")
+    mode = section.copy().pop_last("mode")
     return mode is None or mode.words[1] != "tcp"
 
 
-def process(sections: Iterable[Section], left: list[Left], *, own_tls: bool) -> tuple[dict[str, From], list[From]]:
-    """Return the fields from `global` sections, and a section with their other lines.
+def convert_global(
+    sections: Iterable[Section], notes: list[ReviewNote], *, copy_tls_defaults: bool
+) -> tuple[dict[str, Sourced], list[Sourced]]:
+    """Convert the `global` sections. Return the topology fields, and text blocks with the lines to copy.
 
-    `own_tls` is true if only copied sections use TLS. The cluster then sets no TLS defaults, so the
-    `ssl-default-*` lines are copied too.
+    `copy_tls_defaults` is true if TLS is used only in copied sections. In that case the cluster sets no TLS
+    defaults, so the `ssl-default-*` lines are copied too.
     """
-    found, blocks = {}, []
-    for section in (each.copy() for each in sections if each.kind == "global"):
-        if limit := section.last("maxconn"):
-            found["max_connections"] = From(int(limit.words[1]), limit.source)
-        tls = [line for line in section.lines if own_tls and line.words[0].startswith("ssl-default-")]
-        lines = [*own_lines([line for line in section.lines if line not in tls], left), *tls]
-        left += [Left(line.source, line.text, ONLY_ERRORS) for line in lines if line.begins("log")]
+    fields, blocks = {}, []
+    for section in (original.copy() for original in sections if original.kind == "global"):
+        if limit := section.pop_last("maxconn"):
+            fields["max_connections"] = Sourced(int(limit.words[1]), limit.source)
+        tls = [line for line in section.lines if copy_tls_defaults and line.words[0].startswith("ssl-default-")]
+        lines = [*lines_to_copy([line for line in section.lines if line not in tls], notes), *tls]
+        notes += [ReviewNote(line.source, line.text, LOGGING_ADVICE) for line in lines if line.starts_with("log")]
         text = "\n  ".join(["global", *(line.text for line in lines)])
-        blocks += [From(text, lines[0].source, sources_of(lines))] if lines else []
-    return found, blocks
+        blocks += [Sourced(text, lines[0].source, sources_of(lines))] if lines else []
+    return fields, blocks
 
 
-def statistics(sections: Sequence[Section], left: list[Left]) -> dict[str, Any]:
-    """Return the port of the statistics page. Add its other settings to `left`, without their passwords."""
-    found = {}
-    usual = ("mode", "bind"), ("stats", "enable", "hide-version", "refresh", "show-legends", "show-node")
+def convert_statistics(sections: Sequence[Section], notes: list[ReviewNote]) -> dict[str, Any]:
+    """Return the port of the statistics page. Add review notes, without passwords, for its other settings."""
+    fields = {}
+    covered = ("mode", "bind"), ("stats", "enable", "hide-version", "refresh", "show-legends", "show-node")
     for section in sections:
-        ports = [bind for bind in binds(section) if bind.port]
+        ports = [bind for bind in parse_binds(section) if bind.port]
         if ports:
-            found["stats"] = {"port": From(ports[0].port, ports[0].source)}
+            fields["stats"] = {"port": Sourced(ports[0].port, ports[0].source)}
         for line in section.lines:
-            if line.words[0] not in usual[0] and not (line.words[0] == "stats" and line.words[1] in usual[1]):
-                left.append(Left(line.source, " ".join(line.words[:2]), STATISTICS))
-    return found
+            if line.words[0] not in covered[0] and not (line.words[0] == "stats" and line.words[1] in covered[1]):
+                notes.append(ReviewNote(line.source, " ".join(line.words[:2]), STATISTICS_ADVICE))
+    return fields

@@ -6,9 +6,9 @@ A `defaults` or `listen` section can have both kinds (haproxy's configuration ma
 from collections.abc import Iterable, Sequence
 
 from cluster_cli.operations.adopt.haproxy.sections import Line, Section
-from cluster_cli.operations.adopt.source import From, SourceLine
+from cluster_cli.operations.adopt.source import Sourced, SourceLine
 
-FOR_SERVERS = frozenset(
+BACKEND_KEYWORDS = frozenset(
     [
         *("balance", "cookie", "default-server", "dispatch", "external-check", "fullconn", "hash-balance-factor"),
         *("hash-type", "http-check", "http-reuse", "http-send-name-header", "load-server-state-from-file"),
@@ -17,7 +17,7 @@ FOR_SERVERS = frozenset(
         *("use-fcgi-app", "use-server"),
     ]
 )
-OPTIONS = frozenset(
+BACKEND_OPTIONS = frozenset(
     [
         *(
             "abortonclose",
@@ -31,37 +31,40 @@ OPTIONS = frozenset(
         *("redispatch", "srvtcpka", "transparent"),
     ]
 )
-CUMULATIVE = (  # such a line in a section does not replace those of `defaults`
+CUMULATIVE_KEYWORDS = (  # in a section, these keywords add to the lines of `defaults` instead of replacing them
     *("http-request", "http-response", "http-after-response", "tcp-request", "tcp-response", "acl", "log"),
     "default-server",
 )
-# matches the text in front of the name of a backend, in rules and in sample fetches
-BACKEND = r"^(?:use_backend|default_backend)\s+|\b(?:nbsrv|srv_is_up|connslots|be_conn|be_sess_rate|queue)\("
-TIMEOUTS = frozenset({"check", "connect", "queue", "server", "server-fin", "tunnel"})
+# Matches the text that precedes a backend name in rules and in sample fetches.
+BEFORE_BACKEND_NAME = (
+    r"^(?:use_backend|default_backend)\s+|\b(?:nbsrv|srv_is_up|connslots|be_conn|be_sess_rate|queue)\("
+)
+BACKEND_TIMEOUTS = frozenset({"check", "connect", "queue", "server", "server-fin", "tunnel"})
 
 
-def is_for_servers(line: Line) -> bool:
-    """Return whether a line is about servers, and not about clients."""
+def is_backend_setting(line: Line) -> bool:
+    """Return whether a line is a backend setting rather than a frontend setting."""
     words = line.words[1:] if line.words[0] == "no" else line.words
     if words[0] == "option":
-        return words[1] in OPTIONS or words[1].endswith(("-check", "chk"))
-    return words[0] in FOR_SERVERS or (words[0] == "timeout" and words[1] in TIMEOUTS)
+        return words[1] in BACKEND_OPTIONS or words[1].endswith(("-check", "chk"))
+    return words[0] in BACKEND_KEYWORDS or (words[0] == "timeout" and words[1] in BACKEND_TIMEOUTS)
 
 
-def inherited(section: Section, servers: bool) -> list[Line]:
+def inherited_lines(section: Section, for_backend: bool) -> list[Line]:
     """Return the lines of the `defaults` section that a section does not override.
 
-    The result has the backend settings if `servers` is true, and the frontend settings otherwise.
+    The result has the backend settings if `for_backend` is true, and the frontend settings otherwise.
     """
-    own = {setting(line) for line in section.lines}
+    overridden = {setting_name(line) for line in section.lines}
     return [
         line
         for line in section.inherited
-        if is_for_servers(line) == servers and (line.words[0] in CUMULATIVE or setting(line) not in own)
+        if is_backend_setting(line) == for_backend
+        and (line.words[0] in CUMULATIVE_KEYWORDS or setting_name(line) not in overridden)
     ]
 
 
-def setting(line: Line) -> tuple[str, ...]:
+def setting_name(line: Line) -> tuple[str, ...]:
     """Return the words that name a setting, without its value."""
     words = line.words[1:] if line.words[0] == "no" else line.words
     return words[:2] if words[0] in ("option", "timeout", "errorfile") else words[:1]
@@ -72,6 +75,6 @@ def sources_of(lines: Iterable[Line]) -> tuple[SourceLine, ...]:
     return tuple(line.source for line in lines)
 
 
-def config(lines: Sequence[Line], texts: Sequence[str]) -> dict[str, From]:
-    """Return the field `config` with these texts, which come from these lines."""
-    return {"config": From("\n".join(texts), lines[0].source, sources_of(lines))} if lines else {}
+def config_field(lines: Sequence[Line], texts: Sequence[str]) -> dict[str, Sourced]:
+    """Return a `config` field that contains `texts` and records `lines` as their source."""
+    return {"config": Sourced("\n".join(texts), lines[0].source, sources_of(lines))} if lines else {}

@@ -1,12 +1,12 @@
-"""The sections of haproxy's configuration files (haproxy's configuration manual, section 2)."""
+"""Parse haproxy's configuration files into sections (haproxy's configuration manual, section 2)."""
 
 import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from cluster_cli.operations.adopt.source import Left, SourceLine
+from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 
-KINDS = frozenset(
+SECTION_KINDS = frozenset(
     [
         "global",
         "defaults",
@@ -29,7 +29,7 @@ KINDS = frozenset(
         "acme",
     ]
 )
-PROXIES = frozenset({"frontend", "backend", "listen"})
+PROXY_KINDS = frozenset({"frontend", "backend", "listen"})
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ class Line:
     text: str
     source: SourceLine
 
-    def begins(self, *words: str) -> bool:
+    def starts_with(self, *words: str) -> bool:
         """Return whether the line begins with these words."""
         return self.words[: len(words)] == words
 
@@ -67,53 +67,53 @@ class Section:
 
     def has(self, *words: str) -> bool:
         """Return whether the section itself has a line that begins with these words."""
-        return any(line.begins(*words) for line in self.lines)
+        return any(line.starts_with(*words) for line in self.lines)
 
-    def take(self, *words: str) -> list[Line]:
-        """Remove and return the lines that begin with these words. If there are none, return inherited ones."""
-        own = [line for line in self.lines if line.begins(*words)]
-        self.lines = [line for line in self.lines if not line.begins(*words)]
-        return own or [line for line in self.inherited if line.begins(*words)]
+    def pop_all(self, *words: str) -> list[Line]:
+        """Remove and return the lines that begin with these words. If there are none, return inherited matches."""
+        matches = [line for line in self.lines if line.starts_with(*words)]
+        self.lines = [line for line in self.lines if not line.starts_with(*words)]
+        return matches or [line for line in self.inherited if line.starts_with(*words)]
 
-    def last(self, *words: str) -> Line | None:
-        """Remove the lines that begin with these words, and return the last one: it overrides the others."""
-        found = self.take(*words)
-        return found[-1] if found else None
+    def pop_last(self, *words: str) -> Line | None:
+        """Remove the lines that begin with these words, and return the last one, which overrides the others."""
+        matches = self.pop_all(*words)
+        return matches[-1] if matches else None
 
 
-def read(node: str, files: Mapping[str, str]) -> tuple[list[Section], list[Left]]:
+def parse_sections(node: str, files: Mapping[str, str]) -> tuple[list[Section], list[ReviewNote]]:
     """Return the sections of all files, and the lines that cannot be read."""
     sections: list[Section] = []
-    unread: list[Left] = []
+    unreadable: list[ReviewNote] = []
     defaults: dict[str, Section] = {}
-    latest: Section | None = None
-    for line in lines(node, files, unread):
-        if line.words[0] in KINDS:
+    last_defaults: Section | None = None
+    for line in parse_lines(node, files, unreadable):
+        if line.words[0] in SECTION_KINDS:
             name = line.words[1] if len(line.words) > 1 else ""
             section = Section(line.words[0], name, line.source)
-            named = line.words[line.words.index("from") + 1] if "from" in line.words[1:-1] else ""
-            applying = defaults.get(named, latest)
-            if applying and (section.kind in PROXIES or named):
-                section.inherited, section.template = [*applying.inherited, *applying.lines], named
+            template = line.words[line.words.index("from") + 1] if "from" in line.words[1:-1] else ""
+            parent = defaults.get(template, last_defaults)
+            if parent and (section.kind in PROXY_KINDS or template):
+                section.inherited, section.template = [*parent.inherited, *parent.lines], template
             if section.kind == "defaults":
-                latest = defaults[name] = section
+                last_defaults = defaults[name] = section
             sections.append(section)
         elif sections:
             sections[-1].lines.append(line)
         else:
-            unread.append(Left(line.source, line.text, "it is in no section"))
-    return sections, unread
+            unreadable.append(ReviewNote(line.source, line.text, "it is outside any section"))
+    return sections, unreadable
 
 
-def lines(node: str, files: Mapping[str, str], unread: list[Left]) -> Iterator[Line]:
-    """Yield the lines that are not empty. Add those with an unclosed quotation mark to `unread`."""
+def parse_lines(node: str, files: Mapping[str, str], unreadable: list[ReviewNote]) -> Iterator[Line]:
+    """Yield the lines that are not empty. Add those with an unclosed quotation mark to `unreadable`."""
     for path, text in files.items():
         for number, raw in enumerate(text.splitlines(), 1):
             source = SourceLine(node, path, number)
             try:
                 words = tuple(shlex.split(raw, comments=True))
             except ValueError:
-                unread.append(Left(source, raw.strip(), "a quotation mark is not closed"))
+                unreadable.append(ReviewNote(source, raw.strip(), "a quotation mark is not closed"))
                 continue
             if words:
                 yield Line(words, without_comment(raw).strip(), source)
@@ -122,9 +122,9 @@ def lines(node: str, files: Mapping[str, str], unread: list[Left]) -> Iterator[L
 def without_comment(raw: str) -> str:
     """Return a line without the comment at its end."""
     quote = ""
-    for position, letter in enumerate(raw):
-        if letter in "\"'" and quote in ("", letter) and raw[position - 1 : position] != "\\":
-            quote = "" if quote else letter
-        elif letter == "#" and not quote and raw[position - 1 : position] != "\\":
+    for position, char in enumerate(raw):
+        if char in "\"'" and quote in ("", char) and raw[position - 1 : position] != "\\":
+            quote = "" if quote else char
+        elif char == "#" and not quote and raw[position - 1 : position] != "\\":
             return raw[:position]
     return raw

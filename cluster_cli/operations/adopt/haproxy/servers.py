@@ -1,4 +1,4 @@
-"""The servers in haproxy backends, and their health checks."""
+"""Convert the servers of haproxy backends, and their health checks, to topology fields."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -6,14 +6,15 @@ from typing import Any
 
 from cluster_cli.operations.adopt.haproxy.sections import Line
 from cluster_cli.operations.adopt.names import unique_names
-from cluster_cli.operations.adopt.source import From
+from cluster_cli.operations.adopt.source import Sourced
 from cluster_cli.topology.fields import duration_text, is_address, milliseconds
 
-SETTINGS = ("inter", "fall", "rise", "weight", "port")  # each is followed by its value
+SETTINGS = ("inter", "fall", "rise", "weight", "port")  # have topology fields, and are followed by a value
 FLAGS = ("check", "no-check", "backup")
-VALUED = frozenset({"cookie", "id", "track", "sni", "alpn", "source", "maxconn", "minconn"})
-INTERVAL, FALL = "2000", "3"  # haproxy's defaults of `inter` and `fall`
-LONGEST = "1d"  # the longest duration that a topology accepts
+# These parameters are also followed by a value, but have no topology field.
+OTHER_SETTINGS = frozenset({"cookie", "id", "track", "sni", "alpn", "source", "maxconn", "minconn"})
+DEFAULT_INTERVAL, DEFAULT_FALL = "2000", "3"  # haproxy's defaults for `inter` (in milliseconds) and `fall`
+MAX_DURATION = "1d"  # the longest duration that a topology accepts
 
 
 @dataclass(frozen=True)
@@ -33,100 +34,105 @@ class Server:
     line: Line
 
 
-def server(line: Line, defaults: Iterable[Line]) -> Server:
+def parse_server(line: Line, defaults: Iterable[Line]) -> Server:
     """Parse a `server` line, and apply the parameters of the `default-server` lines to it."""
     address, _, port = line.words[2].rpartition(":") if ":" in line.words[2] else (line.words[2], "", "")
-    words = [word for each in defaults for word in each.words[1:]] + list(line.words[3:])
-    settings, options = parameters(words)
+    words = [word for default in defaults for word in default.words[1:]] + list(line.words[3:])
+    settings, options = split_parameters(words)
     host = address.strip("[]").removeprefix("ipv4@").removeprefix("ipv6@")
     return Server(line.words[1], host, int(port) if port.isdigit() else None, settings, options, line)
 
 
-def parameters(words: list[str]) -> tuple[dict[str, str], str]:
-    """Return the parameters that the topology has fields for, and the others."""
+def split_parameters(words: list[str]) -> tuple[dict[str, str], str]:
+    """Split a server's parameters into those that have a topology field, and the remaining ones as text."""
     settings: dict[str, str] = {}
     others: list[str] = []
-    rest = iter(words)
-    for word in rest:
+    remaining = iter(words)
+    for word in remaining:
         if word in SETTINGS:
-            settings[word] = next(rest, "")
+            settings[word] = next(remaining, "")
         elif word in FLAGS:
             settings["check" if word == "no-check" else word] = "" if word == "no-check" else "yes"
         else:
-            others += [word, *([next(rest, "")] if word in VALUED else [])]
+            others += [word, *([next(remaining, "")] if word in OTHER_SETTINGS else [])]
     return settings, " ".join(others)
 
 
-def entry(found: Server, port: int, nodes: Mapping[str, str], check: Mapping[str, str]) -> dict[str, Any]:
-    """Return the entry of a server in the topology.
+def server_entry(member: Server, port: int, nodes: Mapping[str, str], check: Mapping[str, str]) -> dict[str, Any]:
+    """Return a server's entry in the topology.
 
     Args:
         port: The port of the backend.
         nodes: The node name for each IP address.
         check: The settings of the backend's health check.
     """
-    where = {"node": nodes[found.address]} if found.address in nodes else {"address": found.address}
-    weight = found.settings.get("weight", "1")
-    options = " ".join(filter(None, [found.options, *other_checks(found, check)]))
+    location = {"node": nodes[member.address]} if member.address in nodes else {"address": member.address}
+    weight = member.settings.get("weight", "1")
+    options = " ".join(filter(None, [member.options, *check_overrides(member, check)]))
     return {
-        **where,
-        **({"port": found.port} if found.port and found.port != port else {}),
+        **location,
+        **({"port": member.port} if member.port and member.port != port else {}),
         **({"weight": int(weight)} if weight.isdigit() and weight != "1" else {}),
         **({"options": options} if options else {}),
     }
 
 
-def other_checks(found: Server, check: Mapping[str, str]) -> Iterator[str]:
-    """Yield the health check parameters of a server that differ from those of its backend."""
-    if check.get("check") and not found.settings.get("check"):
+def check_overrides(member: Server, check: Mapping[str, str]) -> Iterator[str]:
+    """Yield the health check parameters in which a server differs from its backend."""
+    if check.get("check") and not member.settings.get("check"):
         yield "no-check"
     elif check.get("check"):
-        usual = {"inter": INTERVAL, "fall": FALL, "rise": "2", "port": str(found.port or "")}
-        for name, default in usual.items():
-            if (value := found.settings.get(name, default)) != check.get(name, default) and value:
+        defaults = {"inter": DEFAULT_INTERVAL, "fall": DEFAULT_FALL, "rise": "2", "port": str(member.port or "")}
+        for name, default in defaults.items():
+            if (value := member.settings.get(name, default)) != check.get(name, default) and value:
                 yield f"{name} {value}"
 
 
-def entries(servers: Iterable[Server], port: int, nodes: Mapping[str, str]) -> dict[str, Any]:
+def server_entries(servers: Iterable[Server], port: int, nodes: Mapping[str, str]) -> dict[str, Any]:
     """Return the value of the topology field `servers` for a backend."""
     servers = list(servers)
-    check = next((each.settings for each in servers if each.settings.get("check")), {})
-    names = unique_names((each.name for each in servers), "server")
-    return {names[each.name]: From(entry(each, port, nodes, check), each.line.source) for each in servers}
+    check = next((member.settings for member in servers if member.settings.get("check")), {})
+    names = unique_names((member.name for member in servers), "server")
+    return {
+        names[member.name]: Sourced(server_entry(member, port, nodes, check), member.line.source)
+        for member in servers
+    }
 
 
-def timing(servers: Iterable[Server], limit: Line | None) -> dict[str, Any]:
+def check_timing(servers: Iterable[Server], timeout_line: Line | None) -> dict[str, Any]:
     """Return the timing fields of a health check.
 
-    `limit` is the `timeout check` line. Without that line, haproxy uses the check interval as the timeout.
+    `timeout_line` is the `timeout check` line. Without it, haproxy uses the check interval as the timeout.
     """
-    first = next((each.settings for each in servers if each.settings.get("check")), {})
-    interval = duration(first.get("inter", INTERVAL))
-    fall, rise = int(first.get("fall", FALL)), int(first.get("rise", "2"))
+    settings = next((member.settings for member in servers if member.settings.get("check")), {})
+    interval = convert_duration(settings.get("inter", DEFAULT_INTERVAL))
+    fall, rise = int(settings.get("fall", DEFAULT_FALL)), int(settings.get("rise", "2"))
     return {
-        **({"port": int(first["port"])} if "port" in first else {}),
+        **({"port": int(settings["port"])} if "port" in settings else {}),
         "interval": interval,
-        "timeout": From(duration(limit.words[2]), limit.source) if limit else interval,
+        "timeout": Sourced(convert_duration(timeout_line.words[2]), timeout_line.source)
+        if timeout_line
+        else interval,
         "fall": fall,
         **({"rise": rise} if rise != 2 else {}),
     }
 
 
-def duration(text: str) -> str:
-    """Convert a haproxy time value to a duration of the topology.
+def convert_duration(text: str) -> str:
+    """Convert a haproxy time value to the topology's duration format.
 
-    A value without a unit means milliseconds. 0 means no limit, so it becomes the longest duration.
+    A value without a unit means milliseconds. The value 0 means no limit, so it becomes the longest duration.
     """
     if milliseconds(text):
         return text
     number = text.rstrip("usmhd")
-    if not number.isdigit():  # such as a variable: validation reports it
+    if not number.isdigit():  # for example a variable; it is kept so that validation reports it
         return text
     if int(number) == 0:
-        return LONGEST
+        return MAX_DURATION
     return duration_text(max(1, int(number) // 1000) if text.endswith("us") else int(number))
 
 
 def is_host(text: str) -> bool:
-    """Return whether a server's address is one that a topology can have, and not a socket or a variable."""
+    """Return whether a server's address is an IP address or a host name, rather than a socket or a variable."""
     return is_address(text) or bool(text) and not set(text) & set("/$@{}")

@@ -1,1 +1,1 @@
-"""Convert the load balancer configuration of nginx to a topology."""
+"""Convert nginx's load balancer configuration to a topology."""

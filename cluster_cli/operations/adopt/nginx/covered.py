@@ -1,17 +1,17 @@
 """Find the nginx directives that are covered, and those that may contain a secret.
 
-A directive is "covered" if it need not be copied: the cluster sets the same or a stricter value anyway, or the
-directive has no effect in the cluster.
+A directive is "covered" if it need not be copied. This is the case if the cluster sets the same or a stricter
+value anyway, or if the directive has no effect in the cluster.
 """
 
 from collections.abc import Iterable, Iterator
 
 from cluster_cli.operations.adopt.nginx.directives import Directive
-from cluster_cli.operations.adopt.source import Left
+from cluster_cli.operations.adopt.source import ReviewNote
 
 CONTAINERS = ("http", "server", "location", "upstream", "events", "stream")
-# The cluster sets these directives itself, whatever their values were.
-CHOSEN = frozenset(
+# The cluster sets these directives itself, so their existing values are ignored.
+SET_BY_CLUSTER = frozenset(
     [
         *("pid", "worker_processes", "worker_rlimit_nofile", "multi_accept", "use", "server_tokens", "sendfile"),
         *("tcp_nopush", "tcp_nodelay", "types", "types_hash_max_size", "server_names_hash_bucket_size"),
@@ -19,7 +19,7 @@ CHOSEN = frozenset(
         *("ssl_dhparam", "ssl_ecdh_curve", "http2", "zone", "keepalive", "keepalive_requests"),
     ]
 )
-SAME = frozenset(
+COVERED_LINES = frozenset(
     [
         *("user www-data", "user nginx", "proxy_http_version 1.1", "proxy_buffering off"),
         *("proxy_request_buffering off", "proxy_redirect default", "client_max_body_size 0"),
@@ -33,16 +33,23 @@ SAME = frozenset(
         *("proxy_set_header Connection ", "proxy_set_header Connection $http_connection"),
     ]
 )
-FOR_FILES = ("root", "index", "default_type", "autoindex", "try_files")  # no effect if requests are forwarded
-MODULES = "/etc/nginx/modules-enabled/"
-# `max_connections` is 4000 by default. nginx counts each connection twice: on the client and the upstream side.
-MOST_CONNECTIONS = 8000
+STATIC_FILE_DIRECTIVES = (
+    "root",
+    "index",
+    "default_type",
+    "autoindex",
+    "try_files",
+)  # no effect if requests are forwarded
+MODULES_DIR = "/etc/nginx/modules-enabled/"
+# The topology's `max_connections` is 4000 by default. nginx counts each connection twice: once on the client side
+# and once on the upstream side. So a `worker_connections` up to this value is covered.
+MAX_COVERED_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
-ONLY_ERRORS = (
-    "the cluster logs errors to /var/log/nginx; for more, add the line to `config` of the frontends, "
+LOGGING_ADVICE = (
+    "the cluster logs errors to /var/log/nginx; to log more, add this line to the frontends' `config`, "
     "with a file in that directory"
 )
-SECRETS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
+SECRET_KEYWORDS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
 MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it before others can read the file"
 
 
@@ -50,35 +57,39 @@ def is_covered(line: Directive) -> bool:
     """Return whether the cluster makes the same setting anyway."""
     if line.name in LOGS:
         return line.args[0] == LOGS[line.name]
-    if line.name == "ssl_ciphers":  # a general list, or one that also has the cluster's ciphers
+    if line.name == "ssl_ciphers":  # covered if the list is generic or includes the cluster's ciphers
         return any(word in line.args[0] for word in ("HIGH", "DEFAULT", "ECDHE-RSA-AES256-GCM-SHA384"))
     if line.name == "ssl_protocols":
         return "TLSv1.2" in line.args
     if line.name == "worker_connections":
-        return int(line.args[0]) <= MOST_CONNECTIONS
-    return line.name in CHOSEN or line.words in SAME or line.source.file.startswith(MODULES)
+        return int(line.args[0]) <= MAX_COVERED_CONNECTIONS
+    return line.name in SET_BY_CLUSTER or line.words in COVERED_LINES or line.source.file.startswith(MODULES_DIR)
 
 
-def leaves(lines: Iterable[Directive]) -> Iterator[Directive]:
-    """Yield all directives that are not only a container of others."""
+def leaf_directives(lines: Iterable[Directive]) -> Iterator[Directive]:
+    """Yield all directives. For a container such as `http`, yield the directives inside it instead."""
     for line in lines:
         if line.name in CONTAINERS and line.block is not None:
-            yield from leaves(line.block)
+            yield from leaf_directives(line.block)
         else:
             yield line
 
 
-def possible_secrets(lines: Iterable[Directive]) -> list[Left]:
+def secret_warnings(lines: Iterable[Directive]) -> list[ReviewNote]:
     """Return a warning for each copied directive that may contain a secret. Warnings do not show the value."""
-    return [Left(line.source, line.name, MAY_HAVE_SECRET) for line in leaves(lines) if may_have_secret(line)]
+    return [
+        ReviewNote(line.source, line.name, MAY_HAVE_SECRET)
+        for line in leaf_directives(lines)
+        if may_have_secret(line)
+    ]
 
 
 def may_have_secret(line: Directive) -> bool:
     """Return whether a directive is likely to contain a secret. File names and variables are not secrets."""
     value = line.args[-1] if line.args else ""
-    return value[:1] not in ("/", "$", "") and any(word in f"{line.words.lower()} " for word in SECRETS)
+    return value[:1] not in ("/", "$", "") and any(word in f"{line.words.lower()} " for word in SECRET_KEYWORDS)
 
 
-def shown(line: Directive) -> str:
+def display_text(line: Directive) -> str:
     """Return a directive as text for the user, or only its name if it might contain a secret."""
     return line.name if may_have_secret(line) else line.words

@@ -9,15 +9,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.operations.adopt.source import Left, SourceLine
+from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 
-FOLDER, MAIN = "/etc/nginx", "/etc/nginx/nginx.conf"
-DEEPEST = 10  # levels of includes
+CONFIG_DIR, MAIN_FILE = "/etc/nginx", "/etc/nginx/nginx.conf"
+MAX_DEPTH = 10  # how deeply includes can be nested
 
 
 @dataclass(frozen=True)
 class Directive:
-    """A directive with its arguments. `block` has the directives in its braces, or is None without braces."""
+    """A directive with its arguments.
+
+    `block` holds the directives in its braces. If the directive has no braces, `block` is None.
+    """
 
     name: str
     args: tuple[str, ...]
@@ -25,13 +28,13 @@ class Directive:
     source: SourceLine
 
     def all(self, name: str) -> list["Directive"]:
-        """Return the directives with this name in the block of this directive."""
-        return [each for each in self.block or () if each.name == name]
+        """Return the directives with this name in this directive's block."""
+        return [child for child in self.block or () if child.name == name]
 
     @property
     def sources(self) -> tuple[SourceLine, ...]:
         """Return the source line of this directive, and those of all directives in its block."""
-        return (self.source, *(source for each in self.block or () for source in each.sources))
+        return (self.source, *(source for child in self.block or () for source in child.sources))
 
     @property
     def words(self) -> str:
@@ -39,46 +42,46 @@ class Directive:
         return " ".join([self.name, *self.args])
 
     def text(self) -> str:
-        """Return the directive as nginx reads it."""
+        """Return the directive in nginx's syntax, including its block."""
         from crossplane.builder import build
 
         return str(build([self.payload()], indent=2)).strip()
 
     def payload(self) -> dict[str, Any]:
-        """Return the directive in the format of crossplane."""
-        found: dict[str, Any] = {"directive": self.name, "line": 1, "args": list(self.args)}
-        return found if self.block is None else found | {"block": [each.payload() for each in self.block]}
+        """Return the directive in the format of the crossplane library."""
+        result: dict[str, Any] = {"directive": self.name, "line": 1, "args": list(self.args)}
+        return result if self.block is None else result | {"block": [child.payload() for child in self.block]}
 
 
-def read(node: str, files: Mapping[str, str], left: list[Left]) -> list[Directive]:
-    """Return the directives of nginx.conf. Add lines that cannot be read to `left`."""
-    parsed = {path: parse(node, path, text, left) for path, text in files.items()}
-    return list(expanded(node, parsed, MAIN, parsed.get(MAIN, ()), DEEPEST, itertools.count(1)))
+def parse_config(node: str, files: Mapping[str, str], notes: list[ReviewNote]) -> list[Directive]:
+    """Return the directives of nginx.conf. Add a review note for each line that cannot be parsed."""
+    parsed = {path: parse_directives(node, path, text, notes) for path, text in files.items()}
+    return list(expand_includes(node, parsed, MAIN_FILE, parsed.get(MAIN_FILE, ()), MAX_DEPTH, itertools.count(1)))
 
 
-def parse(node: str, path: str, text: str, left: list[Left]) -> list[dict[str, Any]]:
-    """Return the directives of one file in the format of crossplane."""
+def parse_directives(node: str, path: str, text: str, notes: list[ReviewNote]) -> list[dict[str, Any]]:
+    """Return the directives of one file in the format of the crossplane library."""
     from crossplane import parse as parse_file
 
     with tempfile.NamedTemporaryFile("w", suffix=".conf", encoding="utf-8") as copy:
         copy.write(text)
         copy.flush()
         Path(copy.name).chmod(0o600)
-        found = parse_file(copy.name, single=True, check_ctx=False, check_args=False)
-    for error in found["errors"]:
+        result = parse_file(copy.name, single=True, check_ctx=False, check_args=False)
+    for error in result["errors"]:
         reason = str(error["error"]).partition(" in ")[0]
-        left.append(Left(SourceLine(node, path, error["line"] or 1), "", f"nginx cannot read it: {reason}"))
-    directives: list[dict[str, Any]] = found["config"][0]["parsed"]
+        notes.append(ReviewNote(SourceLine(node, path, error["line"] or 1), "", f"nginx cannot read it: {reason}"))
+    directives: list[dict[str, Any]] = result["config"][0]["parsed"]
     return directives
 
 
-def expanded(
+def expand_includes(
     node: str,
     parsed: Mapping[str, Any],
     path: str,
     directives: Iterable[Mapping[str, Any]],
     depth: int,
-    numbers: Iterator[int],
+    counter: Iterator[int],
 ) -> Iterator[Directive]:
     """Yield directives, with each `include` replaced by the included directives.
 
@@ -86,20 +89,22 @@ def expanded(
         parsed: The directives of every file, by path.
         path: The file that `directives` come from.
         depth: How many more levels of includes are followed.
-        numbers: A counter that tells directives on the same line apart.
+        counter: A counter that tells directives on the same line apart.
     """
-    for each in directives:
-        if each["directive"] == "include" and depth:
-            for included in matching(parsed, each["args"][0]):
-                yield from expanded(node, parsed, included, parsed[included], depth - 1, numbers)
+    for item in directives:
+        if item["directive"] == "include" and depth:
+            for included in matching_paths(parsed, item["args"][0]):
+                yield from expand_includes(node, parsed, included, parsed[included], depth - 1, counter)
             continue
-        block = tuple(expanded(node, parsed, path, each["block"], depth, numbers)) if "block" in each else None
+        block = (
+            tuple(expand_includes(node, parsed, path, item["block"], depth, counter)) if "block" in item else None
+        )
         yield Directive(
-            each["directive"], tuple(each["args"]), block, SourceLine(node, path, each["line"], next(numbers))
+            item["directive"], tuple(item["args"]), block, SourceLine(node, path, item["line"], next(counter))
         )
 
 
-def matching(paths: Iterable[str], pattern: str) -> list[str]:
-    """Return the files that an `include` names. `*` does not match a slash."""
-    full = posixpath.join(FOLDER, pattern)
+def matching_paths(paths: Iterable[str], pattern: str) -> list[str]:
+    """Return the paths that match the pattern of an `include`. In the pattern, `*` does not match a slash."""
+    full = posixpath.join(CONFIG_DIR, pattern)
     return [path for path in sorted(paths) if path.count("/") == full.count("/") and fnmatch.fnmatch(path, full)]

@@ -1,6 +1,6 @@
-"""Convert the `server` blocks of nginx to frontends of the topology.
+"""Convert the `server` blocks of nginx to frontends in the topology.
 
-All `server` blocks on one port become one frontend. In the code, a "site" is such a block.
+All `server` blocks on one port become one frontend. In the code, "site" means a `server` block.
 """
 
 import re
@@ -10,29 +10,39 @@ from typing import Any
 from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.backends import Backends
 from cluster_cli.operations.adopt.nginx.covered import (
-    FOR_FILES,
+    LOGGING_ADVICE,
     LOGS,
-    ONLY_ERRORS,
+    STATIC_FILE_DIRECTIVES,
     is_covered,
-    possible_secrets,
+    secret_warnings,
 )
 from cluster_cli.operations.adopt.nginx.directives import Directive
-from cluster_cli.operations.adopt.nginx.locations import config, is_outer
-from cluster_cli.operations.adopt.nginx.names import CERTIFICATE, host_names, tls
+from cluster_cli.operations.adopt.nginx.locations import config_field, moves_to_backend
+from cluster_cli.operations.adopt.nginx.names import CERTIFICATE_DIRECTIVES, host_names, tls_settings
 from cluster_cli.operations.adopt.nginx.servers import Listen
-from cluster_cli.operations.adopt.source import CopyError, From, Left, OmitError
+from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, Sourced
 
-LISTEN = ("ssl", "http2", "default_server", "default", "ipv6only=on", "ipv6only=off")
-FIELDS = ("listen", "server_name", "location", "return", "ssl_protocols", *FOR_FILES, *CERTIFICATE)
+LISTEN_PARAMETERS = ("ssl", "http2", "default_server", "default", "ipv6only=on", "ipv6only=off")
+HANDLED_DIRECTIVES = (
+    "listen",
+    "server_name",
+    "location",
+    "return",
+    "ssl_protocols",
+    *STATIC_FILE_DIRECTIVES,
+    *CERTIFICATE_DIRECTIVES,
+)
 TO_HTTPS = re.compile(r"return 30[1278] https://\$(host|http_host)\$request_uri")
-FOR_REQUESTS = (  # without effect on a redirect
+REQUEST_LIMITS = (  # these directives have no effect on a redirect
     *("client_max_body_size", "client_body_timeout", "client_header_timeout", "keepalive_timeout"),
     "send_timeout",
 )
-Row = tuple[Directive, list[Listen]]  # a `server` block, and its `listen` lines for one port
+SiteOnPort = tuple[Directive, list[Listen]]  # a `server` block, and its `listen` lines for one port
 
 
-def frontend(rows: Sequence[Row], backends: Backends, addresses: Addresses, secure: str) -> dict[str, Any]:
+def convert_frontend(
+    rows: Sequence[SiteOnPort], backends: Backends, addresses: Addresses, https_frontend: str
+) -> dict[str, Any]:
     """Return the frontend of a port.
 
     Raises CopyError if one of the `server` blocks does more than forward requests to backends.
@@ -41,88 +51,88 @@ def frontend(rows: Sequence[Row], backends: Backends, addresses: Addresses, secu
         rows: The `server` blocks that listen on the port, each with its `listen` lines for that port.
         backends: Receives the backends to which the blocks forward requests.
         addresses: The addresses of the machine.
-        secure: The name of the HTTPS frontend to which this frontend can redirect, or "" if there is none.
+        https_frontend: The name of the HTTPS frontend to which this frontend can redirect, or "" if there is none.
     """
-    rows = sorted(rows, key=lambda row: not any("default_server" in each.line.args for each in row[1]))
+    rows = sorted(rows, key=lambda row: not any("default_server" in item.line.args for item in row[1]))
     sites = [server for server, _ in rows]
-    found = listening(rows, addresses, backends.left)
-    if "tls" not in found and secure and all(is_redirect(site) for site in sites):
-        returns = [line.source for site in sites for line in answers(site)]
-        return found | {"redirect": From(secure, returns[0], tuple(returns))}
-    own = own_lines(sites, backends.left)
-    paths = [locations(site, backends) for site in sites]
-    if found.pop("tls", None):
-        found["tls"] = tls(sites, backends.left)
+    fields = listen_fields(rows, addresses, backends.notes)
+    if "tls" not in fields and https_frontend and all(is_redirect(site) for site in sites):
+        returns = [line.source for site in sites for line in return_directives(site)]
+        return fields | {"redirect": Sourced(https_frontend, returns[0], tuple(returns))}
+    extra_config = frontend_config(sites, backends.notes)
+    paths = [location_backends(site, backends) for site in sites]
+    if fields.pop("tls", None):
+        fields["tls"] = tls_settings(sites, backends.notes)
     routes = [{"paths": [path], "backend": target} for path, target in paths[0].items() if path != "/"]
-    for site, each in zip(sites[1:], paths[1:], strict=True):
+    for site, item in zip(sites[1:], paths[1:], strict=True):
         names = {"hosts": host_names(site, sites[0])}
         routes += [
             {**names, **({"paths": [path]} if path != "/" else {}), "backend": target}
-            for path, target in each.items()
+            for path, target in item.items()
         ]
-    return found | {"backend": paths[0]["/"], **({"routes": routes} if routes else {}), **own}
+    return fields | {"backend": paths[0]["/"], **({"routes": routes} if routes else {}), **extra_config}
 
 
-def listening(rows: Sequence[Row], addresses: Addresses, left: list[Left]) -> dict[str, Any]:
+def listen_fields(rows: Sequence[SiteOnPort], addresses: Addresses, notes: list[ReviewNote]) -> dict[str, Any]:
     """Return the fields for the port and the address of a frontend.
 
     If clients use TLS, the result also has the marker `tls: True`. The caller replaces it with the TLS settings.
     """
-    sites, found = [server for server, _ in rows], [each for _, own in rows for each in own]
-    unknown = [word for each in found for word in each.line.args[1:] if word not in LISTEN]
+    sites, listens = [server for server, _ in rows], [item for _, site_listens in rows for item in site_listens]
+    unknown = [word for item in listens for word in item.line.args[1:] if word not in LISTEN_PARAMETERS]
     if unknown:
-        raise CopyError(f"a frontend has no field for `{unknown[0]}` of `listen`")
+        raise CopyError(f"a frontend has no field for the `listen` parameter `{unknown[0]}`")
     try:
-        fields = [addresses.field(each.address, each.line.source, left) for each in found]
-    except OmitError as error:  # not expected: servers() has already removed such `listen` lines
+        fields = [addresses.field(item.address, item.line.source, notes) for item in listens]
+    except OmitError as error:  # not expected: http_servers() has already removed such `listen` lines
         raise CopyError(str(error)) from error
-    if any(each != fields[0] for each in fields) or len({each.is_secure for each in found}) > 1:
+    if any(item != fields[0] for item in fields) or len({item.is_secure for item in listens}) > 1:
         raise CopyError("its `server` blocks listen on different addresses, or only some use TLS")
     names = [line.source for site in sites for line in site.all("server_name")]
-    sources = (*(each.line.source for each in found), *names)
-    tls = {"tls": True} if found[0].is_secure else {}
-    return {"bind": From(found[0].port, found[0].line.source, sources), **fields[0], **tls}
+    sources = (*(item.line.source for item in listens), *names)
+    tls = {"tls": True} if listens[0].is_secure else {}
+    return {"bind": Sourced(listens[0].port, listens[0].line.source, sources), **fields[0], **tls}
 
 
-def own_lines(sites: Sequence[Directive], left: list[Left]) -> dict[str, From]:
+def frontend_config(sites: Sequence[Directive], notes: list[ReviewNote]) -> dict[str, Sourced]:
     """Return the frontend's `config` field, with the directives that have no field of their own.
 
-    Raises CopyError if these directives differ between the `server` blocks, or if a block answers with `return`.
+    Raises CopyError if these directives differ between the `server` blocks, or if a block responds with `return`.
     """
-    known = [[line for line in site.block or () if must_be_copied(line)] for site in sites]
-    if any([line.text() for line in lines] != [line.text() for line in known[0]] for lines in known):
+    to_copy = [[line for line in site.block or () if must_be_copied(line)] for site in sites]
+    if any([line.text() for line in lines] != [line.text() for line in to_copy[0]] for lines in to_copy):
         raise CopyError("its `server` blocks have different settings")
-    if any(answers(site) for site in sites):
+    if any(return_directives(site) for site in sites):
         raise CopyError("it answers requests itself with `return`")
     logs = [line for site in sites for line in site.block or () if line.name in LOGS and not is_covered(line)]
-    left += [Left(line.source, line.words, ONLY_ERRORS) for line in logs]
-    left += possible_secrets(known[0])
-    found = config(known[0])
-    more = tuple(source for lines in known for line in lines for source in line.sources)
-    return {name: From(each.value, each.source, more) for name, each in found.items()}
+    notes += [ReviewNote(line.source, line.words, LOGGING_ADVICE) for line in logs]
+    notes += secret_warnings(to_copy[0])
+    fields = config_field(to_copy[0])
+    sources = tuple(source for lines in to_copy for line in lines for source in line.sources)
+    return {name: Sourced(entry.value, entry.source, sources) for name, entry in fields.items()}
 
 
 def must_be_copied(line: Directive) -> bool:
     """Return whether a directive of a `server` block must be copied to the `config` field of its frontend."""
-    return not (line.name in FIELDS or line.name in LOGS or is_outer(line) or is_covered(line))
+    return not (line.name in HANDLED_DIRECTIVES or line.name in LOGS or moves_to_backend(line) or is_covered(line))
 
 
-def locations(server: Directive, backends: Backends) -> dict[str, From]:
-    """Return the backend of each path. Raises CopyError if a route cannot express one of the locations."""
-    outer = [line for line in server.block or () if is_outer(line)]
-    found = {}
-    for each in server.all("location"):
-        if len(each.args) != 1 or not each.args[0].startswith("/"):
-            raise CopyError(f"a route cannot express `{each.words}`")
-        if not each.args[0].endswith("/") and any(is_rule(line) for line in each.block or ()):
+def location_backends(server: Directive, backends: Backends) -> dict[str, Sourced]:
+    """Return the backend for each location's path. Raises CopyError if a location cannot become a route."""
+    inherited = [line for line in server.block or () if moves_to_backend(line)]
+    by_path = {}
+    for location in server.all("location"):
+        if len(location.args) != 1 or not location.args[0].startswith("/"):
+            raise CopyError(f"a route cannot express `{location.words}`")
+        if not location.args[0].endswith("/") and any(is_rule(line) for line in location.block or ()):
             raise CopyError(
-                f"the rules in `{each.words}` also apply to paths such as {each.args[0]}.php, "
+                f"the rules in `{location.words}` also apply to paths such as {location.args[0]}.php, "
                 "which a route would not match"
             )
-        found[each.args[0]] = From(backends.add(each, outer), each.source)
-    if "/" not in found:
+        by_path[location.args[0]] = Sourced(backends.add(location, inherited), location.source)
+    if "/" not in by_path:
         raise CopyError("it has no `location /`")
-    return found
+    return by_path
 
 
 def is_rule(line: Directive) -> bool:
@@ -131,22 +141,22 @@ def is_rule(line: Directive) -> bool:
     `location /app` also matches /app.php, but a route for /app does not. Requests for /app.php would bypass the
     directive. So a `location` that has such a directive can become a route only if its path ends with a slash.
     """
-    return not (line.name.startswith("proxy_") or line.name in ("add_header", *LOGS, *FOR_FILES))
+    return not (line.name.startswith("proxy_") or line.name in ("add_header", *LOGS, *STATIC_FILE_DIRECTIVES))
 
 
-def answers(server: Directive) -> list[Directive]:
-    """Return the `return` directives of a `server` block that apply to all requests."""
-    only = server.all("location")
-    inner = only[0].all("return") if len(only) == 1 and only[0].args == ("/",) else []
-    return [*server.all("return"), *inner]
+def return_directives(server: Directive) -> list[Directive]:
+    """Return those `return` directives in a `server` block that apply to all requests."""
+    blocks = server.all("location")
+    nested = blocks[0].all("return") if len(blocks) == 1 and blocks[0].args == ("/",) else []
+    return [*server.all("return"), *nested]
 
 
 def is_redirect(server: Directive) -> bool:
     """Return whether a `server` block redirects all requests to HTTPS, and does nothing else."""
-    found = answers(server)
-    lines = [line for line in server.block or () if must_be_copied(line) and line.name not in FOR_REQUESTS]
+    returns = return_directives(server)
+    lines = [line for line in server.block or () if must_be_copied(line) and line.name not in REQUEST_LIMITS]
     locations = server.all("location")
-    alone = not locations or (
+    is_simple = not locations or (
         len(locations) == 1 and locations[0].args == ("/",) and len(locations[0].block or ()) == 1
     )
-    return len(found) == 1 and bool(TO_HTTPS.fullmatch(found[0].words)) and alone and not lines
+    return len(returns) == 1 and bool(TO_HTTPS.fullmatch(returns[0].words)) and is_simple and not lines

@@ -5,87 +5,102 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from cluster_cli.operations.adopt.nginx.covered import (
-    FOR_FILES,
+    LOGGING_ADVICE,
     LOGS,
-    ONLY_ERRORS,
+    STATIC_FILE_DIRECTIVES,
     is_covered,
-    leaves,
-    possible_secrets,
+    leaf_directives,
+    secret_warnings,
 )
 from cluster_cli.operations.adopt.nginx.directives import Directive
-from cluster_cli.operations.adopt.source import CopyError, From, Left
+from cluster_cli.operations.adopt.source import CopyError, ReviewNote, Sourced
 from cluster_cli.topology.fields import duration_text, milliseconds
 
 TIMEOUTS = {"proxy_connect_timeout": "connect_timeout", "proxy_read_timeout": "server_timeout"}
 STREAM_TIMEOUTS = {"proxy_connect_timeout": "connect_timeout", "proxy_timeout": "stream_timeout"}
-DAY = 86_400_000  # milliseconds
-UNITS = {  # in milliseconds; see nginx's documentation, "Configuration file measurement units"
+DAY_MS = 86_400_000
+UNITS = {  # see nginx's documentation, "Configuration file measurement units"
     **{"ms": 1, "": 1000, "s": 1000, "m": 60_000, "h": 3_600_000},
-    **{"d": DAY, "w": 7 * DAY, "M": 30 * DAY, "y": 365 * DAY},
+    **{"d": DAY_MS, "w": 7 * DAY_MS, "M": 30 * DAY_MS, "y": 365 * DAY_MS},
 }
-HEADERS = ("host", "x-forwarded-for", "x-forwarded-proto", "upgrade", "connection")  # the cluster sets them
-SET = frozenset(  # the cluster sets them for each backend, and nginx accepts them only once
+# The cluster sets these headers itself, so a backend cannot set them to other values.
+RESERVED_HEADERS = ("host", "x-forwarded-for", "x-forwarded-proto", "upgrade", "connection")
+SET_PER_BACKEND = frozenset(  # not copied: the cluster sets them for each backend, and nginx rejects duplicates
     [
         *("proxy_send_timeout", "proxy_socket_keepalive", "proxy_next_upstream", "proxy_next_upstream_tries"),
         "proxy_next_upstream_timeout",
     ]
 )
-IN_FIELDS = "the cluster sets it; see `server_timeout` and `retries` of the backend"
+SET_PER_BACKEND_ADVICE = "the cluster sets this directive; see the backend's `server_timeout` and `retries`"
 # nginx ignores these directives in a `server` block if a location has a directive of the same name. The locations
 # that the cluster generates have such directives, so the ones in the `server` block are moved to the backends.
-OUTER = ("add_header", "error_page")
+MOVED_TO_BACKEND = ("add_header", "error_page")
 
 
-def is_outer(line: Directive) -> bool:
+def moves_to_backend(line: Directive) -> bool:
     """Return whether a directive of a `server` block must move to the backends of its locations."""
-    return line.name.startswith("proxy_") or line.name in OUTER
+    return line.name.startswith("proxy_") or line.name in MOVED_TO_BACKEND
 
 
-def settings(location: Directive, outer: Sequence[Directive], mode: str, left: list[Left]) -> dict[str, Any]:
-    """Return the timeouts of a location, and its lines that the topology has no field for."""
+def location_settings(
+    location: Directive, inherited: Sequence[Directive], mode: str, notes: list[ReviewNote]
+) -> dict[str, Any]:
+    """Return a location's timeout fields, and a `config` field with the directives that have no field."""
     fields = STREAM_TIMEOUTS if mode == "tcp" else TIMEOUTS
-    lines = list(effective(location, outer))
-    times = {fields[line.name]: From(duration(line.args[0]), line.source) for line in lines if line.name in fields}
-    own = []
+    lines = list(effective_directives(location, inherited))
+    timeouts = {
+        fields[line.name]: Sourced(convert_duration(line.args[0]), line.source)
+        for line in lines
+        if line.name in fields
+    }
+    to_copy = []
     for line in lines:
-        if line.name in fields or line.name in ("proxy_pass", "listen", *FOR_FILES) or is_covered(line):
+        if (
+            line.name in fields
+            or line.name in ("proxy_pass", "listen", *STATIC_FILE_DIRECTIVES)
+            or is_covered(line)
+        ):
             continue
-        if line.name in LOGS or line.name in SET:
-            left.append(Left(line.source, line.words, ONLY_ERRORS if line.name in LOGS else IN_FIELDS))
+        if line.name in LOGS or line.name in SET_PER_BACKEND:
+            notes.append(
+                ReviewNote(
+                    line.source, line.words, LOGGING_ADVICE if line.name in LOGS else SET_PER_BACKEND_ADVICE
+                )
+            )
             continue
-        refuse(line)
-        own.append(line)
-    left += possible_secrets(own)
-    return times | config(own)
+        check_copyable(line)
+        to_copy.append(line)
+    notes += secret_warnings(to_copy)
+    return timeouts | config_field(to_copy)
 
 
-def effective(location: Directive, outer: Sequence[Directive]) -> Iterator[Directive]:
-    """Yield the directives that apply to a location: its own, and those in `outer` that it does not override."""
+def effective_directives(location: Directive, inherited: Sequence[Directive]) -> Iterator[Directive]:
+    """Yield the directives that apply to a location: its own, and inherited ones that it does not override."""
     names = {line.name for line in location.block or ()}
-    yield from (line for line in outer if line.name not in names)
+    yield from (line for line in inherited if line.name not in names)
     yield from location.block or ()
 
 
-def refuse(line: Directive) -> None:
+def check_copyable(line: Directive) -> None:
     """Raise CopyError if a directive cannot be copied to a backend."""
-    if line.name == "proxy_set_header" and line.args[0].lower() in HEADERS:
-        raise CopyError(f"the cluster sends another value of the header {line.args[0]}")
-    inner = [line.name, *(each.name for each in leaves(line.block or ()))]
-    if line.name == "location" or any(name.endswith("_pass") for name in inner):
-        raise CopyError(f"a backend cannot have `{line.words}`")
+    if line.name == "proxy_set_header" and line.args[0].lower() in RESERVED_HEADERS:
+        raise CopyError(f"the cluster sends a different value in the header `{line.args[0]}`")
+    names = [line.name, *(child.name for child in leaf_directives(line.block or ()))]
+    if line.name == "location" or any(name.endswith("_pass") for name in names):
+        raise CopyError(f"a backend cannot contain `{line.words}`")
 
 
-def config(lines: Sequence[Directive]) -> dict[str, From]:
-    """Return a `config` field with the text of these directives. It records the source lines of all of them."""
+def config_field(lines: Sequence[Directive]) -> dict[str, Sourced]:
+    """Return a `config` field with the text of these directives. The field records all their source lines."""
     if not lines:
         return {}
     sources = tuple(source for line in lines for source in line.sources)
-    return {"config": From("\n".join(line.text() for line in lines), lines[0].source, sources)}
+    return {"config": Sourced("\n".join(line.text() for line in lines), lines[0].source, sources)}
 
 
-def duration(text: str) -> str:
-    """Return an nginx time value, such as 90 or 1h30m, as a duration of the topology, which is at most one day."""
+def convert_duration(text: str) -> str:
+    """Convert an nginx time value, such as 90 or 1h30m, to the topology's duration format (at most one day)."""
     if milliseconds(text):
         return text
     total = sum(int(number) * UNITS[unit] for number, unit in re.findall(r"(\d+)(ms|[smhdwMy]|)", text))
-    return "1d" if total >= DAY else duration_text(total)
+    return "1d" if total >= DAY_MS else duration_text(total)

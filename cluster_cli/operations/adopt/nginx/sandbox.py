@@ -1,6 +1,7 @@
 """Find copied nginx directives that write outside the sandbox (roles/nginx/templates/sandbox.conf.j2).
 
-A takeover only reloads nginx, and the sandbox applies from the next start. So such a directive works at first.
+When the cluster takes over nginx, it only reloads the service, and the sandbox applies from the next start. So
+such a directive works at first, but fails after a restart.
 """
 
 import posixpath
@@ -9,43 +10,43 @@ from pathlib import PurePosixPath
 
 from cluster_cli.operations.adopt.nginx.covered import LOGS
 from cluster_cli.operations.adopt.nginx.directives import Directive
-from cluster_cli.operations.adopt.source import Left
+from cluster_cli.operations.adopt.source import ReviewNote
 
 PREFIX = "/usr/share/nginx"  # Debian's nginx resolves relative paths from here
-WRITABLE = ("/run", "/var/run", "/var/log/nginx", "/var/lib/nginx", "/dev")
-PRIVATE = ("/tmp", "/var/tmp")  # noqa: S108
-HOMES = ("/home", "/root")
-NO_FILES = ("off", "on", "stderr", "syslog", "memory")
+WRITABLE_DIRS = ("/run", "/var/run", "/var/log/nginx", "/var/lib/nginx", "/dev")
+PRIVATE_TMP_DIRS = ("/tmp", "/var/tmp")  # noqa: S108
+HOME_DIRS = ("/home", "/root")
+NON_FILE_TARGETS = ("off", "on", "stderr", "syslog", "memory")
 DROP_IN = "/etc/systemd/system/nginx.service.d/90-own.conf"
 
 
-def outside_sandbox(lines: Iterable[Directive]) -> Iterator[Left]:
+def sandbox_warnings(lines: Iterable[Directive]) -> Iterator[ReviewNote]:
     """Yield a warning for each directive that writes to a directory that is read-only or hidden in the sandbox."""
     for line in lines:
-        if (folder := written_folder(line)) and not any(map(folder.is_relative_to, WRITABLE)):
-            settings = ", ".join(f"`{each}`" for each in ("[Service]", *allowing(folder)))
-            why = (
-                f"after its next restart, nginx runs in a sandbox in which it cannot write to {folder}, and may "
-                f"not start; before `cluster up`, add the lines {settings} to {DROP_IN} on each node, and run "
-                "`systemctl daemon-reload`"
+        if (folder := output_directory(line)) and not any(map(folder.is_relative_to, WRITABLE_DIRS)):
+            settings = ", ".join(f"`{setting}`" for setting in ("[Service]", *write_access_settings(folder)))
+            reason = (
+                f"after its next restart, nginx will run in a sandbox where it cannot write to {folder}, so it "
+                f"might not start; before `cluster up`, add the lines {settings} to {DROP_IN} on each node, "
+                "and run `systemctl daemon-reload`"
             )
-            yield Left(line.source, line.words, why)
+            yield ReviewNote(line.source, line.words, reason)
 
 
-def written_folder(line: Directive) -> PurePosixPath | None:
-    """Return the directory that a directive writes to, or None. A path ends before its first variable."""
-    names_file = line.name in LOGS or line.name.endswith("_store")
-    if not line.args or not (names_file or line.name.endswith(("_cache_path", "_temp_path"))):
+def output_directory(line: Directive) -> PurePosixPath | None:
+    """Return the directory that a directive writes to, or None. A path is cut off at its first variable."""
+    is_file_path = line.name in LOGS or line.name.endswith("_store")
+    if not line.args or not (is_file_path or line.name.endswith(("_cache_path", "_temp_path"))):
         return None
     fixed, variable, _ = line.args[0].partition("$")
-    if not fixed or fixed.partition(":")[0] in NO_FILES:
+    if not fixed or fixed.partition(":")[0] in NON_FILE_TARGETS:
         return None
     path = posixpath.join(PREFIX, fixed)
-    return PurePosixPath(posixpath.normpath(posixpath.dirname(path) if names_file or variable else path))
+    return PurePosixPath(posixpath.normpath(posixpath.dirname(path) if is_file_path or variable else path))
 
 
-def allowing(folder: PurePosixPath) -> list[str]:
-    """Return the settings that let a service write to a directory (systemd.exec(5))."""
-    if private := next(filter(folder.is_relative_to, PRIVATE), None):
+def write_access_settings(folder: PurePosixPath) -> list[str]:
+    """Return the systemd settings that let a service write to a directory (systemd.exec(5))."""
+    if private := next(filter(folder.is_relative_to, PRIVATE_TMP_DIRS), None):
         return [f"ReadWritePaths={private}", "PrivateTmp=no"]
-    return [f"ReadWritePaths={folder}", *(["ProtectHome=read-only"] * any(map(folder.is_relative_to, HOMES)))]
+    return [f"ReadWritePaths={folder}", *(["ProtectHome=read-only"] * any(map(folder.is_relative_to, HOME_DIRS)))]

@@ -1,11 +1,11 @@
-"""The `server` blocks of nginx, with the directives that they inherit and the ports on which they listen."""
+"""Collect nginx's `server` blocks, with the directives that they inherit and the ports on which they listen."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.directives import Directive
-from cluster_cli.operations.adopt.source import CopyError, Left, OmitError
+from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote
 
 # These directives of the `http` block are moved into each `server` block. Either the cluster sets them in its own
 # `http` block, or they must not apply to the `server` blocks that the cluster generates.
@@ -17,7 +17,7 @@ INHERITED = frozenset(
         *("limit_req", "limit_conn", "limit_rate", "ssl_client_certificate", "ssl_verify_client"),
     ]
 )
-ONLY_HTTP = ("proxy_cache_path", "proxy_headers_hash_max_size", "proxy_headers_hash_bucket_size")
+HTTP_BLOCK_ONLY = ("proxy_cache_path", "proxy_headers_hash_max_size", "proxy_headers_hash_bucket_size")
 ACCESS = ("allow", "deny")  # a `server` block with either directive inherits neither
 
 
@@ -37,36 +37,36 @@ class Listen:
 
 def is_inherited(line: Directive) -> bool:
     """Return whether a directive of the `http` block is moved into each `server` block."""
-    return line.name in INHERITED or (line.name.startswith("proxy_") and line.name not in ONLY_HTTP)
+    return line.name in INHERITED or (line.name.startswith("proxy_") and line.name not in HTTP_BLOCK_ONLY)
 
 
-def servers(http: Sequence[Directive], addresses: Addresses, left: list[Left]) -> Iterator[Directive]:
-    """Yield the `server` blocks. Add inherited directives, and drop addresses that only one node has."""
+def http_servers(http: Sequence[Directive], addresses: Addresses, notes: list[ReviewNote]) -> Iterator[Directive]:
+    """Yield the `server` blocks, with inherited directives added and node-specific `listen` lines removed."""
     common = [line for line in http if is_inherited(line)]
-    for server in (each for each in http if each.name == "server"):
-        own = {line.name for line in server.block or ()}
-        own |= set(ACCESS) if own & set(ACCESS) else set()
-        omitted = list(of_one_node(server, addresses))
+    for server in (item for item in http if item.name == "server"):
+        overridden = {line.name for line in server.block or ()}
+        overridden |= set(ACCESS) if overridden & set(ACCESS) else set()
+        omitted = list(node_specific_listens(server, addresses))
         if omitted and len(omitted) == len(server.all("listen")):
-            left.append(Left(server.source, "server", f"it is left out: {omitted[0].why}"))
+            notes.append(ReviewNote(server.source, "server", f"it is left out: {omitted[0].why}"))
             continue
-        left += omitted
-        lines = [line for line in server.block or () if line.source not in [each.source for each in omitted]]
-        yield replace(server, block=(*(line for line in common if line.name not in own), *lines))
+        notes += omitted
+        lines = [line for line in server.block or () if line.source not in [item.source for item in omitted]]
+        yield replace(server, block=(*(line for line in common if line.name not in overridden), *lines))
 
 
-def of_one_node(server: Directive, addresses: Addresses) -> Iterator[Left]:
-    """Yield the `listen` lines with an address that the other nodes of the load balancer do not have."""
-    for listen in listens(server):
+def node_specific_listens(server: Directive, addresses: Addresses) -> Iterator[ReviewNote]:
+    """Yield a review note for each `listen` line whose address the load balancer's other nodes do not have."""
+    for listen in parse_listens(server):
         try:
             addresses.field(listen.address, listen.line.source, [])
         except OmitError as error:
-            yield Left(listen.line.source, listen.line.words, str(error))
+            yield ReviewNote(listen.line.source, listen.line.words, str(error))
         except CopyError:
             continue
 
 
-def listens(server: Directive) -> Iterable[Listen]:
+def parse_listens(server: Directive) -> Iterable[Listen]:
     """Yield the addresses and ports of a `server` block. Without `listen`, nginx uses port 80."""
     for line in server.all("listen") or [Directive("listen", ("80",), None, server.source)]:
         address, _, port = line.args[0].rpartition(":")
@@ -76,11 +76,13 @@ def listens(server: Directive) -> Iterable[Listen]:
             yield Listen(line.args[0].strip("[]"), 80, line)
 
 
-def by_port(found: Iterable[Directive]) -> dict[int, list[tuple[Directive, list[Listen]]]]:
+def group_by_port(server_blocks: Iterable[Directive]) -> dict[int, list[tuple[Directive, list[Listen]]]]:
     """Return the `server` blocks of each port, each with its `listen` lines for that port."""
     ports: dict[int, list[tuple[Directive, list[Listen]]]] = {}
-    for server in found:
-        own = list(listens(server))
-        for port in dict.fromkeys(each.port for each in own):
-            ports.setdefault(port, []).append((server, [each for each in own if each.port == port]))
+    for server in server_blocks:
+        server_listens = list(parse_listens(server))
+        for port in dict.fromkeys(listen.port for listen in server_listens):
+            ports.setdefault(port, []).append(
+                (server, [listen for listen in server_listens if listen.port == port])
+            )
     return ports

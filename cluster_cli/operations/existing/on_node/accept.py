@@ -1,9 +1,10 @@
-"""Record on this node which services may be replaced, so that the question is not repeated.
+"""Record on this node which services may be replaced, so that the user is not asked again.
 
 The argument is a JSON document with these keys:
 
 keys        The ids of the services that may be replaced.
-makes_way   Pairs of a systemd unit to stop and the configuration file of the service that needs its port.
+makes_way   A list of pairs. Each has a systemd unit to stop, and the configuration file of the service that
+            needs the unit's port.
 """
 
 import json
@@ -13,7 +14,7 @@ from pathlib import Path
 ACCEPTED = Path("/var/lib/cluster/accepted.json")
 
 
-def known() -> dict[str, list[object]]:
+def read_consent() -> dict[str, list[object]]:
     """Return the recorded consent."""
     try:
         return dict(json.loads(ACCEPTED.read_text(encoding="utf-8")))
@@ -21,18 +22,18 @@ def known() -> dict[str, list[object]]:
         return {}
 
 
-def remember(new: dict[str, list[object]]) -> None:
+def record_consent(new: dict[str, list[object]]) -> None:
     """Add to the recorded consent."""
-    before = known()
+    before = read_consent()
     merged = before | {
-        key: [*before.get(key, []), *(each for each in rows if each not in before.get(key, []))]
+        key: [*before.get(key, []), *(item for item in rows if item not in before.get(key, []))]
         for key, rows in new.items()
     }
     ACCEPTED.parent.mkdir(mode=0o700, exist_ok=True)
-    draft = ACCEPTED.with_suffix(".new")
-    draft.write_text(json.dumps(merged, indent=1), encoding="utf-8")
-    draft.rename(ACCEPTED)
+    temporary = ACCEPTED.with_suffix(".new")
+    temporary.write_text(json.dumps(merged, indent=1), encoding="utf-8")
+    temporary.rename(ACCEPTED)
 
 
 if __name__ == "__main__":
-    remember(json.loads(sys.argv[1]))
+    record_consent(json.loads(sys.argv[1]))

@@ -1,4 +1,4 @@
-"""Print the content of the data directory of this node's database server, as JSON.
+"""Print a JSON report about the data directory of this node's database server.
 
 These keys are always present:
 
@@ -9,7 +9,7 @@ free         The bytes that are available for a copy of a database.
 These keys are present only if the directory has data:
 
 engine       "mariadb" or "mysql".
-running      Whether the database server runs.
+running      Whether the database server is running.
 problem      The reason why root cannot log in, or "".
 joined       Whether the data already belongs to a database that `cluster` manages.
 group        The UUID of the data's Galera group.
@@ -29,35 +29,42 @@ import shlex
 import subprocess
 from pathlib import Path
 
-DEFAULT = "/var/lib/mysql"
-GALERA = Path("/etc/mysql/mariadb.conf.d/90-cluster.cnf")  # the configuration of role galera
+DEFAULT_DIRECTORY = "/var/lib/mysql"
+GALERA_CONFIG = Path("/etc/mysql/mariadb.conf.d/90-cluster.cnf")  # written by the role `galera`
 SERVERS = "mariadbd", "mysqld"
-SYSTEM = {"information_schema", "mysql", "performance_schema", "sys", "lost+found"}
-EXAMPLE = "test"  # a schema that installers create; it is reported only if it has tables
-ASIDE = "cluster-aside", ".cluster-aside"
+SYSTEM_SCHEMAS = {"information_schema", "mysql", "performance_schema", "sys", "lost+found"}
+EXAMPLE_SCHEMA = "test"  # a schema that installers create; it is reported only if it has tables
+ASIDE_DIRS = "cluster-aside", ".cluster-aside"
 NOT_SCHEMAS = re.compile(r"[#.]|cluster-aside$")
 # these database users exist in every database that `cluster` manages
 ACCOUNTS = b"cluster-doorbell", b"cluster_replication"
-ACCOUNT_FILES = "mysql/global_priv.MAD", "mysql.ibd"  # where MariaDB and MySQL keep accounts
-NOT_INNODB = ".MYI", ".MAI", ".CSV", ".ARZ"
-UNFINISHED = "sst_in_progress", "wsrep_sst_in_progress", "cluster-copy.json"  # files of an incomplete copy
+ACCOUNT_FILES = "mysql/global_priv.MAD", "mysql.ibd"  # where MariaDB and MySQL store their users
+NON_INNODB_SUFFIXES = ".MYI", ".MAI", ".CSV", ".ARZ"
+UNFINISHED_COPY_FILES = (
+    "sst_in_progress",
+    "wsrep_sst_in_progress",
+    "cluster-copy.json",
+)  # files of an incomplete copy
 CLIENTS = {
     "mariadb": ("mariadb", "--no-defaults", "--skip-ssl"),
     "mysql": ("mysql", "--no-defaults"),
 }
-DENIED = "ERROR 1045", "ERROR 1698"
+ACCESS_DENIED = "ERROR 1045", "ERROR 1698"
 COUNT_ACCOUNTS = "SELECT COUNT(*) FROM mysql.user WHERE user IN ('cluster-doorbell', 'cluster_replication')"
 NO_GROUP = "00000000-0000-0000-0000-000000000000"
 CHUNK = 1 << 20
 
 
-def run(*words: str) -> "tuple[int, str, str]":
-    """Run a command. Return its exit code, stdout and stderr. The code is 127 if it is missing or times out."""
+def run(*args: str) -> "tuple[int, str, str]":
+    """Run a command. Return its exit code, stdout and stderr.
+
+    The exit code is 127 if the command is missing or times out.
+    """
     try:
-        done = subprocess.run(words, capture_output=True, text=True, errors="replace", timeout=20)
+        process = subprocess.run(args, capture_output=True, text=True, errors="replace", timeout=20)
     except (FileNotFoundError, subprocess.TimeoutExpired) as error:
         return 127, "", str(error)
-    return done.returncode, done.stdout, done.stderr
+    return process.returncode, process.stdout, process.stderr
 
 
 def data_directory() -> Path:
@@ -66,8 +73,8 @@ def data_directory() -> Path:
         code, out, _ = run(server, "--print-defaults")
         if code == 0:
             directories = [word.partition("=")[2] for word in shlex.split(out) if word.startswith("--datadir=")]
-            return Path(directories[-1] if directories else DEFAULT)
-    return Path(DEFAULT)
+            return Path(directories[-1] if directories else DEFAULT_DIRECTORY)
+    return Path(DEFAULT_DIRECTORY)
 
 
 def is_running() -> bool:
@@ -80,67 +87,70 @@ def has_accounts(directory: Path) -> bool:
     for path in (directory / name for name in ACCOUNT_FILES):
         if path.exists():
             with path.open("rb") as handle:
-                last = b""
-                while part := handle.read(CHUNK):
-                    if any(account in last + part for account in ACCOUNTS):
+                tail = b""
+                while chunk := handle.read(CHUNK):
+                    if any(account in tail + chunk for account in ACCOUNTS):
                         return True
-                    last = part[-32:]
+                    tail = chunk[-32:]
     return False
 
 
 def galera_group(directory: Path) -> str:
-    """Return the UUID of the Galera group that the data belongs to; empty for none."""
+    """Return the UUID of the Galera group that the data belongs to, or "" if there is none."""
     state = directory / "grastate.dat"
     match = re.search(r"^uuid:\s*(\S+)", state.read_text(), re.MULTILINE) if state.exists() else None
     return match[1] if match and match[1] != NO_GROUP else ""
 
 
-def size(directory: Path) -> int:
+def directory_size(directory: Path) -> int:
     """Return the total size of the files in a directory, excluding data that was set aside."""
     total = 0
     for folder, folders, names in os.walk(directory):
-        folders[:] = [name for name in folders if name not in ASIDE]
+        folders[:] = [name for name in folders if name not in ASIDE_DIRS]
         for path in (Path(folder, name) for name in names):
             try:
                 total += path.lstat().st_size
-            except FileNotFoundError:  # a temporary file
+            except FileNotFoundError:  # a temporary file was deleted meanwhile
                 continue
     return total
 
 
-def schema_or_table(file_name: str) -> str:
-    """Return the schema or table with this file name (MariaDB, "Identifier to File Name Mapping")."""
+def decode_name(file_name: str) -> str:
+    """Decode a file name to a schema or table name (MariaDB manual, "Identifier to File Name Mapping")."""
     return re.sub("@([0-9a-f]{4})", lambda code: chr(int(code[1], 16)), file_name)
 
 
-def content(directory: Path) -> "dict[str, object]":
-    """Return the keys `schemas` and `local`: the size of each schema, and the tables that do not use InnoDB."""
+def list_schemas(directory: Path) -> "dict[str, object]":
+    """Return the size of each schema (key `schemas`), and the tables that do not use InnoDB (`non_innodb`)."""
     schemas: dict[str, int] = {}
-    local = []
+    non_innodb = []
     for folder in sorted(directory.iterdir()):
-        if folder.name in SYSTEM or NOT_SCHEMAS.match(folder.name) or not folder.is_dir():
+        if folder.name in SYSTEM_SCHEMAS or NOT_SCHEMAS.match(folder.name) or not folder.is_dir():
             continue
         files = [path for path in folder.iterdir() if path.name != "db.opt"]
-        if files or folder.name != EXAMPLE:  # a schema that has no tables can still have procedures and events
-            schemas[schema_or_table(folder.name)] = size(folder)
-            local += [f"{folder.name}.{path.stem}" for path in files if path.suffix in NOT_INNODB]
-    return {"schemas": schemas, "local": sorted(map(schema_or_table, local))}
+        if (
+            files or folder.name != EXAMPLE_SCHEMA
+        ):  # a schema that has no tables can still have procedures and events
+            schemas[decode_name(folder.name)] = directory_size(folder)
+            non_innodb += [f"{folder.name}.{path.stem}" for path in files if path.suffix in NON_INNODB_SUFFIXES]
+    return {"schemas": schemas, "local": sorted(map(decode_name, non_innodb))}
 
 
-def free(directory: Path) -> int:
+def free_bytes(directory: Path) -> int:
     """Return the free bytes in the file system of a directory. The directory need not exist yet."""
-    existing = next(each for each in (directory, *directory.parents) if each.is_dir())
+    existing = next(path for path in (directory, *directory.parents) if path.is_dir())
     stats = os.statvfs(existing)
     return stats.f_bavail * stats.f_frsize
 
 
 def report() -> "dict[str, object]":
-    """Return the state of the data directory, as described above."""
+    """Return the state of the data directory, with the keys that the module docstring lists."""
     directory = data_directory()
-    state: dict[str, object] = {"directory": str(directory), "free": free(directory)}
+    state: dict[str, object] = {"directory": str(directory), "free": free_bytes(directory)}
     state["mounted"] = run("mountpoint", "-q", str(directory))[0] == 0
-    if any((directory / name).exists() for name in UNFINISHED):  # the next copy replaces this data
-        return state | {"free": free(directory) + size(directory)}
+    # the next copy replaces an incomplete copy, so that data counts as free space
+    if any((directory / name).exists() for name in UNFINISHED_COPY_FILES):
+        return state | {"free": free_bytes(directory) + directory_size(directory)}
     if not (directory / "mysql").is_dir():
         return state
     engine = "mysql" if (directory / "mysql.ibd").exists() else "mariadb"
@@ -150,9 +160,9 @@ def report() -> "dict[str, object]":
     )
     joined = out.strip() != "0" if code == 0 else has_accounts(directory)
     state |= {"engine": engine, "running": running, "joined": joined, "group": galera_group(directory)}
-    state["configured"] = GALERA.exists()
-    state |= {"problem": err.strip() if err.startswith(DENIED) else "", "bytes": size(directory)}
-    return state if joined else state | content(directory)
+    state["configured"] = GALERA_CONFIG.exists()
+    state |= {"problem": err.strip() if err.startswith(ACCESS_DENIED) else "", "bytes": directory_size(directory)}
+    return state if joined else state | list_schemas(directory)
 
 
 if __name__ == "__main__":

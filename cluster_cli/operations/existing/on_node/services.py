@@ -1,11 +1,11 @@
-"""Print the services of this node that the cluster did not install, as JSON.
+"""Print the services of this node that `cluster` did not install, as JSON.
 
 The output has these keys:
 
 sockets    The ports that are open to other machines, each with its program and systemd unit.
 configs    The configuration files that a user wrote or changed, by service.
 sites      The enabled sites of web servers, by service.
-units      The known services that run or start at boot, each with whether it runs now.
+units      The known services that are running or start at boot. The value is true if the service is running.
 firewalls  The nftables tables that drop incoming connections.
 passwords  The users who can log in over SSH with a password and have no key.
 filtered   Whether the cluster's firewall is active.
@@ -19,7 +19,7 @@ import re
 import subprocess
 from pathlib import Path
 
-STATE = "/var/lib/cluster"
+STATE_DIR = "/var/lib/cluster"
 CONFIGS = {
     "haproxy": "/etc/haproxy/haproxy.cfg",
     "nginx": "/etc/nginx/nginx.conf",
@@ -36,30 +36,30 @@ SITES = {
     "nginx": ("sites-enabled/*", "conf.d/*.conf"),
     "apache2": ("sites-enabled/*.conf", "conf-enabled/*.conf"),
 }
-PAGES = Path("/var/www/html")
+PAGES_DIR = Path("/var/www/html")
 PACKAGED_PAGES = ("/usr/share/apache2/default-site/index.html", "/usr/share/nginx/html/index.html")
 
 
-def read(path: str | Path) -> str:
-    """Return the text of a file, empty when there is none."""
+def read_text(path: str | Path) -> str:
+    """Return the text of a file, or "" if the file cannot be read."""
     try:
         return Path(path).read_text(encoding="utf-8", errors="replace")
     except OSError:
         return ""
 
 
-def output(*words: str) -> str:
-    """Return the output of a program; empty if it fails or is missing."""
+def command_output(*args: str) -> str:
+    """Return the standard output of a program, or "" if the program cannot start or times out."""
     try:
-        done = subprocess.run(words, capture_output=True, text=True, errors="replace", timeout=20, check=False)
+        process = subprocess.run(args, capture_output=True, text=True, errors="replace", timeout=20, check=False)
     except (OSError, subprocess.TimeoutExpired):
         return ""
-    return done.stdout
+    return process.stdout
 
 
-def written() -> set[str]:
-    """Return the paths that the cluster wrote on this node."""
-    ledger = json.loads(read(f"{STATE}/ledger.json") or "{}")
+def managed_paths() -> set[str]:
+    """Return the paths that `cluster` wrote on this node."""
+    ledger = json.loads(read_text(f"{STATE_DIR}/ledger.json") or "{}")
     return {*ledger.get("created", []), *ledger.get("replaced", [])}
 
 
@@ -67,7 +67,7 @@ class Packages:
     """The checksums that dpkg and ucf recorded for the original configuration files of packages."""
 
     def __init__(self) -> None:
-        self.digests = read("/var/lib/dpkg/status") + read("/var/lib/ucf/hashfile")
+        self.digests = read_text("/var/lib/dpkg/status") + read_text("/var/lib/ucf/hashfile")
 
     def is_original(self, path: str) -> bool:
         """Return whether a file is unchanged from its package."""
@@ -79,107 +79,110 @@ class Packages:
         return any(line in self.digests for line in lines)
 
 
-def sockets() -> list[dict[str, object]]:
+def listening_sockets() -> list[dict[str, object]]:
     """Return the ports that are open to other machines. Servers in the kernel, such as NFS, have no process."""
-    first, last = map(int, read("/proc/sys/net/ipv4/ip_local_port_range").split())
+    first, last = map(int, read_text("/proc/sys/net/ipv4/ip_local_port_range").split())
     by_key: dict[str, dict[str, object]] = {}
-    for line in output("ss", "-Hlntup").splitlines():
-        words = line.split()
-        address, _, port = words[4].rpartition(":")
+    for line in command_output("ss", "-Hlntup").splitlines():
+        columns = line.split()
+        address, _, port = columns[4].rpartition(":")
         address = address.partition("%")[0].strip("[]")
-        client = words[0] == "udp" and first <= int(port) <= last
-        if client or address.startswith(("127.", "::1")):
+        is_client = columns[0] == "udp" and first <= int(port) <= last
+        if is_client or address.startswith(("127.", "::1")):
             continue
         process = re.search(r'\("([^"]+)",pid=(\d+)', line)
         name, pid = process.groups() if process else ("", "0")
         listens_on = "" if address in ("*", "0.0.0.0", "::") else address
         entry = {
-            "protocol": words[0],
+            "protocol": columns[0],
             "port": int(port),
             "address": listens_on,
             "process": name,
-            "unit": unit(pid),
+            "unit": unit_of_process(pid),
         }
-        by_key[f"{words[0]} {port} {listens_on} {name}"] = entry
+        by_key[f"{columns[0]} {port} {listens_on} {name}"] = entry
     return list(by_key.values())
 
 
-def unit(pid: str) -> str:
-    """Return the systemd service of a process; empty if it has none."""
-    services = re.findall(r"([^/\n]+)\.service", read(f"/proc/{pid}/cgroup"))
+def unit_of_process(pid: str) -> str:
+    """Return the systemd service of a process, or "" if it has none."""
+    services = re.findall(r"([^/\n]+)\.service", read_text(f"/proc/{pid}/cgroup"))
     return services[-1] if services else ""
 
 
-def sites(service: str, packages: Packages) -> list[str]:
+def custom_sites(service: str, packages: Packages) -> list[str]:
     """Return the enabled sites that a user wrote. A packaged default site counts if it has custom pages."""
     folder = Path(CONFIGS[service]).parent
     paths = sorted(str(path) for pattern in SITES[service] for path in folder.glob(pattern) if path.is_file())
-    foreign = [path for path in paths if not packages.is_original(path)]
-    default = [path for path in paths if path not in foreign and "default" in path]
-    return foreign + (default if own_pages() else [])
+    custom = [path for path in paths if not packages.is_original(path)]
+    default = [path for path in paths if path not in custom and "default" in path]
+    return custom + (default if has_custom_pages() else [])
 
 
-def own_pages() -> bool:
+def has_custom_pages() -> bool:
     """Return whether the directory of the default sites has custom pages."""
-    packaged = {read(path) for path in PACKAGED_PAGES}
-    paths = PAGES.iterdir() if PAGES.is_dir() else ()
-    return any(not path.is_file() or read(path) not in packaged for path in paths)
+    packaged = {read_text(path) for path in PACKAGED_PAGES}
+    paths = PAGES_DIR.iterdir() if PAGES_DIR.is_dir() else ()
+    return any(not path.is_file() or read_text(path) not in packaged for path in paths)
 
 
-def in_use(names: list[str]) -> dict[str, bool]:
-    """Return the units that run or start at boot, with whether they run."""
+def units_in_use(names: list[str]) -> dict[str, bool]:
+    """Return the units that are running or start at boot. The value is true if the unit is running."""
     services = {}
-    shown = output(
+    properties = command_output(
         "systemctl", "show", "-p", "Id,ActiveState,UnitFileState", *(f"{name}.service" for name in names)
     )
-    for name, block in zip(names, shown.split("\n\n"), strict=False):
+    for name, block in zip(names, properties.split("\n\n"), strict=False):
         active = "ActiveState=active" in block
         if active or "UnitFileState=enabled" in block:
             services[name] = active
     return services
 
 
-def firewalls() -> list[str]:
+def other_firewall_tables() -> list[str]:
     """Return the nftables tables, except the cluster's, that drop or reject incoming connections by default."""
     active = []
-    for table in output("nft", "list", "ruleset").split("\ntable "):
+    for table in command_output("nft", "list", "ruleset").split("\ntable "):
         name = table.removeprefix("table ").partition("{")[0].strip()
-        closing = re.search(
+        drop_rule = re.search(
             r"hook input [^\n]*policy drop|^\s*(counter \S+ \S+ \S+ \S+ )?(drop|reject)", table, re.M
         )
-        if "hook input" in table and closing and name != "inet cluster":
+        if "hook input" in table and drop_rule and name != "inet cluster":
             active.append(name)
     return active
 
 
 def password_logins() -> list[str]:
     """Return the users who can log in over SSH with a password and have no key."""
-    if "passwordauthentication yes" not in output("/usr/sbin/sshd", "-T"):
+    if "passwordauthentication yes" not in command_output("/usr/sbin/sshd", "-T"):
         return []
-    hashes = dict(line.split(":")[:2] for line in read("/etc/shadow").splitlines() if ":" in line)
-    people = (each for each in pwd.getpwall() if each.pw_uid >= 1000 and each.pw_shell.endswith("sh"))
+    hashes = dict(line.split(":")[:2] for line in read_text("/etc/shadow").splitlines() if ":" in line)
+    users = (user for user in pwd.getpwall() if user.pw_uid >= 1000 and user.pw_shell.endswith("sh"))
     return [
-        each.pw_name
-        for each in people
-        if hashes.get(each.pw_name, "").startswith("$") and not read(f"{each.pw_dir}/.ssh/authorized_keys").strip()
+        user.pw_name
+        for user in users
+        if hashes.get(user.pw_name, "").startswith("$")
+        and not read_text(f"{user.pw_dir}/.ssh/authorized_keys").strip()
     ]
 
 
 def report() -> dict[str, object]:
     """Return the JSON document that this program prints."""
-    ours, packages = written(), Packages()
-    configs = {name: path for name, path in CONFIGS.items() if path not in ours and not packages.is_original(path)}
-    enabled = {name: sites(name, packages) for name in SITES if CONFIGS[name] not in ours}
-    tables = json.loads(read(f"{STATE}/ledger.json") or "{}").get("tables", [])
+    managed, packages = managed_paths(), Packages()
+    configs = {
+        name: path for name, path in CONFIGS.items() if path not in managed and not packages.is_original(path)
+    }
+    enabled = {name: custom_sites(name, packages) for name in SITES if CONFIGS[name] not in managed}
+    tables = json.loads(read_text(f"{STATE_DIR}/ledger.json") or "{}").get("tables", [])
     return {
-        "sockets": sockets(),
+        "sockets": listening_sockets(),
         "configs": configs,
         "sites": {name: paths for name, paths in enabled.items() if paths},
-        "units": in_use([*CONFIGS, "ntp", "openntpd"]),
-        "firewalls": firewalls(),
+        "units": units_in_use([*CONFIGS, "ntp", "openntpd"]),
+        "firewalls": other_firewall_tables(),
         "passwords": password_logins(),
         "filtered": "inet cluster" in tables,
-        "accepted": json.loads(read(f"{STATE}/accepted.json") or "{}").get("keys", []),
+        "accepted": json.loads(read_text(f"{STATE_DIR}/accepted.json") or "{}").get("keys", []),
     }
 
 

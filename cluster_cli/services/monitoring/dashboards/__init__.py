@@ -1,4 +1,4 @@
-"""The dashboards of a cluster, one in each module. `make docs` writes them as JSON into role grafana."""
+"""Define the Grafana dashboards, one per module. `make docs` writes them as JSON files into the role `grafana`."""
 
 from cluster_cli.services.monitoring.dashboards.backups import BACKUPS
 from cluster_cli.services.monitoring.dashboards.balancers import BALANCERS
@@ -10,7 +10,7 @@ from cluster_cli.services.monitoring.dashboards.haproxy import HAPROXY
 from cluster_cli.services.monitoring.dashboards.nodes import NODES
 from cluster_cli.services.monitoring.dashboards.overview import OVERVIEW
 from cluster_cli.services.monitoring.dashboards.panel import Dashboard
-from cluster_cli.services.monitoring.dashboards.parts import parts
+from cluster_cli.services.monitoring.dashboards.parts import optional_parts
 from cluster_cli.services.monitoring.dashboards.replication import REPLICATION
 from cluster_cli.services.monitoring.dashboards.watchers import WATCHERS
 from cluster_cli.topology.model import Topology
@@ -32,5 +32,9 @@ DASHBOARDS: tuple[Dashboard, ...] = (
 
 def dashboards(topology: Topology) -> tuple[Dashboard, ...]:
     """Return the dashboards that a cluster needs."""
-    present = parts(topology)
-    return tuple(dashboard for dashboard in DASHBOARDS if dashboard.needs is None or dashboard.needs in present)
+    present = optional_parts(topology)
+    return tuple(
+        dashboard
+        for dashboard in DASHBOARDS
+        if dashboard.required_part is None or dashboard.required_part in present
+    )

@@ -1,8 +1,8 @@
-"""Dashboard of backups: age, restore tests and size."""
+"""Define the dashboard that shows the age, restore tests and size of backups."""
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
 
-NAMED = "{{instance}} {{database}} {{kind}}"
+LEGEND = "{{instance}} {{database}} {{kind}}"
 HOUR, DAY = 3600, 86400
 
 
@@ -20,24 +20,24 @@ BACKUPS = Dashboard(
             "Age",
             (
                 Panel(
-                    "Copies of databases",
+                    "Database backups",
                     query(age("copies")),
                     "Age of the newest full or incremental backup on any backup node.",
                     "table",
                     unit="s",
                     width=8,
                     limits=(25 * HOUR, 49 * HOUR),
-                    may_be_empty="the schedule starts the first one",
+                    empty_reason="the first scheduled run may still be pending",
                 ),
                 Panel(
                     "Binary logs",
                     query(age("binlogs")),
-                    "Age of the last fetch. Later writes are lost if all nodes of the database fail.",
+                    "Time since the last fetch of binary logs. If all database nodes fail, later writes are lost.",
                     "table",
                     unit="s",
                     width=8,
                     limits=(5 * 60, 15 * 60),
-                    may_be_empty="they are fetched after the first backup",
+                    empty_reason="binary logs are fetched only after the first backup",
                 ),
                 Panel(
                     "Restore tests",
@@ -47,21 +47,22 @@ BACKUPS = Dashboard(
                     unit="s",
                     width=8,
                     limits=(8 * DAY, 15 * DAY),
-                    may_be_empty="the schedule starts the first one",
+                    empty_reason="the first scheduled run may still be pending",
                 ),
                 Panel(
-                    "The cluster's own files, and those of nodes",
+                    "File backups",
                     query(age("own|files")),
-                    "Every `cluster up` stores the cluster's own files. Files of nodes have a schedule.",
+                    "Age of the newest file backups. Every `cluster up` backs up the cluster's own files, such as"
+                    " the topology and the secrets. Files on nodes are backed up on a schedule.",
                     "table",
                     unit="s",
                 ),
                 Panel(
                     "Last run failed",
-                    query("cluster_backup_failed", NAMED),
+                    query("cluster_backup_failed", LEGEND),
                     "Whether the last run of each kind failed, by backup node.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(0.5, 1),
                 ),
             ),
@@ -70,20 +71,20 @@ BACKUPS = Dashboard(
             "Size and duration",
             (
                 Panel(
-                    "Read from nodes",
-                    query("cluster_backup_bytes", NAMED),
+                    "Data read",
+                    query("cluster_backup_bytes", LEGEND),
                     "Data read by the last backup (from a node) or the last restore test (from the repository).",
                     unit="bytes",
                 ),
                 Panel(
-                    "Stored",
-                    query("cluster_backup_stored_bytes", NAMED),
+                    "Data stored",
+                    query("cluster_backup_stored_bytes", LEGEND),
                     "Data that the last backup added to the repository.",
                     unit="bytes",
                 ),
                 Panel(
                     "Duration",
-                    query("cluster_backup_duration_seconds", NAMED),
+                    query("cluster_backup_duration_seconds", LEGEND),
                     "Duration of the last successful run that had something to do.",
                     unit="s",
                 ),
@@ -100,5 +101,5 @@ BACKUPS = Dashboard(
             ),
         ),
     ),
-    needs="backup",
+    required_part="backup",
 )

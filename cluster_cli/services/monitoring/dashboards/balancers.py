@@ -1,11 +1,11 @@
-"""Dashboard of load balancers of both engines: virtual IPs and servers."""
+"""Define the dashboard that shows the virtual IPs and backend servers of haproxy and nginx load balancers."""
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
 
 BALANCERS = Dashboard(
     "balancers",
     "Load balancers",
-    "Holders of virtual IPs, running software, and reachable servers.",
+    "Which nodes hold the virtual IPs, whether the load balancers are running, and which servers are reachable.",
     (
         Row(
             "Virtual IPs",
@@ -13,32 +13,32 @@ BALANCERS = Dashboard(
                 Panel(
                     "Holders",
                     query("cluster_virtual_ip_held", "{{address}} {{instance}}"),
-                    "Nodes that hold each virtual IP: exactly one at any time.",
+                    "Which node holds each virtual IP. There should be exactly one at any time.",
                     "states",
-                    words=YES_NO,
-                    needs="virtual_ips",
+                    value_texts=YES_NO,
+                    required_part="virtual_ips",
                 ),
                 Panel(
                     "Number of holders",
                     query("sum by (address) (cluster_virtual_ip_held)", "{{address}}"),
-                    "With 0, clients cannot connect. With 2, some connections fail.",
-                    needs="virtual_ips",
+                    "If no node holds a virtual IP, clients cannot connect. If two do, some connections fail.",
+                    required_part="virtual_ips",
                 ),
                 Panel(
                     "Failovers",
                     query("sum by (address) (changes(cluster_virtual_ip_held[$__range])) / 2"),
                     "How often another node took over a virtual IP in the displayed time range.",
                     "table",
-                    needs="virtual_ips",
+                    required_part="virtual_ips",
                 ),
                 Panel(
-                    "keepalived runs",
+                    "keepalived running",
                     query('cluster_unit_active{unit="keepalived"}', "{{instance}}"),
                     "Whether keepalived, which assigns the virtual IPs to nodes, is running.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
-                    needs="virtual_ips",
+                    required_part="virtual_ips",
                 ),
             ),
         ),
@@ -50,7 +50,7 @@ BALANCERS = Dashboard(
                     query('cluster_unit_active{balances="yes"}', "{{unit}} on {{instance}}"),
                     "Whether haproxy or nginx is running.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
@@ -60,9 +60,9 @@ BALANCERS = Dashboard(
                         ' or max by (instance, proxy, server) (haproxy_server_status{state=~"UP|DRAIN"}))',
                         "{{proxy}}/{{server}}",
                     ),
-                    "Whether all load balancers reach a server. Unused servers of a backend can be down.",
+                    "Whether all load balancers reach each server. A backend's unused servers may show as down.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
@@ -72,10 +72,10 @@ BALANCERS = Dashboard(
                         ' or max by (instance, proxy, server) (haproxy_server_status{state="UP"})))',
                         "{{proxy}}",
                     ),
-                    "Reachable servers, as the minimum over all load balancers. With 0, clients get errors.",
+                    "Lowest number of servers that any load balancer can reach. If it is 0, clients get errors.",
                 ),
             ),
         ),
     ),
-    needs="balancers",
+    required_part="balancers",
 )

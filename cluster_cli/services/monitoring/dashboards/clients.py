@@ -1,30 +1,30 @@
-"""Dashboard of frontends, from the probes of monitoring nodes."""
+"""Define the dashboard that shows how the frontends respond to probes from the monitoring nodes."""
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, Variable, query
 
-OF = '{balancer=~"$balancer",frontend=~"$frontend"}'  # selects what the dashboard's variables choose
-BY, NAMED = "(balancer, frontend, address)", "{{balancer}}/{{frontend}} {{address}}"
+SELECTOR = '{balancer=~"$balancer",frontend=~"$frontend"}'  # filters by the dashboard's variables
+GROUP_LABELS, LEGEND = "(balancer, frontend, address)", "{{balancer}}/{{frontend}} {{address}}"
 
 CLIENTS = Dashboard(
     "clients",
     "Frontends",
-    "Probes of every address of every frontend, sent by the monitoring nodes.",
+    "Results of the probes that the monitoring nodes send to every frontend address.",
     (
         Row(
             "Responses",
             (
                 Panel(
                     "Successful probes",
-                    query(f"min by {BY} (probe_success{OF})", NAMED),
+                    query(f"min by {GROUP_LABELS} (probe_success{SELECTOR})", LEGEND),
                     "Whether all monitoring nodes got the expected response.",
                     "states",
                     width=24,
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
                     "Availability",
-                    query(f"avg by {BY} (avg_over_time(probe_success{OF}[$__range]))"),
+                    query(f"avg by {GROUP_LABELS} (avg_over_time(probe_success{SELECTOR}[$__range]))"),
                     "Share of successful probes in the displayed time range.",
                     "table",
                     unit="percentunit",
@@ -32,23 +32,23 @@ CLIENTS = Dashboard(
                 ),
                 Panel(
                     "Response time",
-                    query(f"max by {BY} (probe_duration_seconds{OF})", NAMED),
+                    query(f"max by {GROUP_LABELS} (probe_duration_seconds{SELECTOR})", LEGEND),
                     "Duration of a probe, from the name lookup to the last byte.",
                     unit="s",
                 ),
                 Panel(
                     "Phases of a request",
-                    query(f"avg by (phase) (probe_http_duration_seconds{OF})", "{{phase}}"),
+                    query(f"avg by (phase) (probe_http_duration_seconds{SELECTOR})", "{{phase}}"),
                     "Mean duration of each phase of HTTP probes.",
                     unit="s",
                     stacked=True,
-                    may_be_empty="a cluster may have frontends of mode tcp only",
+                    empty_reason="all frontends may be in TCP mode",
                 ),
                 Panel(
                     "HTTP status",
-                    query(f"max by {BY} (probe_http_status_code{OF})", NAMED),
-                    "HTTP status of the response; 0 without a response.",
-                    may_be_empty="a cluster may have frontends of mode tcp only",
+                    query(f"max by {GROUP_LABELS} (probe_http_status_code{SELECTOR})", LEGEND),
+                    "HTTP status of the response, or 0 if there was no response.",
+                    empty_reason="all frontends may be in TCP mode",
                 ),
             ),
         ),
@@ -57,12 +57,12 @@ CLIENTS = Dashboard(
             (
                 Panel(
                     "Time until expiry",
-                    query(f"min by {BY} (probe_ssl_earliest_cert_expiry{OF} - time())"),
-                    "Time until the first certificate of the served chain expires.",
+                    query(f"min by {GROUP_LABELS} (probe_ssl_earliest_cert_expiry{SELECTOR} - time())"),
+                    "Time until the earliest expiry of any certificate in the chain that the frontend presents.",
                     "table",
                     unit="s",
                     limits=(14 * 86400, 7 * 86400),
-                    may_be_empty="a cluster may have no frontend with TLS",
+                    empty_reason="a cluster may have no frontend with TLS",
                 ),
             ),
         ),
@@ -71,5 +71,5 @@ CLIENTS = Dashboard(
         Variable("balancer", "Balancer", "probe_success", "balancer"),
         Variable("frontend", "Frontend", "probe_success", "frontend"),
     ),
-    needs="probes",
+    required_part="probes",
 )

@@ -1,49 +1,49 @@
-"""Dashboard of databases of all engines and modes."""
+"""Define the dashboard that applies to all databases, whatever their engine and mode."""
 
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Query, Row, query
 
-OF = '{database=~"$database"}'
+SELECTOR = '{database=~"$database"}'
 # The exporter's metrics have no label `database`. This join adds it, and keeps only the selected databases.
-IN = (
+DATABASE_JOIN = (
     "* on (instance) group_left (database) max by (instance, database) (cluster_database_writable"
-    + OF
+    + SELECTOR
     + " >= bool 0)"
 )
 HANDLERS = "delete|read_key|read_next|read_rnd_next|update|write"
-STATUS = "mysql_global_status_{}"
+STATUS_METRIC = "mysql_global_status_{}"
 
 
 def rate(name: str) -> str:
-    """Return PromQL for the rate of a counter of the servers."""
-    return f"rate({STATUS.format(name)}[$__rate_interval]) {IN}"
+    """Return PromQL for the per-second rate of one of the servers' status counters."""
+    return f"rate({STATUS_METRIC.format(name)}[$__rate_interval]) {DATABASE_JOIN}"
 
 
-def now(name: str) -> str:
-    """Return PromQL for a value of the servers."""
-    return f"{STATUS.format(name)} {IN}"
+def current_value(name: str) -> str:
+    """Return PromQL for the current value of one of the servers' status variables."""
+    return f"{STATUS_METRIC.format(name)} {DATABASE_JOIN}"
 
 
 DATABASES = Dashboard(
     "databases",
     "Databases",
-    "Which nodes accept writes and reads, and the load of their servers.",
+    "Which nodes accept writes and reads, and the load on their database servers.",
     (
         Row(
             "Availability",
             (
                 Panel(
                     "Writes",
-                    query(f"cluster_database_writable{OF}", "{{database}} {{instance}}"),
+                    query(f"cluster_database_writable{SELECTOR}", "{{database}} {{instance}}"),
                     "Whether load balancers can send writes to a node.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                 ),
                 Panel(
                     "Reads",
-                    query(f"cluster_database_readable{OF}", "{{database}} {{instance}}"),
+                    query(f"cluster_database_readable{SELECTOR}", "{{database}} {{instance}}"),
                     "Whether load balancers can send reads to a node. Delayed nodes serve no reads.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
             ),
@@ -53,10 +53,10 @@ DATABASES = Dashboard(
             (
                 Panel(
                     "Responding servers",
-                    query(f"mysql_up {IN}", "{{database}} {{instance}}"),
-                    "Whether the server responds on its own node.",
+                    query(f"mysql_up {DATABASE_JOIN}", "{{database}} {{instance}}"),
+                    "Whether each database server responds to local connections.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
@@ -68,26 +68,28 @@ DATABASES = Dashboard(
                 Panel(
                     "Connections in use",
                     query(
-                        f"{STATUS.format('threads_connected')} / mysql_global_variables_max_connections {IN}",
+                        f"{STATUS_METRIC.format('threads_connected')}"
+                        f" / mysql_global_variables_max_connections {DATABASE_JOIN}",
                         "{{database}} {{instance}}",
                     ),
-                    "Share of the maximum number of connections.",
+                    "Open connections as a share of the connection limit.",
                     unit="percentunit",
-                    highest=1,
+                    scale_max=1,
                 ),
                 Panel(
                     "Running threads",
-                    query(now("threads_running"), "{{database}} {{instance}}"),
+                    query(current_value("threads_running"), "{{database}} {{instance}}"),
                     "Connections that are executing a statement.",
                 ),
                 Panel(
                     "Reads and changes",
                     query(
                         "sum by (database, command) (rate(mysql_global_status_commands_total"
-                        f'{{command=~"select|insert|update|delete|replace|commit"}}[$__rate_interval]) {IN})',
+                        f'{{command=~"select|insert|update|delete|replace|commit"}}[$__rate_interval])'
+                        f" {DATABASE_JOIN})",
                         "{{database}} {{command}}",
                     ),
-                    "Statements per second on all nodes, by command, without replicated ones.",
+                    "Statements per second on all nodes, by command. Replicated statements are not counted.",
                     unit="ops",
                 ),
                 Panel(
@@ -102,13 +104,14 @@ DATABASES = Dashboard(
                         Query(rate("bytes_received"), "{{database}} {{instance}} received"),
                         Query(rate("bytes_sent"), "{{database}} {{instance}} sent"),
                     ),
-                    "Bytes per second from and to clients and replicas.",
+                    "Bytes per second that each server exchanges with clients and replicas.",
                     unit="Bps",
                 ),
                 Panel(
                     "Failed logins",
                     query(rate("aborted_connects"), "{{database}} {{instance}}"),
-                    "Failed logins per second: a wrong password, an aborted handshake, or no free connection.",
+                    "Logins per second that fail because of a wrong password, an aborted handshake"
+                    " or the connection limit.",
                     unit="cps",
                 ),
             ),
@@ -121,12 +124,12 @@ DATABASES = Dashboard(
                     query(
                         f'1 - mysql_global_status_buffer_pool_pages{{state="free"}}'
                         " / on (instance) sum by (instance)"
-                        f' (mysql_global_status_buffer_pool_pages{{state=~"data|free|misc"}}) {IN}',
+                        f' (mysql_global_status_buffer_pool_pages{{state=~"data|free|misc"}}) {DATABASE_JOIN}',
                         "{{database}} {{instance}}",
                     ),
-                    "Used share of the buffer pool. It is normally full after some time.",
+                    "Share of the buffer pool that is in use. It is normal for the pool to fill up over time.",
                     unit="percentunit",
-                    highest=1,
+                    scale_max=1,
                 ),
                 Panel(
                     "Disk reads",
@@ -138,10 +141,10 @@ DATABASES = Dashboard(
                     "Rows",
                     query(
                         "sum by (database, handler) (rate(mysql_global_status_handlers_total"
-                        f'{{handler=~"{HANDLERS}"}}[$__rate_interval]) {IN})',
+                        f'{{handler=~"{HANDLERS}"}}[$__rate_interval]) {DATABASE_JOIN})',
                         "{{database}} {{handler}}",
                     ),
-                    "Row operations per second on all nodes. read_rnd_next: full table scans.",
+                    "Row operations per second on all nodes. `read_rnd_next` counts reads in full table scans.",
                     unit="ops",
                 ),
                 Panel(
@@ -152,8 +155,11 @@ DATABASES = Dashboard(
                 ),
                 Panel(
                     "Dirty pages",
-                    query(f"mysql_global_status_buffer_pool_dirty_pages {IN}", "{{database}} {{instance}}"),
-                    "Pages that are not in the data files yet. They are in the log, so a crash loses no data.",
+                    query(
+                        f"mysql_global_status_buffer_pool_dirty_pages {DATABASE_JOIN}", "{{database}} {{instance}}"
+                    ),
+                    "Changed pages that are not yet written to the data files. The changes are in the redo log,"
+                    " so a crash loses no data.",
                 ),
                 Panel(
                     "Temporary tables on disk",
@@ -165,5 +171,5 @@ DATABASES = Dashboard(
         ),
     ),
     (DATABASE,),
-    needs="databases",
+    required_part="databases",
 )

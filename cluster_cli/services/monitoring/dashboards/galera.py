@@ -1,9 +1,12 @@
-"""Dashboard of Galera groups (Galera's documentation, "Galera status variables")."""
+"""Define the dashboard for Galera groups.
 
-from cluster_cli.services.monitoring.dashboards.databases import IN, now, rate
+The metrics are described in Galera's documentation, "Galera status variables".
+"""
+
+from cluster_cli.services.monitoring.dashboards.databases import DATABASE_JOIN, current_value, rate
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Query, Row, query
 
-OF = '{database=~"$database"}'
+SELECTOR = '{database=~"$database"}'
 
 GALERA = Dashboard(
     "galera",
@@ -16,30 +19,33 @@ GALERA = Dashboard(
                 Panel(
                     "Quorum",
                     query(
-                        f"cluster_database_quorum{OF} and on (instance) mysql_global_status_wsrep_cluster_size",
+                        f"cluster_database_quorum{SELECTOR}"
+                        " and on (instance) mysql_global_status_wsrep_cluster_size",
                         "{{instance}}",
                     ),
                     "Whether each node sees a majority.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
                     "Members",
-                    query(now("wsrep_cluster_size"), "{{database}} {{instance}}"),
+                    query(current_value("wsrep_cluster_size"), "{{database}} {{instance}}"),
                     "Number of members that each node sees, including the arbiter.",
                 ),
                 Panel(
                     "Node state",
-                    query(now("wsrep_local_state"), "{{database}} {{instance}}"),
-                    "State in the group. `synced` is normal.",
+                    query(current_value("wsrep_local_state"), "{{database}} {{instance}}"),
+                    "State of each node in the group. The normal state is `synced`.",
                     "states",
-                    words={1: "joining", 2: "donor", 3: "joined", 4: "synced"},
+                    value_texts={1: "joining", 2: "donor", 3: "joined", 4: "synced"},
                 ),
                 Panel(
                     "Replication latency",
-                    query(f"mysql_galera_evs_repl_latency_avg_seconds {IN}", "{{database}} {{instance}}"),
-                    "Minimum delay of a commit.",
+                    query(
+                        f"mysql_galera_evs_repl_latency_avg_seconds {DATABASE_JOIN}", "{{database}} {{instance}}"
+                    ),
+                    "Average latency of group communication. A commit takes at least this long.",
                     unit="s",
                 ),
             ),
@@ -49,18 +55,18 @@ GALERA = Dashboard(
             (
                 Panel(
                     "Flow control",
-                    query(now("wsrep_flow_control_paused"), "{{database}} {{instance}}"),
+                    query(current_value("wsrep_flow_control_paused"), "{{database}} {{instance}}"),
                     "Share of the time in which the group waited for a slow node.",
                     unit="percentunit",
                 ),
                 Panel(
                     "Receive queue",
-                    query(now("wsrep_local_recv_queue"), "{{database}} {{instance}}"),
+                    query(current_value("wsrep_local_recv_queue"), "{{database}} {{instance}}"),
                     "Write sets that are not applied yet. A growing queue triggers flow control.",
                 ),
                 Panel(
                     "Send queue",
-                    query(now("wsrep_local_send_queue"), "{{database}} {{instance}}"),
+                    query(current_value("wsrep_local_send_queue"), "{{database}} {{instance}}"),
                     "Local write sets that are not sent yet. A long queue indicates a slow network.",
                 ),
                 Panel(
@@ -83,12 +89,12 @@ GALERA = Dashboard(
                 ),
                 Panel(
                     "Parallelism",
-                    query(now("wsrep_cert_deps_distance"), "{{database}} {{instance}}"),
+                    query(current_value("wsrep_cert_deps_distance"), "{{database}} {{instance}}"),
                     "Number of write sets that can be applied in parallel.",
                 ),
             ),
         ),
     ),
     (DATABASE,),
-    needs="galera",
+    required_part="galera",
 )

@@ -5,10 +5,10 @@ from typing import Any
 
 from cluster_cli.services.monitoring.dashboards.panel import WIDTH, Dashboard, Panel, Row, Variable
 
-SCHEMA = 39  # the schema version of Grafana 10.4; newer versions convert the dashboard
-TAG = "cluster"  # all dashboards have this tag, and link to each other by it
-SOURCE = {"type": "prometheus", "uid": "${datasource}"}
-KINDS = {"graph": "timeseries", "number": "stat", "table": "table", "states": "state-timeline"}
+SCHEMA_VERSION = 39  # the version that Grafana 10.4 uses; newer releases migrate the dashboard
+TAG = "cluster"  # all dashboards have this tag, and their menus link to every dashboard that has it
+DATASOURCE = {"type": "prometheus", "uid": "${datasource}"}
+PANEL_TYPES = {"graph": "timeseries", "number": "stat", "table": "table", "states": "state-timeline"}
 GOOD, WARN, BAD, NEUTRAL = "green", "orange", "red", "blue"
 Json = dict[str, Any]
 
@@ -20,21 +20,23 @@ def to_json(dashboard: Dashboard) -> Json:
         "title": dashboard.title,
         "description": dashboard.description,
         "tags": [TAG],
-        "schemaVersion": SCHEMA,
+        "schemaVersion": SCHEMA_VERSION,
         "version": 1,
         "editable": False,
         "graphTooltip": 1,  # one cross-hair for all panels
         "time": {"from": "now-1h", "to": "now"},
         "refresh": "30s",
         "timezone": "browser",
-        "links": [links()],
-        "annotations": {"list": [alerts()]},
-        "templating": {"list": [source(), *(variable_json(each) for each in dashboard.variables)]},
-        "panels": list(panels(dashboard)),
+        "links": [dashboard_menu()],
+        "annotations": {"list": [alert_annotations()]},
+        "templating": {
+            "list": [datasource_variable(), *(variable_json(variable) for variable in dashboard.variables)]
+        },
+        "panels": list(lay_out_panels(dashboard)),
     }
 
 
-def links() -> Json:
+def dashboard_menu() -> Json:
     """Return the menu of the other dashboards. Its links keep the time range and the variables."""
     return {
         "title": "Dashboards",
@@ -50,11 +52,11 @@ def links() -> Json:
     }
 
 
-def alerts() -> Json:
+def alert_annotations() -> Json:
     """Return the annotations for critical alerts."""
     return {
         "name": "Critical alerts",
-        "datasource": SOURCE,
+        "datasource": DATASOURCE,
         "enable": True,
         "hide": False,
         "iconColor": BAD,
@@ -67,8 +69,8 @@ def alerts() -> Json:
     }
 
 
-def source() -> Json:
-    """Return the variable for the Prometheus server. Each server has all metrics."""
+def datasource_variable() -> Json:
+    """Return the dashboard variable that selects a Prometheus server. Each server has all metrics."""
     return {
         "name": "datasource",
         "label": "Prometheus",
@@ -84,88 +86,101 @@ def source() -> Json:
 
 
 def variable_json(variable: Variable) -> Json:
-    """Return the variable for the values of a label."""
+    """Return the JSON for a dashboard variable that offers the values of a label."""
     query = f"label_values({variable.metric}, {variable.label})"
     return {
         "name": variable.name,
         "label": variable.title,
         "type": "query",
-        "datasource": SOURCE,
+        "datasource": DATASOURCE,
         "query": {"query": query, "refId": variable.name},
         "current": {"selected": True, "text": ["All"], "value": ["$__all"]},
         "hide": 0,
         "includeAll": True,
         "allValue": ".*",
         "multi": True,
-        "refresh": 2,  # when the time range changes
+        "refresh": 2,  # reload the values when the time range changes
         "regex": "",
         "sort": 1,
     }
 
 
-def panels(dashboard: Dashboard) -> Iterator[Json]:
-    """Yield the rows and panels with their positions, from left to right and from top to bottom."""
-    top, number = 0, 0
+def lay_out_panels(dashboard: Dashboard) -> Iterator[Json]:
+    """Yield the JSON for the rows and panels, and lay them out from left to right and from top to bottom."""
+    top, panel_id = 0, 0
     for row in dashboard.rows:
-        number += 1
-        yield heading(row, number, top)
+        panel_id += 1
+        yield row_json(row, panel_id, top)
         left, top, tallest = 0, top + 1, 0
         for panel in row.panels:
             if left + panel.width > WIDTH:
                 left, top, tallest = 0, top + tallest, 0
-            number += 1
-            yield panel_json(panel, number, {"x": left, "y": top, "w": panel.width, "h": panel.height})
+            panel_id += 1
+            yield panel_json(panel, panel_id, {"x": left, "y": top, "w": panel.width, "h": panel.height})
             left, tallest = left + panel.width, max(tallest, panel.height)
         top += tallest
 
 
-def heading(row: Row, number: int, top: int) -> Json:
-    """Return the title of a row."""
-    place = {"x": 0, "y": top, "w": WIDTH, "h": 1}
-    return {"id": number, "type": "row", "title": row.title, "gridPos": place, "collapsed": False, "panels": []}
+def row_json(row: Row, panel_id: int, top: int) -> Json:
+    """Return the JSON for the heading of a row."""
+    position = {"x": 0, "y": top, "w": WIDTH, "h": 1}
+    return {
+        "id": panel_id,
+        "type": "row",
+        "title": row.title,
+        "gridPos": position,
+        "collapsed": False,
+        "panels": [],
+    }
 
 
-def panel_json(panel: Panel, number: int, place: dict[str, int]) -> Json:
-    """Return a panel."""
-    at_once = panel.kind in ("number", "table")
+def panel_json(panel: Panel, panel_id: int, position: dict[str, int]) -> Json:
+    """Return the JSON for a panel."""
+    is_instant = panel.kind in ("number", "table")
     targets = [
         {
             "refId": chr(ord("A") + index),
-            "datasource": SOURCE,
+            "datasource": DATASOURCE,
             "expr": query.expr,
             "legendFormat": query.legend or "__auto",
-            "instant": at_once,
-            "range": not at_once,
+            "instant": is_instant,
+            "range": not is_instant,
             "format": "table" if panel.kind == "table" else "time_series",
         }
         for index, query in enumerate(panel.queries)
     ]
     return {
-        "id": number,
-        "type": KINDS[panel.kind],
+        "id": panel_id,
+        "type": PANEL_TYPES[panel.kind],
         "title": panel.title,
         "description": panel.description,
-        "datasource": SOURCE,
-        "gridPos": place,
+        "datasource": DATASOURCE,
+        "gridPos": position,
         "targets": targets,
-        "fieldConfig": {"defaults": defaults(panel), "overrides": []},
-        "options": options(panel),
-        "transformations": without_names() if panel.kind == "table" else [],
+        "fieldConfig": {"defaults": field_defaults(panel), "overrides": []},
+        "options": panel_options(panel),
+        "transformations": hide_columns() if panel.kind == "table" else [],
     }
 
 
-def defaults(panel: Panel) -> Json:
-    """Return the formats and colours of values."""
-    row: Json = {"unit": panel.unit, "thresholds": thresholds(panel), "color": colour(panel), "mappings": []}
-    if panel.words:
-        shown = {
-            str(value): {"text": text, "index": index} for index, (value, text) in enumerate(panel.words.items())
+def field_defaults(panel: Panel) -> Json:
+    """Return a panel's default field configuration, which sets the format and colour of its values."""
+    config: Json = {
+        "unit": panel.unit,
+        "thresholds": thresholds(panel),
+        "color": colour_mode(panel),
+        "mappings": [],
+    }
+    if panel.value_texts:
+        value_options = {
+            str(value): {"text": text, "index": index}
+            for index, (value, text) in enumerate(panel.value_texts.items())
         }
-        row["mappings"] = [{"type": "value", "options": shown}]
-    if panel.highest is not None:
-        row |= {"min": 0, "max": panel.highest}
+        config["mappings"] = [{"type": "value", "options": value_options}]
+    if panel.scale_max is not None:
+        config |= {"min": 0, "max": panel.scale_max}
     if panel.kind == "graph":
-        row["custom"] = {
+        config["custom"] = {
             "drawStyle": "line",
             "fillOpacity": 20 if panel.stacked else 0,
             "lineWidth": 1,
@@ -175,12 +190,12 @@ def defaults(panel: Panel) -> Json:
             "thresholdsStyle": {"mode": "line" if panel.limits else "off"},
         }
     elif panel.kind == "states":
-        row["custom"] = {"fillOpacity": 80, "lineWidth": 0}
-    return row
+        config["custom"] = {"fillOpacity": 80, "lineWidth": 0}
+    return config
 
 
 def thresholds(panel: Panel) -> Json:
-    """Return the colours of values by their limits."""
+    """Return the threshold steps that colour a panel's values according to its limits."""
     if panel.limits is None:
         steps: list[Json] = [{"color": NEUTRAL, "value": None}]
     else:
@@ -191,13 +206,13 @@ def thresholds(panel: Panel) -> Json:
     return {"mode": "absolute", "steps": steps}
 
 
-def colour(panel: Panel) -> Json:
+def colour_mode(panel: Panel) -> Json:
     """Return the colour mode: by series in a graph, otherwise by value."""
     return {"mode": "palette-classic" if panel.kind == "graph" else "thresholds"}
 
 
-def options(panel: Panel) -> Json:
-    """Return the options of a kind of panel."""
+def panel_options(panel: Panel) -> Json:
+    """Return the Grafana options for this kind of panel."""
     if panel.kind == "graph":
         return {
             "legend": {"showLegend": True, "displayMode": "list", "placement": "bottom", "calcs": []},
@@ -223,7 +238,7 @@ def options(panel: Panel) -> Json:
     return {"showHeader": True, "cellHeight": "sm"}
 
 
-def without_names() -> list[Json]:
-    """Return the transformation that hides columns without information, such as the time."""
+def hide_columns() -> list[Json]:
+    """Return the transformation that hides uninformative table columns, such as the time."""
     hidden = {"Time": True, "__name__": True, "job": True, "alertstate": True}
     return [{"id": "organize", "options": {"excludeByName": hidden, "indexByName": {}, "renameByName": {}}}]

@@ -1,11 +1,11 @@
-"""Dashboard of MySQL groups."""
+"""Define the dashboard for MySQL Group Replication."""
 
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Row, query
 
-OF = '{database=~"$database"}'
-# Leaves out Galera nodes, which have the same metrics.
-ALONE = " unless on (instance) mysql_global_status_wsrep_cluster_size"
-NAMED = "{{database}} {{instance}}"
+SELECTOR = '{database=~"$database"}'
+# Galera nodes report the same metrics. Append this clause to a query to leave those nodes out.
+WITHOUT_GALERA = " unless on (instance) mysql_global_status_wsrep_cluster_size"
+LEGEND = "{{database}} {{instance}}"
 
 GROUP_REPLICATION = Dashboard(
     "group_replication",
@@ -18,40 +18,42 @@ GROUP_REPLICATION = Dashboard(
                 Panel(
                     "Primary",
                     query(
-                        f"(cluster_database_writable{OF} and on (instance) cluster_database_quorum{OF}){ALONE}",
-                        NAMED,
+                        f"(cluster_database_writable{SELECTOR}"
+                        f" and on (instance) cluster_database_quorum{SELECTOR}){WITHOUT_GALERA}",
+                        LEGEND,
                     ),
-                    "The node that takes writes. The group elects it.",
+                    "The node that accepts writes. The group elects this node.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                 ),
                 Panel(
                     "Quorum",
-                    query(f"cluster_database_quorum{OF}{ALONE}", NAMED),
+                    query(f"cluster_database_quorum{SELECTOR}{WITHOUT_GALERA}", LEGEND),
                     "Whether each node is in the group and sees a majority.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
                     "Members",
-                    query(f"cluster_database_members{OF}{ALONE}", NAMED),
+                    query(f"cluster_database_members{SELECTOR}{WITHOUT_GALERA}", LEGEND),
                     "Number of members that each node sees.",
                 ),
                 Panel(
                     "Serves reads",
                     query(
-                        f"(cluster_database_readable{OF} and on (instance) cluster_database_quorum{OF}){ALONE}",
-                        NAMED,
+                        f"(cluster_database_readable{SELECTOR}"
+                        f" and on (instance) cluster_database_quorum{SELECTOR}){WITHOUT_GALERA}",
+                        LEGEND,
                     ),
                     "Whether a node serves reads. A node with too much lag does not.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
             ),
         ),
     ),
     (DATABASE,),
-    needs="group_replication",
+    required_part="group_replication",
 )

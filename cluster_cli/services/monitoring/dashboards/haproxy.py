@@ -1,15 +1,15 @@
-"""Dashboard of the traffic of haproxy."""
+"""Define the dashboard that shows haproxy's traffic."""
 
 from cluster_cli.services.monitoring.dashboards.panel import Dashboard, Panel, Query, Row, Variable, query
 
-OF = '{proxy=~"$proxy"}'
-ANSWERS = "sum by (proxy) (rate(haproxy_backend_http_responses_total{{{}}}[$__rate_interval]))"
-A_WEEK = "it needs a week of data"
+SELECTOR = '{proxy=~"$proxy"}'
+RESPONSE_RATE = "sum by (proxy) (rate(haproxy_backend_http_responses_total{{{}}}[$__rate_interval]))"
+NEEDS_WEEK_OF_DATA = "the comparison needs a week of data"
 
 
 def rate(name: str) -> str:
-    """Return PromQL for the rate of a counter, over all load balancers."""
-    return f"sum by (proxy) (rate(haproxy_{name}{OF}[$__rate_interval]))"
+    """Return PromQL for the per-second rate of a counter, summed across all load balancers."""
+    return f"sum by (proxy) (rate(haproxy_{name}{SELECTOR}[$__rate_interval]))"
 
 
 HAPROXY = Dashboard(
@@ -23,57 +23,59 @@ HAPROXY = Dashboard(
                 Panel(
                     "Requests",
                     query(rate("backend_http_requests_total"), "{{proxy}}"),
-                    "Requests per second by backend, including the probes of monitoring nodes.",
+                    "Requests per second by backend, including probes from the monitoring nodes.",
                     unit="reqps",
                 ),
                 Panel(
                     "Responses",
                     query(
-                        f"sum by (code) (rate(haproxy_backend_http_responses_total{OF}[$__rate_interval]))",
+                        f"sum by (code) (rate(haproxy_backend_http_responses_total{SELECTOR}[$__rate_interval]))",
                         "{{code}}",
                     ),
-                    "Responses per second by class of status.",
+                    "Responses per second by HTTP status class.",
                     unit="reqps",
                     stacked=True,
                 ),
                 Panel(
                     "Errors",
                     query(
-                        ANSWERS.format('code="5xx",proxy=~"$proxy"')
+                        RESPONSE_RATE.format('code="5xx",proxy=~"$proxy"')
                         + " / ("
-                        + ANSWERS.format('proxy=~"$proxy"')
+                        + RESPONSE_RATE.format('proxy=~"$proxy"')
                         + " > 0)",
                         "{{proxy}}",
                     ),
                     "Share of responses with a status of 500 or more.",
                     unit="percentunit",
-                    may_be_empty="there may be no requests",
+                    empty_reason="there may be no requests",
                 ),
                 Panel(
                     "Response time",
-                    query(f"max by (proxy) (haproxy_backend_response_time_average_seconds{OF})", "{{proxy}}"),
-                    "Mean of the last 1024 requests to a backend's servers.",
+                    query(
+                        f"max by (proxy) (haproxy_backend_response_time_average_seconds{SELECTOR})", "{{proxy}}"
+                    ),
+                    "Mean response time of a backend's servers for the last 1024 requests.",
                     unit="s",
                 ),
                 Panel(
-                    "Requests compared with other days",
+                    "Requests compared with previous days",
                     (
-                        Query(f"proxy:requests:rate{OF}", "{{proxy}} now"),
-                        Query(f"proxy:requests:usual{OF}", "{{proxy}} at this hour of other days"),
+                        Query(f"proxy:requests:rate{SELECTOR}", "{{proxy}} now"),
+                        Query(f"proxy:requests:usual{SELECTOR}", "{{proxy}} at this hour on previous days"),
                     ),
-                    "The values that alert TrafficUnusual compares.",
+                    "The values that the `TrafficUnusual` alert compares.",
                     unit="reqps",
-                    may_be_empty=A_WEEK,
+                    empty_reason=NEEDS_WEEK_OF_DATA,
                 ),
                 Panel(
-                    "Response time compared with other days",
+                    "Response time compared with previous days",
                     (
-                        Query(f"proxy:latency:rate{OF}", "{{proxy}} now"),
-                        Query(f"proxy:latency:usual{OF}", "{{proxy}} at this hour of other days"),
+                        Query(f"proxy:latency:rate{SELECTOR}", "{{proxy}} now"),
+                        Query(f"proxy:latency:usual{SELECTOR}", "{{proxy}} at this hour on previous days"),
                     ),
-                    "The values that alert AnswersSlower compares.",
+                    "The values that the `AnswersSlower` alert compares.",
                     unit="s",
-                    may_be_empty=A_WEEK,
+                    empty_reason=NEEDS_WEEK_OF_DATA,
                 ),
             ),
         ),
@@ -83,10 +85,10 @@ HAPROXY = Dashboard(
                 Panel(
                     "Sessions",
                     query(
-                        f"sum by (instance, proxy) (haproxy_frontend_current_sessions{OF})",
+                        f"sum by (instance, proxy) (haproxy_frontend_current_sessions{SELECTOR})",
                         "{{instance}} {{proxy}}",
                     ),
-                    "Current connections of clients to a frontend.",
+                    "Current client connections to each frontend.",
                 ),
                 Panel(
                     "Connections in use",
@@ -95,14 +97,15 @@ HAPROXY = Dashboard(
                         " / max by (instance) (haproxy_frontend_limit_sessions)",
                         "{{instance}}",
                     ),
-                    "Share of the maximum number of connections.",
+                    "Open connections as a share of the connection limit.",
                     unit="percentunit",
-                    highest=1,
+                    scale_max=1,
                 ),
                 Panel(
                     "Queue",
                     query(
-                        f"sum by (instance, proxy) (haproxy_backend_current_queue{OF})", "{{instance}} {{proxy}}"
+                        f"sum by (instance, proxy) (haproxy_backend_current_queue{SELECTOR})",
+                        "{{instance}} {{proxy}}",
                     ),
                     "Requests that wait for a free server.",
                 ),
@@ -112,7 +115,7 @@ HAPROXY = Dashboard(
                         Query(rate("frontend_bytes_in_total"), "{{proxy}} received"),
                         Query(rate("frontend_bytes_out_total"), "{{proxy}} sent"),
                     ),
-                    "Bytes per second from and to clients, by frontend.",
+                    "Bytes per second exchanged with clients, by frontend.",
                     unit="Bps",
                 ),
             ),
@@ -122,7 +125,10 @@ HAPROXY = Dashboard(
             (
                 Panel(
                     "Sessions by server",
-                    query(f"sum by (proxy, server) (haproxy_server_current_sessions{OF})", "{{proxy}}/{{server}}"),
+                    query(
+                        f"sum by (proxy, server) (haproxy_server_current_sessions{SELECTOR})",
+                        "{{proxy}}/{{server}}",
+                    ),
                     "Current sessions of each server, from all load balancers.",
                 ),
                 Panel(
@@ -139,7 +145,7 @@ HAPROXY = Dashboard(
                     "Failed health checks",
                     query(
                         "sum by (proxy, server)"
-                        f" (rate(haproxy_server_check_failures_total{OF}[$__rate_interval]))",
+                        f" (rate(haproxy_server_check_failures_total{SELECTOR}[$__rate_interval]))",
                         "{{proxy}}/{{server}}",
                     ),
                     "Failed health checks per second.",
@@ -158,5 +164,5 @@ HAPROXY = Dashboard(
         ),
     ),
     (Variable("proxy", "Frontend or backend", "haproxy_backend_status", "proxy"),),
-    needs="haproxy",
+    required_part="haproxy",
 )

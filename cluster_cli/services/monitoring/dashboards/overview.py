@@ -1,9 +1,9 @@
-"""The first dashboard: whether the cluster is healthy, and its problems."""
+"""Define the overview dashboard, which shows whether the cluster is healthy and which problems it has."""
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
 
-STATE = {0: "healthy", 1: "warning", 2: "bad"}
-QUIET = "a healthy cluster has none"
+STATE_TEXTS = {0: "healthy", 1: "warning", 2: "bad"}
+EMPTY_IF_HEALTHY = "a healthy cluster has none"
 
 OVERVIEW = Dashboard(
     "overview",
@@ -20,7 +20,7 @@ OVERVIEW = Dashboard(
                     "number",
                     width=6,
                     height=4,
-                    words=STATE,
+                    value_texts=STATE_TEXTS,
                     limits=(1, 2),
                 ),
                 Panel(
@@ -54,14 +54,14 @@ OVERVIEW = Dashboard(
                     query("cluster:problem"),
                     "Current problems with their labels.",
                     "table",
-                    may_be_empty=QUIET,
+                    empty_reason=EMPTY_IF_HEALTHY,
                 ),
                 Panel(
                     "Alerts by name",
                     query('ALERTS{alertstate="firing"}'),
                     "Firing alerts. docs/how-to/alerts.md explains each of them.",
                     "table",
-                    may_be_empty=QUIET,
+                    empty_reason=EMPTY_IF_HEALTHY,
                 ),
             ),
         ),
@@ -73,7 +73,7 @@ OVERVIEW = Dashboard(
                     query("cluster:node:state", "{{instance}}"),
                     "State of each node.",
                     "states",
-                    words=STATE,
+                    value_texts=STATE_TEXTS,
                     limits=(1, 2),
                 ),
                 Panel(
@@ -84,24 +84,24 @@ OVERVIEW = Dashboard(
                     ),
                     "Whether each frontend responded as expected.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
-                    needs="probes",
+                    required_part="probes",
                 ),
                 Panel(
                     "Writable databases",
                     query("max by (database) (cluster_database_writable)", "{{database}}"),
-                    "Whether a node of each database accepted writes.",
+                    "Whether each database had a node that accepted writes.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
-                    needs="databases",
+                    required_part="databases",
                 ),
                 Panel(
                     "Stopped services",
                     query("count by (instance, unit) (cluster_unit_active == 0)", "{{unit}} on {{instance}}"),
-                    "Required systemd units that do not run.",
-                    may_be_empty=QUIET,
+                    "Required systemd units that are not running.",
+                    empty_reason=EMPTY_IF_HEALTHY,
                 ),
             ),
         ),

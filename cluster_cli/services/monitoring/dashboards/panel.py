@@ -1,11 +1,11 @@
-"""Types for dashboards: panels, rows and variables. grafana_json.py converts them to JSON."""
+"""Define the types for dashboards and their panels, rows and variables. grafana_json.py converts them to JSON."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
 Kind = Literal["graph", "number", "table", "states"]
-# Optional parts of a cluster; parts.py finds those of a topology.
+# The optional parts of a cluster. parts.py determines which of them a topology has.
 Part = Literal[
     "balancers",
     "haproxy",
@@ -40,18 +40,18 @@ class Panel:
 
     Attributes:
         title: The heading of the panel.
-        queries: The queries whose results it shows.
-        description: The text of its tooltip.
+        queries: The queries whose results the panel shows.
+        description: The text of the panel's tooltip.
         kind: How the results are shown.
         unit: The name of the unit in Grafana (Grafana's documentation, "Standard units").
         width: The width in Grafana's columns.
         height: The height in Grafana's rows.
-        words: Texts to show instead of certain values.
-        limits: The thresholds of a warning and of a bad value. If the second is lower, low values are bad.
-        highest: The upper end of the scale; None to let Grafana choose it.
+        value_texts: Texts to show instead of certain values.
+        limits: The warning and critical thresholds. If the critical threshold is lower, low values are bad.
+        scale_max: The upper end of the scale, or None to let Grafana choose it.
         stacked: Whether the series of a graph are stacked.
-        needs: The part that a cluster must have for the metrics of the panel to exist.
-        may_be_empty: Why the panel can be empty in a healthy cluster. If not set, the panel must have data.
+        required_part: The panel's metrics exist only if the cluster has this part.
+        empty_reason: Why the panel can be empty in a healthy cluster. Without a reason, the panel must have data.
     """
 
     title: str
@@ -61,17 +61,17 @@ class Panel:
     unit: str = "short"
     width: int = 12
     height: int = 8
-    words: Mapping[int, str] = field(default_factory=dict)
+    value_texts: Mapping[int, str] = field(default_factory=dict)
     limits: tuple[float, float] | None = None
-    highest: float | None = None
+    scale_max: float | None = None
     stacked: bool = False
-    needs: Part | None = None
-    may_be_empty: str = ""
+    required_part: Part | None = None
+    empty_reason: str = ""
 
 
 @dataclass(frozen=True)
 class Row:
-    """Panels below a title."""
+    """A group of panels under one heading."""
 
     title: str
     panels: tuple[Panel, ...]
@@ -79,7 +79,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Variable:
-    """A variable of a dashboard with the values of a label. All are selected at first."""
+    """A dashboard variable that offers the values of a label. By default, all values are selected."""
 
     name: str
     title: str
@@ -94,10 +94,11 @@ class Dashboard:
     Attributes:
         name: The name of its file. It must not change, because the UID in the dashboard's URL is derived from it.
         title: The heading of the dashboard.
-        description: A sentence about what it shows.
+        description: A sentence that summarises its content.
         rows: Its panels, in rows.
         variables: The variables with which users filter its panels.
-        needs: The part of a cluster that it is about. Clusters without that part do not get the dashboard.
+        required_part: The part of a cluster that the dashboard shows. Clusters without that part do not get the
+            dashboard.
     """
 
     name: str
@@ -105,21 +106,21 @@ class Dashboard:
     description: str
     rows: tuple[Row, ...]
     variables: tuple[Variable, ...] = ()
-    needs: Part | None = None
+    required_part: Part | None = None
 
     @property
     def uid(self) -> str:
-        """Return the ID in Grafana."""
+        """Return the dashboard's UID in Grafana."""
         return f"cluster-{self.name}"
 
     def panels(self) -> Iterator[Panel]:
-        """Yield all its panels, in order."""
+        """Yield the panels of all rows, in order."""
         for row in self.rows:
             yield from row.panels
 
 
 def query(expr: str, legend: str = "") -> tuple[Query, ...]:
-    """Return a single query."""
+    """Return the `queries` tuple for a panel that has only one query."""
     return (Query(expr, legend),)
 
 

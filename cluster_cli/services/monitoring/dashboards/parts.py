@@ -1,19 +1,19 @@
-"""Find the parts of a cluster that have dashboards."""
+"""Find the optional parts that a cluster has, such as backups. They determine which dashboards it gets."""
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.probes import probes_of
+from cluster_cli.contract.probes import node_probes
 from cluster_cli.services.monitoring.dashboards.panel import Part
 from cluster_cli.topology.model import Topology
 
 
-def parts(topology: Topology) -> frozenset[Part]:
-    """Return the parts of a cluster."""
-    return frozenset(each_part(topology))
+def optional_parts(topology: Topology) -> frozenset[Part]:
+    """Return the optional parts that a cluster has."""
+    return frozenset(iter_parts(topology))
 
 
-def each_part(topology: Topology) -> Iterator[Part]:
-    """Yield the parts of a cluster, some of them several times."""
+def iter_parts(topology: Topology) -> Iterator[Part]:
+    """Yield the optional parts that a cluster has. A part can be yielded more than once."""
     for balancer in topology.load_balancers.values():
         yield "balancers"
         if balancer.engine == "haproxy":
@@ -27,5 +27,5 @@ def each_part(topology: Topology) -> Iterator[Part]:
         yield "backup"
     if topology.logs or topology.audit:
         yield "logs"
-    if topology.monitoring and any(probes_of(topology, node) for node in topology.monitoring.nodes):
+    if topology.monitoring and any(node_probes(topology, node) for node in topology.monitoring.nodes):
         yield "probes"

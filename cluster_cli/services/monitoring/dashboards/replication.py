@@ -1,9 +1,9 @@
-"""Dashboard of databases with a primary and replicas."""
+"""Define the dashboard for databases that have a primary and replicas."""
 
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Row, query
 
-OF = '{database=~"$database"}'
-NAMED = "{{database}} {{instance}}"
+SELECTOR = '{database=~"$database"}'
+LEGEND = "{{database}} {{instance}}"
 
 REPLICATION = Dashboard(
     "replication",
@@ -15,28 +15,30 @@ REPLICATION = Dashboard(
             (
                 Panel(
                     "Primary",
-                    query(f"cluster_database_writable{OF} unless on (instance) cluster_database_quorum", NAMED),
-                    "The node that takes writes: exactly one at any time.",
+                    query(
+                        f"cluster_database_writable{SELECTOR} unless on (instance) cluster_database_quorum", LEGEND
+                    ),
+                    "The node that accepts writes. There should be exactly one at any time.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                 ),
                 Panel(
                     "Acknowledging replicas",
-                    query(f"cluster_database_acknowledging_replicas{OF}", NAMED),
-                    "Number of replicas that confirm each write. With 0, writes wait.",
+                    query(f"cluster_database_acknowledging_replicas{SELECTOR}", LEGEND),
+                    "Number of replicas that acknowledge each write. If there are none, writes wait.",
                     limits=(1, 0.5),
                 ),
                 Panel(
                     "Running replication",
-                    query(f"cluster_database_replication_running{OF}", NAMED),
+                    query(f"cluster_database_replication_running{SELECTOR}", LEGEND),
                     "Whether each replica fetches and applies changes.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
                 Panel(
                     "Replication lag",
-                    query(f"cluster_database_lag_seconds{OF}", NAMED),
+                    query(f"cluster_database_lag_seconds{SELECTOR}", LEGEND),
                     "Lag of each replica. Delayed nodes lag on purpose.",
                     unit="s",
                 ),
@@ -44,16 +46,16 @@ REPLICATION = Dashboard(
                     "Relay logs",
                     query(
                         "mysql_slave_status_relay_log_space * on (instance) group_left (database)"
-                        f" max by (instance, database) (cluster_database_lag_seconds{OF} >= bool 0)",
-                        NAMED,
+                        f" max by (instance, database) (cluster_database_lag_seconds{SELECTOR} >= bool 0)",
+                        LEGEND,
                     ),
-                    "Size of the relay logs, which have the changes that are not applied yet.",
+                    "Size of the relay logs, which hold the changes that are not yet applied.",
                     unit="bytes",
-                    may_be_empty="MySQL does not report it",
+                    empty_reason="MySQL does not report this metric",
                 ),
             ),
         ),
     ),
     (DATABASE,),
-    needs="replication",
+    required_part="replication",
 )

@@ -1,8 +1,8 @@
-"""Dashboard of the monitoring itself: metrics, alerts, notifications and logs."""
+"""Define the dashboard about the monitoring itself: metrics, alerts, notifications and logs."""
 
 from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Query, Row, query
 
-QUIET = "a healthy cluster has none"
+EMPTY_IF_HEALTHY = "a healthy cluster has none"
 
 WATCHERS = Dashboard(
     "watchers",
@@ -16,7 +16,7 @@ WATCHERS = Dashboard(
                     "Unreachable targets",
                     query("up == 0", "{{job}} {{instance}}"),
                     "Exporters that do not respond.",
-                    may_be_empty=QUIET,
+                    empty_reason=EMPTY_IF_HEALTHY,
                 ),
                 Panel(
                     "Scrape duration",
@@ -27,18 +27,18 @@ WATCHERS = Dashboard(
                 Panel(
                     "Series",
                     query("prometheus_tsdb_head_series", "{{instance}}"),
-                    "Time series in memory, a few kilobytes each.",
+                    "Number of time series in memory. Each uses a few kilobytes.",
                 ),
                 Panel(
                     "Disk usage",
                     query("prometheus_tsdb_storage_blocks_bytes", "{{instance}}"),
-                    "Size of stored metrics, without the last hours.",
+                    "Size of the stored metrics, excluding the last few hours.",
                     unit="bytes",
                 ),
                 Panel(
                     "Memory",
                     query("process_resident_memory_bytes", "{{job}} {{instance}}"),
-                    "Memory of Prometheus, and of exporters that report it.",
+                    "Memory used by Prometheus, and by the exporters that report their usage.",
                     unit="bytes",
                 ),
                 Panel(
@@ -57,12 +57,12 @@ WATCHERS = Dashboard(
                     query('count by (severity) (ALERTS{alertstate="firing"})', "{{severity}}"),
                     "Firing alerts by severity.",
                     stacked=True,
-                    may_be_empty=QUIET,
+                    empty_reason=EMPTY_IF_HEALTHY,
                 ),
                 Panel(
                     "Evaluation time",
                     query("prometheus_rule_group_last_duration_seconds", "{{instance}} {{rule_group}}"),
-                    "Duration of the last evaluation of each group of rules.",
+                    "Duration of the last evaluation of each rule group.",
                     unit="s",
                 ),
                 Panel(
@@ -94,7 +94,7 @@ WATCHERS = Dashboard(
                             "{{instance}} {{integration}} failed",
                         ),
                     ),
-                    "Notifications by integration, such as mail.",
+                    "Number of notifications for each integration, such as email.",
                 ),
                 Panel(
                     "Silences",
@@ -109,7 +109,7 @@ WATCHERS = Dashboard(
                     ),
                     "Whether the last reload of the configuration succeeded.",
                     "states",
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
                 ),
             ),
@@ -120,12 +120,12 @@ WATCHERS = Dashboard(
                 Panel(
                     "Running log services",
                     query('cluster_unit_active{unit=~"cluster-log-.*|rsyslog"}', "{{unit}} {{instance}}"),
-                    "Whether the senders, receivers and forwarders of logs are running.",
+                    "Whether the log senders, receivers and shippers are running.",
                     "states",
                     width=24,
-                    words=YES_NO,
+                    value_texts=YES_NO,
                     limits=(1, 0.5),
-                    needs="logs",
+                    required_part="logs",
                 ),
             ),
         ),

@@ -15,48 +15,55 @@ ACCOUNTS = {
 }
 
 
-def entry(name: str) -> SimpleNamespace:
+def passwd_entry(name: str) -> SimpleNamespace:
     uid, gecos = ACCOUNTS[name]
     return SimpleNamespace(pw_name=name, pw_uid=uid, pw_gecos=gecos)
 
 
 @pytest.fixture(autouse=True)
 def machine(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The program created bob but not carol, and was killed before it added alice to the group."""
+    """Fake the accounts. The program created alice and bob, but was killed before it added alice to the group."""
     monkeypatch.setattr(accounts.grp, "getgrnam", lambda _: SimpleNamespace(gr_mem=["bob", "gone"]))
-    monkeypatch.setattr(accounts.pwd, "getpwall", lambda: [entry(name) for name in ACCOUNTS])
-    monkeypatch.setattr(accounts.pwd, "getpwnam", entry)
+    monkeypatch.setattr(accounts.pwd, "getpwall", lambda: [passwd_entry(name) for name in ACCOUNTS])
+    monkeypatch.setattr(accounts.pwd, "getpwnam", passwd_entry)
     monkeypatch.setattr(accounts, "is_locked", lambda _: False)
-    assert pwd.getpwnam is entry
+    assert pwd.getpwnam is passwd_entry
 
 
-def test_managed_accounts_have_the_group_or_the_mark() -> None:
-    assert list(accounts.accounts()) == ["alice", "bob"]
+def test_managed_accounts_are_recognised_by_their_group_or_gecos_field() -> None:
+    assert list(accounts.managed_accounts()) == ["alice", "bob"]
 
 
-def test_accounts_of_others_are_reported() -> None:
-    conflicts = list(accounts.conflicts(["alice", "bob", "carol", "news"], accounts.accounts()))
+def test_conflicts_with_unmanaged_accounts_are_reported() -> None:
+    conflicts = list(accounts.find_conflicts(["alice", "bob", "carol", "news"], accounts.managed_accounts()))
     assert [text.split(" ")[0] for text in conflicts] == ["carol", "news"]
     assert "usermod -aG cluster-operators carol" in conflicts[0]
     assert "a system account" in conflicts[1]
 
 
 def test_accounts_are_created_added_to_the_group_and_locked() -> None:
-    done = [what for what, _ in accounts.steps(["alice", "dave"], accounts.accounts())]
-    assert done == ["alice added to cluster-operators", "dave created", "bob locked"]
+    steps = [
+        description for description, _ in accounts.plan_changes(["alice", "dave"], accounts.managed_accounts())
+    ]
+    assert steps == ["alice added to cluster-operators", "dave created", "bob locked"]
 
 
-def test_a_locked_account_is_unlocked_if_it_is_wanted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_locked_account_is_unlocked_if_it_is_configured(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(accounts, "is_locked", lambda _: True)
-    assert [what for what, _ in accounts.steps(["bob"], accounts.accounts())] == ["bob unlocked"]
+    assert [description for description, _ in accounts.plan_changes(["bob"], accounts.managed_accounts())] == [
+        "bob unlocked"
+    ]
 
 
 def test_keys_are_restricted_unless_the_role_is_admin() -> None:
-    people = [
+    operators = [
         {"name": "alice", "role": "admin", "keys": ["ssh-ed25519 A"], "principal": "operator-alice"},
         {"name": "dave", "role": "operator", "keys": ["ssh-ed25519 D"], "principal": "operator-dave"},
     ]
-    files = {row["path"]: row.get("content", row.get("state")) for row in accounts.files(people, ["alice", "bob"])}
+    files = {
+        row["path"]: row.get("content", row.get("state"))
+        for row in accounts.sshd_files(operators, ["alice", "bob"])
+    }
     assert files["/etc/ssh/cluster_operators/alice"] == "ssh-ed25519 A\n"
     assert files["/etc/ssh/cluster_operators/dave"] == "restrict,pty ssh-ed25519 D\n"
     assert files["/etc/ssh/auth_principals/dave"] == "operator-dave\n"

@@ -1,4 +1,4 @@
-"""Programs for operators: which arguments are accepted, and that nothing runs if they are invalid."""
+"""The programs for operators validate their arguments, and run no command if the arguments are invalid."""
 
 import json
 import os
@@ -10,7 +10,7 @@ import pytest
 
 from cluster_node.access import haproxy, observe, operate, services
 
-TABLE = (
+HAPROXY_STATS = (
     "# pxname,svname,scur,status,weight,check_status,lastchg\n"
     "shop,FRONTEND,1,OPEN,,,\nshop,web1,1,UP,1,L7OK,3\nshop,web2,0,UP,1,L7OK,3\nshop,BACKEND,1,UP,2,,3\n"
 )
@@ -19,31 +19,31 @@ Calls = list[list[str]]
 
 @pytest.fixture
 def commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Calls:
-    """Replace everything outside the programs, and return the list of commands that they run."""
+    """Fake the programs' environment, and return a list that records the commands that they run."""
     calls: Calls = []
     rows = [{"name": "haproxy", "check": ["haproxy", "-c"]}, {"name": "chrony", "check": []}]
     (tmp_path / "services.json").write_text(json.dumps({"services": rows}))
 
-    def run(*words: str) -> int:
-        calls.append(list(words))
-        return int(words[0] == "broken")
+    def run(*args: str) -> int:
+        calls.append(list(args))
+        return int(args[0] == "broken")
 
     def ask(command: str) -> str:
         calls.append([command])
-        return TABLE if command == "show stat" else "\n"
+        return HAPROXY_STATS if command == "show stat" else "\n"
 
     monkeypatch.setattr(services, "SETTINGS_FILE", str(tmp_path / "services.json"))
     monkeypatch.setattr(observe, "run", run)
     monkeypatch.setattr(operate, "run", run)
-    monkeypatch.setattr(haproxy, "ask", ask)
-    monkeypatch.setattr(operate, "log", lambda *_: None)
+    monkeypatch.setattr(haproxy, "send_command", ask)
+    monkeypatch.setattr(operate, "log_command", lambda *_: None)
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     return calls
 
 
-def exit_code(program: ModuleType, words: list[str], monkeypatch: pytest.MonkeyPatch) -> int:
-    """Return the exit code of a program with these arguments."""
-    monkeypatch.setattr(sys, "argv", ["program", *words])
+def exit_code(program: ModuleType, args: list[str], monkeypatch: pytest.MonkeyPatch) -> int:
+    """Run a program with these arguments, and return its exit code."""
+    monkeypatch.setattr(sys, "argv", ["program", *args])
     return int(program.main())
 
 

@@ -10,9 +10,9 @@ from tests.unit.cluster_node.backup.fake_repository import FakeRepository
 
 @pytest.fixture(autouse=True)
 def folders(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setattr(settings, "LOCKS", str(tmp_path / "locks"))
-    monkeypatch.setattr(temporary_folder, "SCRATCH", str(tmp_path / "scratch"))
-    for name in ("STATE", "METRICS"):
+    monkeypatch.setattr(settings, "LOCKS_DIR", str(tmp_path / "locks"))
+    monkeypatch.setattr(temporary_folder, "SCRATCH_DIR", str(tmp_path / "scratch"))
+    for name in ("STATE_FILE", "METRICS_FILE"):
         monkeypatch.setattr(results, name, str(tmp_path / name))
 
 

@@ -1,16 +1,16 @@
-"""A repository in memory, for tests."""
+"""An in-memory backup repository for tests."""
 
 import io
 from contextlib import nullcontext
 from dataclasses import replace
 from typing import Any
 
-from cluster_node.backup.backup import PROVEN, Backup, Snapshot, parse, tags, unfinished_tags
-from cluster_node.backup.streams import HashedReader
+from cluster_node.backup.backup import PROVEN, Backup, Snapshot, backup_tags, parse_snapshots, unfinished_tags
+from cluster_node.backup.streams import HashingReader
 
 
 class FakeRepository:
-    """A repository in memory. `kept_snapshots` is what the retention policy keeps; None keeps everything."""
+    """An in-memory repository. The retention policy keeps the ids in `kept_snapshots`, or all if it is None."""
 
     def __init__(self) -> None:
         self.rows: list[dict[str, Any]] = []
@@ -18,7 +18,7 @@ class FakeRepository:
         self.kept_snapshots: set[str] | None = None
 
     def snapshots(self) -> tuple[list[Backup], list[Snapshot]]:
-        return parse(self.rows)
+        return parse_snapshots(self.rows)
 
     def put(self, backup: Backup, chunks: Any, run: str) -> Backup:
         snapshot = f"s{len(self.content)}"
@@ -28,20 +28,22 @@ class FakeRepository:
 
     def commit(self, backup: Backup) -> None:
         self.forget([backup.snapshot])
-        self.rows.append({"id": backup.snapshot, "tags": tags(backup)})
+        self.rows.append({"id": backup.snapshot, "tags": backup_tags(backup)})
 
     def forget(self, snapshots: list[str]) -> None:
-        self.rows = [each for each in self.rows if each["id"] not in snapshots]
+        self.rows = [row for row in self.rows if row["id"] not in snapshots]
 
-    def kept(self, _tags: list[str], _keep: Any) -> set[str]:
+    def snapshots_to_keep(self, _tags: list[str], _keep: Any) -> set[str]:
         return {row["id"] for row in self.rows} if self.kept_snapshots is None else self.kept_snapshots
 
     def prune(self) -> None:
         pass
 
     def mark_proven(self, backups: list[Backup]) -> None:
-        chosen = {each.snapshot for each in backups}
-        self.rows = [{**row, "tags": [*row["tags"], PROVEN]} if row["id"] in chosen else row for row in self.rows]
+        snapshots = {backup.snapshot for backup in backups}
+        self.rows = [
+            {**row, "tags": [*row["tags"], PROVEN]} if row["id"] in snapshots else row for row in self.rows
+        ]
 
-    def opened(self, backup: Backup) -> Any:
-        return nullcontext(HashedReader(io.BytesIO(self.content[backup.snapshot])))
+    def open_backup(self, backup: Backup) -> Any:
+        return nullcontext(HashingReader(io.BytesIO(self.content[backup.snapshot])))

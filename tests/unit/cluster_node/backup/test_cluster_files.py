@@ -1,4 +1,4 @@
-"""Encrypted files of the cluster in a repository."""
+"""The cluster's own files are stored encrypted in a backup repository."""
 
 import io
 import json
@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from cluster_node.backup import cluster_files, results
-from cluster_node.backup.histories import select
+from cluster_node.backup.histories import select_backups
 from cluster_node.base.errors import RefusedError
 from tests.unit.cluster_node.backup.fake_repository import FakeRepository
 
@@ -20,26 +20,26 @@ def store(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch, digest: s
 
 
 def test_each_version_is_stored_once(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(cluster_files, "KEPT", 2)
+    monkeypatch.setattr(cluster_files, "VERSIONS_TO_KEEP", 2)
     first = store(repository, monkeypatch, "a", "$ANSIBLE_VAULT;one")
     assert store(repository, monkeypatch, "a", "$ANSIBLE_VAULT;one, encrypted again") == {**first, "new": False}
     assert cluster_files.read(repository)["sealed"] == "$ANSIBLE_VAULT;one"  # type: ignore[arg-type]
     result = results.read()["databases"]["cluster"]["own"]
     assert (result["good"]["id"], result["bad"]) == (first["id"], None)
     labels = 'database="cluster",kind="own"'
-    assert f"cluster_backup_last_success_timestamp_seconds{{{labels}}}" in Path(results.METRICS).read_text()
+    assert f"cluster_backup_last_success_timestamp_seconds{{{labels}}}" in Path(results.METRICS_FILE).read_text()
     for letter in "bcd":
         assert store(repository, monkeypatch, letter, f"$ANSIBLE_VAULT;{letter}")["new"]
     backups, others = repository.snapshots()
-    assert [each.plain for each in backups] == ["c", "d"]
+    assert [backup.plain for backup in backups] == ["c", "d"]
     assert others == []
     assert cluster_files.read(repository, backups[0].id)["sealed"] == "$ANSIBLE_VAULT;c"  # type: ignore[arg-type]
-    assert select(backups, "main") == [], "they belong to no database"
+    assert select_backups(backups, "main") == [], "the cluster's files belong to no database"
     with pytest.raises(RefusedError, match="there is no"):
         cluster_files.read(repository, "cluster-of-another-time")  # type: ignore[arg-type]
 
 
-def test_plain_files_are_refused(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unencrypted_files_are_refused(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(RefusedError, match="not encrypted"):
         store(repository, monkeypatch, "a", "passwords")
     assert repository.rows == []

@@ -1,26 +1,26 @@
-"""The test of a backup compares restored tables with those of the database."""
+"""The restore test of a backup compares the restored tables with the tables of the live database."""
 
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
-from cluster_node.backup.proof import compare
+from cluster_node.backup.proof import compare_tables
 from cluster_node.base.errors import RefusedError
 
 TABLES = {"shop.orders": {"statement": "SELECT ...", "rows": 3, "digest": "a.ff"}}
 
 
-def restored(*row: str) -> Any:
-    """Return a server that answers with this row: number of rows, and both parts of the digest."""
-    return SimpleNamespace(engine=SimpleNamespace(session=""), query=lambda _: [list(row)])
+def restored_server(*row: str) -> Any:
+    """Return a fake server whose queries return `row`: the row count and both parts of the digest."""
+    return SimpleNamespace(engine=SimpleNamespace(session_sql=""), query=lambda _: [list(row)])
 
 
 def test_equal_tables_are_counted() -> None:
-    assert compare(restored("3", "10", "255"), TABLES) == 3
+    assert compare_tables(restored_server("3", "10", "255"), TABLES) == 3
 
 
 @pytest.mark.parametrize("row", [("2", "10", "255"), ("3", "11", "255"), ("0", "NULL", "NULL")])
 def test_different_tables_are_an_error(row: tuple[str, ...]) -> None:
     with pytest.raises(RefusedError, match=r"differs from the database: shop\.orders"):
-        compare(restored(*row), TABLES)
+        compare_tables(restored_server(*row), TABLES)

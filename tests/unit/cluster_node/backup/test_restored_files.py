@@ -19,7 +19,7 @@ def discard(repository: Any) -> None:
 def test_remaining_files_are_reported(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, repository: FakeRepository
 ) -> None:
-    monkeypatch.setattr(restored_files, "SCRATCH", str(tmp_path))
+    monkeypatch.setattr(restored_files, "SCRATCH_DIR", str(tmp_path))
     data = tmp_path / "main-look" / "0"
     data.mkdir(parents=True)
 

@@ -18,30 +18,30 @@ SNAPSHOTS = {"name": "sessions", "nodes": [{"name": "c1", "address": "a"}], "pro
 @pytest.fixture
 def copy(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> Backup:
     """Return the only backup in the repository. Its data is fake, so unpacking is skipped."""
-    made = Backup("sessions-1", "", FILES, 1.0, "c1", files="sessions")
-    repository.commit(repository.put(made, [b"data"], "run"))
+    backup = Backup("sessions-1", "", FILES, 1.0, "c1", files="sessions")
+    repository.commit(repository.put(backup, [b"data"], "run"))
     monkeypatch.setattr(snapshot_proof, "unpack", lambda *_: 4)
-    return made
+    return backup
 
 
-def prove(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch, answer: Any) -> dict[str, Any]:
-    """Run the restore test. `answer` is what the service's program returns, or the error that it raises."""
+def prove(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch, outcome: Any) -> dict[str, Any]:
+    """Run the restore test. `outcome` is what the service's program returns, or the error that it raises."""
 
     def run(program: str, step: str, _folder: str) -> str:
         assert (program, step) == ("redis.snapshots", "prove")
-        if isinstance(answer, Exception):
-            raise answer
-        return json.dumps(answer)
+        if isinstance(outcome, Exception):
+            raise outcome
+        return json.dumps(outcome)
 
     monkeypatch.setattr(snapshots, "run", run)
-    return snapshot_proof.prove({}, SNAPSHOTS, repository)
+    return snapshot_proof.run_restore_test({}, SNAPSHOTS, repository)
 
 
 def test_the_last_tested_snapshot_does_not_expire(
     copy: Backup, repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    found = prove(repository, monkeypatch, {"entries": 3, "compared": 2})
-    assert (found["id"], found["entries"], found["bytes"]) == (copy.id, 3, 4)
+    result = prove(repository, monkeypatch, {"entries": 3, "compared": 2})
+    assert (result["id"], result["entries"], result["bytes"]) == (copy.id, 3, 4)
     assert repository.snapshots()[0][0].proven
     assert results.read()["databases"]["sessions"]["proof"]["good"]["compared"] == 2
     repository.kept_snapshots = set()
@@ -51,13 +51,13 @@ def test_the_last_tested_snapshot_does_not_expire(
 def test_a_failed_test_names_the_snapshot(
     copy: Backup, repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with pytest.raises(snapshot_proof.ProofError, match=f"{copy.id} failed: 2 values differ"):
+    with pytest.raises(snapshot_proof.RestoreTestError, match=f"{copy.id} failed: 2 values differ"):
         prove(repository, monkeypatch, RefusedError("2 values differ"))
     assert not repository.snapshots()[0][0].proven
 
 
 def test_unpacking_reports_the_reason(repository: FakeRepository) -> None:
-    made = repository.put(Backup("sessions-1", "", FILES, 1.0, "c1", files="sessions"), [b"no tar"], "run")
-    assert unpack(repository, made, ["cat"]) == len(b"no tar")
+    backup = repository.put(Backup("sessions-1", "", FILES, 1.0, "c1", files="sessions"), [b"no tar"], "run")
+    assert unpack(repository, backup, ["cat"]) == len(b"no tar")
     with pytest.raises(RefusedError, match="sessions-1 cannot be unpacked: no room"):
-        unpack(repository, made, ["sh", "-c", "cat; echo no room >&2; exit 1"])
+        unpack(repository, backup, ["sh", "-c", "cat; echo no room >&2; exit 1"])

@@ -13,12 +13,12 @@ from cluster_node.base.errors import RefusedError
 
 
 class KilledError(BaseException):
-    """The program is killed."""
+    """Simulates that the program is killed."""
 
 
 @pytest.fixture
 def paths(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    monkeypatch.setattr(exchange, "STAGING", str(tmp_path / "stage"))
+    monkeypatch.setattr(exchange, "STAGING_DIR", str(tmp_path / "stage"))
     for name in ("www", "conf"):
         (tmp_path / name).mkdir()
         (tmp_path / name / "page").write_text("live")
@@ -26,62 +26,62 @@ def paths(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 def receive(paths: list[str], tmp_path: Path, text: str) -> None:
-    """Create files as the step `receive` unpacks them."""
+    """Create the files that the step `receive` would unpack."""
     for path in paths:
         target = Path(f"{tmp_path}/stage/web{path}")
         target.mkdir(parents=True)
         (target / "page").write_text(text)
 
 
-def texts(paths: list[str]) -> list[str]:
+def read_pages(paths: list[str]) -> list[str]:
     return [(Path(path) / "page").read_text() for path in paths]
 
 
 def test_files_are_replaced_and_the_replacement_undone(paths: list[str], tmp_path: Path) -> None:
     receive(paths, tmp_path, "restored")
-    assert exchange.put("web", paths)["aside"] == [f"{path}.before-restore" for path in paths]
-    assert texts(paths) == ["restored"] * 2
+    assert exchange.replace_files("web", paths)["aside"] == [f"{path}.before-restore" for path in paths]
+    assert read_pages(paths) == ["restored"] * 2
     exchange.undo("web", paths)
-    assert texts(paths) == ["live"] * 2
-    assert texts([f"{path}.restored-undone" for path in paths]) == ["restored"] * 2
-    assert not any(exchange.forget("web", paths).values())
-    assert sorted(each.name for each in tmp_path.iterdir()) == ["conf", "stage", "www"]
+    assert read_pages(paths) == ["live"] * 2
+    assert read_pages([f"{path}.restored-undone" for path in paths]) == ["restored"] * 2
+    assert not any(exchange.delete_kept_files("web", paths).values())
+    assert sorted(entry.name for entry in tmp_path.iterdir()) == ["conf", "stage", "www"]
 
 
-def kill_after(monkeypatch: pytest.MonkeyPatch, left: int) -> None:
-    """Kill the program after this number of changes."""
-    things = {name: getattr(os, name) for name in ("rename", "makedirs", "unlink")}
+def kill_after(monkeypatch: pytest.MonkeyPatch, remaining: int) -> None:
+    """Kill the program after this number of file system changes."""
+    originals = {name: getattr(os, name) for name in ("rename", "makedirs", "unlink")}
 
-    def limited(real: Callable[..., Any]) -> Callable[..., Any]:
-        def act(*words: Any, **more: Any) -> Any:
-            nonlocal left
-            left -= 1
-            if left < 0:
+    def wrap(original: Callable[..., Any]) -> Callable[..., Any]:
+        def wrapper(*args: Any, **kwargs: Any) -> Any:
+            nonlocal remaining
+            remaining -= 1
+            if remaining < 0:
                 raise KilledError
-            return real(*words, **more)
+            return original(*args, **kwargs)
 
-        return act
+        return wrapper
 
-    for name, real in things.items():
-        monkeypatch.setattr(os, name, limited(real))
+    for name, original in originals.items():
+        monkeypatch.setattr(os, name, wrap(original))
 
 
 @pytest.mark.parametrize("left", range(8))
-@pytest.mark.parametrize("then", ["put", "undo"])
+@pytest.mark.parametrize("then", ["replace_files", "undo"])
 def test_interrupted_step_is_repeated_or_undone(paths: list[str], tmp_path: Path, left: int, then: str) -> None:
     receive(paths, tmp_path, "restored")
     with pytest.MonkeyPatch.context() as patch:
         kill_after(patch, left)
         with suppress(KilledError):
-            exchange.put("web", paths)
+            exchange.replace_files("web", paths)
     getattr(exchange, then)("web", paths)
-    assert texts(paths) == (["restored"] * 2 if then == "put" else ["live"] * 2)
+    assert read_pages(paths) == (["restored"] * 2 if then == "replace_files" else ["live"] * 2)
     assert not exchange.kept_files("web", paths)["coming"]
 
 
 def test_partly_deleted_files_are_not_used_again(paths: list[str], tmp_path: Path) -> None:
     receive(paths, tmp_path, "restored")
-    exchange.put("web", paths)
+    exchange.replace_files("web", paths)
 
     def kill(_path: str) -> None:
         raise KilledError
@@ -89,16 +89,16 @@ def test_partly_deleted_files_are_not_used_again(paths: list[str], tmp_path: Pat
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(exchange.shutil, "rmtree", kill)
         with pytest.raises(KilledError):
-            exchange.forget("web", paths[:1])
+            exchange.delete_kept_files("web", paths[:1])
     exchange.undo("web", paths[:1])
-    assert texts(paths[:1]) == ["restored"]
-    exchange.forget("web", paths)
-    assert sorted(each.name for each in tmp_path.iterdir()) == ["conf", "stage", "www"]
+    assert read_pages(paths[:1]) == ["restored"]
+    exchange.delete_kept_files("web", paths)
+    assert sorted(entry.name for entry in tmp_path.iterdir()) == ["conf", "stage", "www"]
 
 
 def test_previous_files_are_not_overwritten(paths: list[str], tmp_path: Path) -> None:
     receive(paths, tmp_path, "restored")
-    exchange.put("web", paths)
+    exchange.replace_files("web", paths)
     with pytest.raises(RefusedError, match="kept aside"):
         exchange.receive("web", paths)
 
@@ -109,19 +109,19 @@ def test_database_in_use_is_not_replaced(tmp_path: Path) -> None:
         (database / folder).mkdir(parents=True)
     for path in (database, database.parent):
         with (database / "wal/00000004").open("w"):
-            for step in (exchange.put, exchange.undo, exchange.receive):
-                with pytest.raises(RefusedError, match="Prometheus uses .*metrics2: systemctl stop"):
+            for step in (exchange.replace_files, exchange.undo, exchange.receive):
+                with pytest.raises(RefusedError, match="Prometheus uses .*metrics2: run `systemctl stop"):
                     step("web", [str(path)])
         assert (database / "wal").is_dir()
     assert exchange.undo("web", [str(database)])["aside"] == []
 
 
-def test_a_snapshot_becomes_the_files_of_its_service(
+def test_a_snapshot_is_converted_to_the_files_of_its_service(
     paths: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The program of the service creates new files from the unpacked snapshot, before the service stops."""
-    monkeypatch.setattr(exchange, "UNPACK", ["true"])
-    monkeypatch.setattr(exchange, "programs", lambda: {"sessions": "redis.snapshots"})
+    """The service's snapshot program creates new files from the unpacked snapshot before the service stops."""
+    monkeypatch.setattr(exchange, "UNPACK_COMMAND", ["true"])
+    monkeypatch.setattr(exchange, "snapshot_programs", lambda: {"sessions": "redis.snapshots"})
 
     def run(program: str, step: str, folder: str, target: str) -> str:
         assert (program, step, Path(folder).parent) == ("redis.snapshots", "put", Path(target))
@@ -132,7 +132,7 @@ def test_a_snapshot_becomes_the_files_of_its_service(
 
     monkeypatch.setattr(exchange.snapshots, "run", run)
     exchange.receive("sessions", paths)
-    assert texts(paths) == ["live"] * 2
-    exchange.put("sessions", paths)
-    assert texts(paths) == ["restored"] * 2
+    assert read_pages(paths) == ["live"] * 2
+    exchange.replace_files("sessions", paths)
+    assert read_pages(paths) == ["restored"] * 2
     assert not (tmp_path / "stage/sessions").exists()

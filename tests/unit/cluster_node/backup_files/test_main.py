@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from cluster_node.backup_files.main import Tar
+from cluster_node.backup_files.main import TarProcess
 
 
 @pytest.fixture
 def database(tmp_path: Path) -> Path:
-    """Return the files of a database."""
+    """Create the files of a Prometheus database, and return its directory."""
     folder = tmp_path / "prometheus" / "metrics2"
     files = ("01A/meta.json", "01A/chunks/000001", "chunks_head/000002", "wal/00000003", "wal/00000004")
     for file in map(folder.joinpath, (*files, "wal/checkpoint.00000002/00000000", "lock")):
@@ -43,11 +43,11 @@ def compact(folder: Path) -> None:
 )
 def test_compaction_is_detected(database: Path, change: Callable[[Path], None], complete: bool) -> None:
     for path in (database, database.parent):
-        with Tar([str(path)]) as tar:
-            read = b"".join(tar.chunks())
+        with TarProcess([str(path)]) as tar:
+            content = b"".join(tar.chunks())
             assert tar.is_complete()
-            assert f"{database}/01A/meta.json"[1:].encode() in read
-    with Tar([str(database.parent)]) as tar:
+            assert f"{database}/01A/meta.json"[1:].encode() in content
+    with TarProcess([str(database.parent)]) as tar:
         b"".join(tar.chunks())
         change(database)
         assert tar.is_complete() == complete
@@ -55,5 +55,8 @@ def test_compaction_is_detected(database: Path, change: Callable[[Path], None], 
 
 def test_names_are_relative_to_a_folder(tmp_path: Path) -> None:
     (tmp_path / "dump").touch()
-    with Tar([str(tmp_path / "dump")], str(tmp_path)) as tar, tarfile.open(fileobj=tar.output, mode="r|") as found:
-        assert found.getnames() == ["dump"]
+    with (
+        TarProcess([str(tmp_path / "dump")], str(tmp_path)) as tar,
+        tarfile.open(fileobj=tar.output, mode="r|") as archive,
+    ):
+        assert archive.getnames() == ["dump"]

@@ -1,4 +1,4 @@
-"""Database servers with binary logs, for tests."""
+"""Fake database servers with binary logs."""
 
 import re
 from typing import Any
@@ -7,7 +7,7 @@ Row = dict[str, Any]
 
 
 class Server:
-    """A server with binary logs and a status of semisynchronous replication."""
+    """A server with binary logs and status variables for semisynchronous replication."""
 
     def __init__(self) -> None:
         self.statements: list[str] = []
@@ -27,8 +27,8 @@ class Server:
     def rows(self, sql: str) -> list[Row]:
         if "GLOBAL STATUS" in sql:
             return [{"Variable_name": name, "Value": value} for name, value in self.status.items()]
-        if found := re.search(r"EVENTS IN '(.*)' LIMIT", sql):
-            return [{"Event_type": kind, "Info": text} for kind, text in self.events(found[1])]
+        if match := re.search(r"EVENTS IN '(.*)' LIMIT", sql):
+            return [{"Event_type": kind, "Info": text} for kind, text in self.events(match[1])]
         return [{"Log_name": name, "File_size": 100} for name in self.logs]
 
 
@@ -48,7 +48,7 @@ class MariaDB(Server):
         return self.position if "gtid_binlog_pos" in sql.lower() and not values else self.logs[values[0]][0]
 
     def events(self, name: str) -> list[tuple[str, str]]:
-        return [("Gtid", f"BEGIN GTID {each}") for each in self.logs[name][1]]
+        return [("Gtid", f"BEGIN GTID {gtid}") for gtid in self.logs[name][1]]
 
 
 class MySQL(Server):

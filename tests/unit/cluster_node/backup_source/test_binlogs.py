@@ -1,4 +1,4 @@
-"""Binary logs since a position: which ones are sent, and in which format."""
+"""A node selects the binary logs after a position, and sends them as a tar archive."""
 
 import io
 import json
@@ -21,12 +21,12 @@ LOGS = {
     "b4": ("9-9-1,1-1-99", []),
 }
 LAST_LOGS = {name: LOGS[name] for name in ("b3", "b4")}
-OF_COPIED_NODE = {"b1": ("", ["1-1-60"]), "b2": ("1-1-80", [])}  # no start position, but a late first change
-SETS = {"b1": "", "b2": f"{A}:1-50", "b3": f"{A}:1-80", "b4": f"{A}:1-90:92"}
+COPIED_NODE_LOGS = {"b1": ("", ["1-1-60"]), "b2": ("1-1-80", [])}  # no start position, but a late first change
+MYSQL_LOGS = {"b1": "", "b2": f"{A}:1-50", "b3": f"{A}:1-80", "b4": f"{A}:1-90:92"}
 
 
-def connected(monkeypatch: pytest.MonkeyPatch, server: Server) -> Server:
-    """Replace the server of the program."""
+def use_server(monkeypatch: pytest.MonkeyPatch, server: Server) -> Server:
+    """Make the program connect to this fake server, and return the server."""
     monkeypatch.setattr(binlogs, "connect", server)
     return server
 
@@ -45,14 +45,14 @@ def names(logs: binlogs.Logs | None) -> list[str]:
     ],
 )
 def test_logs_begin_with_the_next_change(monkeypatch: pytest.MonkeyPatch, after: str, expected: list[str]) -> None:
-    server = connected(monkeypatch, MariaDB("9-9-1,1-1-99", LOGS))
-    assert names(binlogs.after(MARIADB, after)) == expected
+    server = use_server(monkeypatch, MariaDB("9-9-1,1-1-99", LOGS))
+    assert names(binlogs.logs_after(MARIADB, after)) == expected
     assert server.statements == ["FLUSH LOCAL BINARY LOGS"]
 
 
 def test_the_log_is_not_closed_without_changes(monkeypatch: pytest.MonkeyPatch) -> None:
-    server = connected(monkeypatch, MariaDB("9-9-7,1-1-99", LOGS))
-    assert binlogs.after(MARIADB, "1-2-99") is None, "local transactions do not count"
+    server = use_server(monkeypatch, MariaDB("9-9-7,1-1-99", LOGS))
+    assert binlogs.logs_after(MARIADB, "1-2-99") is None, "local transactions do not count"
     assert server.statements == []
 
 
@@ -65,25 +65,25 @@ def test_no_log_is_closed_while_commits_wait_for_a_replica(
 ) -> None:
     """Closing the log would also wait for a replica, and would block new replicas meanwhile."""
     mysql = MySQL(f"{A}:1-9", "", {"b1": "", "b2": ""})
-    server = connected(monkeypatch, MariaDB("1-1-99", LOGS) if engine == "mariadb" else mysql)
+    server = use_server(monkeypatch, MariaDB("1-1-99", LOGS) if engine == "mariadb" else mysql)
     server.status = {f"Rpl_semi_sync_{name}_clients": clients, f"Rpl_semi_sync_{name}_status": status}
     position = "1-1-90" if engine == "mariadb" else f"{A}:1-4"
     if waits:
         with pytest.raises(RequestError, match="no replica acknowledges") as raised:
-            binlogs.after(ENGINES[engine], position)
+            binlogs.logs_after(ENGINES[engine], position)
         assert raised.value.code == 503
     else:
-        binlogs.after(ENGINES[engine], position)
+        binlogs.logs_after(ENGINES[engine], position)
     assert bool(server.statements) != waits
 
 
-@pytest.mark.parametrize("logs", [LAST_LOGS, OF_COPIED_NODE])
+@pytest.mark.parametrize("logs", [LAST_LOGS, COPIED_NODE_LOGS])
 def test_purged_changes_are_reported(
     monkeypatch: pytest.MonkeyPatch, logs: dict[str, tuple[str, list[str]]]
 ) -> None:
-    connected(monkeypatch, MariaDB("1-1-99", logs))
+    use_server(monkeypatch, MariaDB("1-1-99", logs))
     with pytest.raises(RequestError, match="no longer in the binary logs") as raised:
-        binlogs.after(MARIADB, "1-1-55")
+        binlogs.logs_after(MARIADB, "1-1-55")
     assert raised.value.code == 410
 
 
@@ -94,15 +94,15 @@ def test_purged_changes_are_reported(
         (LOGS, "1-1-90", True),
         (LAST_LOGS, "1-1-90", True),
         (LAST_LOGS, "1-1-55", False),
-        (OF_COPIED_NODE, "1-1-55", False),
-        (OF_COPIED_NODE, "1-1-59", True),
+        (COPIED_NODE_LOGS, "1-1-55", False),
+        (COPIED_NODE_LOGS, "1-1-59", True),
     ],
 )
 def test_replication_can_continue_if_logs_have_the_next_change(
     monkeypatch: pytest.MonkeyPatch, logs: dict[str, tuple[str, list[str]]], position: str, expected: bool
 ) -> None:
-    server = connected(monkeypatch, MariaDB("1-1-99", logs))
-    assert binlogs.have_all_after(MARIADB, position) is expected
+    server = use_server(monkeypatch, MariaDB("1-1-99", logs))
+    assert binlogs.has_all_changes_after(MARIADB, position) is expected
     assert server.statements == [], "standbys ask every few seconds"
 
 
@@ -115,29 +115,29 @@ def test_replication_can_continue_if_logs_have_the_next_change(
         (f"{A}:1-80:82,{B}:7", ["b3", "b4"]),
     ],
 )
-def test_logs_of_mysql_begin_with_the_next_change(
+def test_mysql_logs_begin_with_the_next_change(
     monkeypatch: pytest.MonkeyPatch, after: str, expected: list[str]
 ) -> None:
-    connected(monkeypatch, MySQL(f"{A}:1-90:92", "", SETS))
-    logs = binlogs.after(MYSQL, after)
+    use_server(monkeypatch, MySQL(f"{A}:1-90:92", "", MYSQL_LOGS))
+    logs = binlogs.logs_after(MYSQL, after)
     assert names(logs) == expected
     assert logs
     assert logs[-1][1] == f"{A}:1-90:92"
 
 
 def test_gtids_that_a_mysql_node_got_by_cloning_cannot_be_fetched(monkeypatch: pytest.MonkeyPatch) -> None:
-    connected(monkeypatch, MySQL(f"{A}:1-80", f"{A}:1-60", {"b1": "", "b2": f"{A}:61-80"}))
-    assert binlogs.after(MYSQL, f"{A}:1-60") == [("b1", f"{A}:1-60"), ("b2", f"{A}:1-80")]
-    assert binlogs.after(MYSQL, f"{A}:1-80") is None
+    use_server(monkeypatch, MySQL(f"{A}:1-80", f"{A}:1-60", {"b1": "", "b2": f"{A}:61-80"}))
+    assert binlogs.logs_after(MYSQL, f"{A}:1-60") == [("b1", f"{A}:1-60"), ("b2", f"{A}:1-80")]
+    assert binlogs.logs_after(MYSQL, f"{A}:1-80") is None
     with pytest.raises(RequestError, match="no longer in the binary logs"):
-        binlogs.after(MYSQL, f"{A}:1-59")
+        binlogs.logs_after(MYSQL, f"{A}:1-59")
 
 
 def test_stream_is_a_tar(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setattr(binlogs, "DATA", str(tmp_path))
+    monkeypatch.setattr(binlogs, "DATA_DIR", str(tmp_path))
     (tmp_path / "b1").write_bytes(b"x" * 1000)
     (tmp_path / "b2").write_bytes(b"y" * 512)
-    stream = b"".join(binlogs.tar([("b1", "1-1-5"), ("b2", "1-1-7"), ("b3", "1-1-9")]))
+    stream = b"".join(binlogs.stream_tar([("b1", "1-1-5"), ("b2", "1-1-7"), ("b3", "1-1-9")]))
     with tarfile.open(fileobj=io.BytesIO(stream), mode="r:") as tar:
         assert tar.getnames() == ["about.json", "b1", "b2"]
         about = json.load(tar.extractfile("about.json"))  # type: ignore[arg-type]
@@ -146,13 +146,16 @@ def test_stream_is_a_tar(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Non
 
 
 def test_a_copied_node_of_a_second_site_does_not_hide_its_missing_logs(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Its first log claims to begin after 210, but the data was copied at 411."""
+    """The node's first log claims to begin after 210, but the data was copied at 411."""
     logs = {"b1": ("1-2-210", []), "b2": ("1-2-210", ["1-1-412"]), "b3": ("1-1-412", [])}
-    server = connected(monkeypatch, MariaDB("1-1-412", logs))
+    server = use_server(monkeypatch, MariaDB("1-1-412", logs))
     server.from_other_site = "1-1-412"
-    assert [binlogs.have_all_after(MARIADB, each) for each in ("1-1-400", "1-1-411")] == [False, True]
+    assert [binlogs.has_all_changes_after(MARIADB, position) for position in ("1-1-400", "1-1-411")] == [
+        False,
+        True,
+    ]
     with pytest.raises(RequestError, match="no longer in the binary logs"):
-        binlogs.after(MARIADB, "1-1-400")
+        binlogs.logs_after(MARIADB, "1-1-400")
     assert MARIADB.knows_position(server)
     server.position = "1-2-210"  # before its first transaction
     assert not MARIADB.knows_position(server)

@@ -5,21 +5,21 @@ from pathlib import Path
 import pytest
 
 from cluster_node.base.errors import BusyError
-from cluster_node.base.locks import held
+from cluster_node.base.locks import hold_lock
 
 
 def test_an_exclusive_lock_has_one_holder(tmp_path: Path) -> None:
     path = tmp_path / "locks/copy"
-    with held(path), pytest.raises(BusyError, match="locks/copy"), held(path, wait=False):
+    with hold_lock(path), pytest.raises(BusyError, match="locks/copy"), hold_lock(path, wait=False):
         pass
-    with held(path, wait=False):
+    with hold_lock(path, wait=False):
         pass
 
 
-def test_a_shared_lock_refuses_exclusive_ones_only(tmp_path: Path) -> None:
+def test_a_shared_lock_blocks_only_exclusive_locks(tmp_path: Path) -> None:
     path = tmp_path / "copy"
-    with held(path, shared=True):
-        with held(path, shared=True, wait=False):
+    with hold_lock(path, shared=True):
+        with hold_lock(path, shared=True, wait=False):
             pass
-        with pytest.raises(BusyError), held(path, wait=False):
+        with pytest.raises(BusyError), hold_lock(path, wait=False):
             pass

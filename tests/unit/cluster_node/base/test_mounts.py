@@ -17,5 +17,5 @@ def test_a_bind_mount_within_one_file_system_is_a_mount_point(tmp_path: Path) ->
         pytest.skip("this user cannot create a mount namespace")
     setup = "mkdir source bound && ln -s bound link && mount --bind source bound"
     script = f'{setup} && "$0" -c "$1" bound source link missing'
-    printed = subprocess.check_output([*NAMESPACE, "sh", "-c", script, sys.executable, REPORT], cwd=tmp_path)
-    assert printed.split() == [b"True", b"False", b"False", b"False"]
+    output = subprocess.check_output([*NAMESPACE, "sh", "-c", script, sys.executable, REPORT], cwd=tmp_path)
+    assert output.split() == [b"True", b"False", b"False", b"False"]

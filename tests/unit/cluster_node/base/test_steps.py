@@ -1,15 +1,15 @@
-"""Programs that execute one step."""
+"""A program runs the step that its first argument names, and prints the result."""
 
 import sys
 
 import pytest
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.steps import execute
+from cluster_node.base.steps import run_step
 
 
 class ServerError(Exception):
-    """What the client of a database raises."""
+    """An error that a database client raises."""
 
 
 def refuse() -> None:
@@ -23,14 +23,14 @@ def fail() -> None:
 STEPS = {"say": lambda *words: list(words), "rest": lambda: None, "refuse": refuse, "fail": fail}
 
 
-def run(monkeypatch: pytest.MonkeyPatch, *words: str) -> None:
-    monkeypatch.setattr(sys, "argv", ["program", *words])
-    execute("usage", STEPS, ServerError)
+def run(monkeypatch: pytest.MonkeyPatch, *args: str) -> None:
+    monkeypatch.setattr(sys, "argv", ["program", *args])
+    run_step("usage", STEPS, ServerError)
 
 
 def test_the_result_is_json(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    for words in (("say",), ("say", "a", "b"), ("rest",)):
-        run(monkeypatch, *words)
+    for args in (("say",), ("say", "a", "b"), ("rest",)):
+        run(monkeypatch, *args)
     assert capsys.readouterr().out == '[]\n["a", "b"]\n{}\n'
 
 
@@ -43,6 +43,8 @@ def test_the_result_is_json(monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capt
         (("fail",), "the database server reported: access denied"),
     ],
 )
-def test_a_failure_has_a_reason(monkeypatch: pytest.MonkeyPatch, words: tuple[str, ...], reason: str) -> None:
+def test_a_failure_exits_with_its_reason(
+    monkeypatch: pytest.MonkeyPatch, words: tuple[str, ...], reason: str
+) -> None:
     with pytest.raises(SystemExit, match=f"^{reason}$"):
         run(monkeypatch, *words)

@@ -10,10 +10,10 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for, wait_for_start
 
 
-def test_a_condition_has_a_time_limit() -> None:
-    answers = [False, False, True]
-    wait_for(lambda: answers.pop(0), 5, "never", period=0)
-    assert not answers
+def test_waiting_for_a_condition_times_out() -> None:
+    results = [False, False, True]
+    wait_for(lambda: results.pop(0), 5, "never", period=0)
+    assert not results
     with pytest.raises(RefusedError, match="it does not start"):
         wait_for(lambda: False, 0, "it does not start", period=0)
 
@@ -33,7 +33,7 @@ def test_a_server_that_does_not_start_is_stopped(command: list[str], answer: str
             assert process.returncode is not None
 
 
-def test_metrics_are_written_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_metrics_are_written_periodically(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     written: list[str] = []
 
     def sleep(seconds: float) -> None:
@@ -43,5 +43,5 @@ def test_metrics_are_written_again(tmp_path: Path, monkeypatch: pytest.MonkeyPat
 
     monkeypatch.setattr(reporter.time, "sleep", sleep)
     with pytest.raises(InterruptedError, match="15"):
-        reporter.report(str(tmp_path / "metrics.prom"), 15, lambda: f"up {len(written)}\n")
+        reporter.report_periodically(str(tmp_path / "metrics.prom"), 15, lambda: f"up {len(written)}\n")
     assert written == ["up 0\n", "up 1\n"]

@@ -15,7 +15,7 @@ def test_a_packet_waits_for_the_delay() -> None:
 
 def test_overdue_packets_are_released_with_one_verdict() -> None:
     schedule = Schedule(10)
-    for packet, now in ((2**32 - 1, 100), (3, 101), (9, 108)):  # IDs have 32 bits, and start again at 0
+    for packet, now in ((2**32 - 1, 100), (3, 101), (9, 108)):  # IDs have 32 bits, and wrap around to 0
         schedule.add(packet, now)
     assert schedule.seconds_to_next(115) == 0
     assert schedule.pop_due(115) == 3
@@ -36,7 +36,7 @@ class Simulation:
     def sleep(self, seconds: float) -> None:
         self.now += seconds
 
-    def newest(self, seconds: float | None) -> int | None:
+    def receive_latest_id(self, seconds: float | None) -> int | None:
         events = self.arrivals[self.seen : self.seen + 1] + ([] if seconds is None else [self.now + seconds])
         if not events:
             raise EOFError
@@ -53,6 +53,8 @@ def test_many_packets_take_few_rounds_and_are_never_early(monkeypatch: pytest.Mo
     monkeypatch.setattr(main, "time", simulation)
     with pytest.raises(EOFError):
         main.forward(simulation, 0.01)  # type: ignore[arg-type]
-    delays = [left - came for came, left in zip(simulation.arrivals, simulation.departures, strict=True)]
+    delays = [
+        departure - arrival for arrival, departure in zip(simulation.arrivals, simulation.departures, strict=True)
+    ]
     assert 0.00999 < min(delays) <= max(delays) < 0.01101
     assert simulation.rounds < 250

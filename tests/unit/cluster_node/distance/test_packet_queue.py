@@ -24,10 +24,10 @@ def test_one_verdict_accepts_all_packets_up_to_an_id() -> None:
 
 
 def test_the_id_is_found_after_other_attributes() -> None:
-    notice = "28000000 0003 0000 00000000 00000000  02 00 0014  0500 0900 ff000000  0b00 0100 00000102 0800 00 00"
-    assert packet_id(bytes.fromhex(notice)) == 258
+    message = "28000000 0003 0000 00000000 00000000  02 00 0014  0500 0900 ff000000  0b00 0100 00000102 0800 00 00"
+    assert packet_id(bytes.fromhex(message)) == 258
 
 
 def test_an_error_message_has_no_packet_id() -> None:
-    """The kernel answers a verdict with ENOENT if it has dropped the packets in the meantime."""
+    """The kernel replies to a verdict with ENOENT if it has dropped the packets in the meantime."""
     assert packet_id(bytes.fromhex("14000000 0200 0000 00000000 00000000 feffffff")) is None

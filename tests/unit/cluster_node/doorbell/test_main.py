@@ -3,7 +3,7 @@
 import pytest
 
 from cluster_node.doorbell.group_replication import GroupReplication
-from cluster_node.doorbell.main import MODES, accepts
+from cluster_node.doorbell.main import MODES, passes_check
 
 SYNCED = {
     "wsrep_cluster_status": "Primary",
@@ -16,7 +16,7 @@ SYNCED = {
 
 
 def is_accepted(mode: str, path: str, state: dict[str, str], max_lag: float) -> bool:
-    return accepts(MODES[mode](), path, state, max_lag)
+    return passes_check(MODES[mode](), path, state, max_lag)
 
 
 @pytest.mark.parametrize(
@@ -28,7 +28,7 @@ def is_accepted(mode: str, path: str, state: dict[str, str], max_lag: float) -> 
         ({"leaving": "1"}, False, True),  # a switchover to another node has started
         ({"wsrep_local_recv_queue": "101"}, True, False),  # far behind
         ({"wsrep_local_state": "2"}, True, False),  # sends a copy to another node
-        ({"wsrep_local_state": "1"}, False, False),  # joins
+        ({"wsrep_local_state": "1"}, False, False),  # is joining the group
         ({"wsrep_cluster_status": "non-Primary"}, False, False),  # in the minority
         ({"wsrep_ready": "OFF"}, False, False),
     ],
@@ -66,7 +66,7 @@ REPLICA = PRIMARY | {"read_only": "1", "waits": "0", "waits_alone": "0", "io": "
         ({"io": "Yes", "sql": "Yes", "lag": "0"}, False, True),  # it is a replica
     ],
 )
-def test_a_primary_of_mariadb_accepts_writes(change: dict[str, str], write: bool, read: bool) -> None:
+def test_a_mariadb_primary_accepts_writes(change: dict[str, str], write: bool, read: bool) -> None:
     assert is_accepted("mariadb/replication", "/write", PRIMARY | change, 10) is write
     assert is_accepted("mariadb/replication", "/read", PRIMARY | change, 10) is read
 
@@ -75,7 +75,7 @@ def test_a_primary_of_mariadb_accepts_writes(change: dict[str, str], write: bool
     ("change", "read"),
     [({}, True), ({"lag": "11"}, False), ({"lag": "None"}, False), ({"io": "No"}, False), ({"sql": "No"}, False)],
 )
-def test_a_replica_accepts_reads_if_it_is_recent(change: dict[str, str], read: bool) -> None:
+def test_a_replica_accepts_reads_if_its_lag_is_small(change: dict[str, str], read: bool) -> None:
     assert is_accepted("mariadb/replication", "/read", REPLICA | change, 10) is read
     assert not is_accepted("mariadb/replication", "/write", REPLICA | change, 10)
 
@@ -89,7 +89,7 @@ def test_a_replica_accepts_reads_if_it_is_recent(change: dict[str, str], read: b
         ({"io": "Yes", "sql": "Yes", "lag": "0"}, False),
     ],
 )
-def test_a_primary_of_mysql_accepts_writes(change: dict[str, str], write: bool) -> None:
+def test_a_mysql_primary_accepts_writes(change: dict[str, str], write: bool) -> None:
     state = PRIMARY | {"rpl_semi_sync_source_clients": "2", "rpl_semi_sync_source_status": "ON"} | change
     assert is_accepted("mysql/replication", "/write", state, 10) is write
     assert is_accepted("mysql/replication", "/read", REPLICA, 10)
@@ -131,7 +131,7 @@ def test_a_member_of_a_mysql_group_accepts_reads_and_writes_with_a_majority(
 
 
 class Cursor:
-    """Answers two queries as a server does."""
+    """A fake cursor that returns a server's results for two queries."""
 
     def __init__(self) -> None:
         self.rows: list[tuple[object, ...]] = []

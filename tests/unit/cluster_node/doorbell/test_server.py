@@ -1,4 +1,4 @@
-"""The health check opens a new connection after a restart of the server, but does not wait twice."""
+"""The health check reconnects after the server has restarted, but does not retry after a timeout."""
 
 from types import SimpleNamespace
 from unittest.mock import MagicMock
@@ -9,14 +9,14 @@ import pytest
 from cluster_node.doorbell import server
 
 
-@pytest.mark.parametrize(("seconds", "answers"), [(0.0, True), (server.SECONDS, False)])
+@pytest.mark.parametrize(("seconds", "answers"), [(0.0, True), (server.QUERY_TIMEOUT, False)])
 def test_only_a_check_that_fails_at_once_is_repeated(monkeypatch, seconds, answers):
     mode = MagicMock()
     mode.state.side_effect = [pymysql.OperationalError(2013, "Lost connection"), {"read_only": "0"}]
     monkeypatch.setattr(server, "time", SimpleNamespace(monotonic=iter([0.0, seconds]).__next__))
     monkeypatch.setattr(server, "connect", MagicMock)
     monkeypatch.setattr(server, "free_bytes", lambda: 1)
-    monkeypatch.setattr(server, "is_leaving", lambda: False)
+    monkeypatch.setattr(server, "is_switchover_pending", lambda: False)
     database = server.Server(mode)
     database.connection = MagicMock()
     assert bool(database.state()) == answers

@@ -14,12 +14,12 @@ def test_every_packet_arrives_late() -> None:
     with node, source, sink, peer:
         thread = threading.Thread(target=relay, args=(source, sink, SECONDS))
         thread.start()
-        began, sent = time.monotonic(), {b"%d" % number for number in range(50)}
+        start_time, sent = time.monotonic(), {b"%d" % number for number in range(50)}
         for packet in sent:
             node.send(packet)
         peer.settimeout(10)
         first = peer.recv(10)
-        assert time.monotonic() - began >= SECONDS * (1 - JITTER)
+        assert time.monotonic() - start_time >= SECONDS * (1 - JITTER)
         assert {first, *(peer.recv(10) for _ in range(len(sent) - 1))} == sent
         node.close()
         thread.join()

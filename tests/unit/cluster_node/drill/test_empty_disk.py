@@ -11,11 +11,11 @@ HIDDEN = "40 36 0:52 / {path} rw - tmpfs cluster-drill rw,size=1k\n"
 
 @pytest.fixture
 def commands(monkeypatch):
-    found = []
-    monkeypatch.setattr(empty_disk, "run", lambda program, *_: found.append(program))
-    monkeypatch.setattr(empty_disk.units, "halt", lambda _: found.append("halt"))
-    monkeypatch.setattr(empty_disk.units, "start", lambda _: found.append("start"))
-    return found
+    calls = []
+    monkeypatch.setattr(empty_disk, "run", lambda program, *_: calls.append(program))
+    monkeypatch.setattr(empty_disk.units, "kill_and_wait", lambda _: calls.append("halt"))
+    monkeypatch.setattr(empty_disk.units, "start", lambda _: calls.append("start"))
+    return calls
 
 
 def test_data_that_does_not_fit_into_memory_is_not_hidden(commands, tmp_path, monkeypatch):
@@ -32,9 +32,9 @@ def test_data_that_does_not_fit_into_memory_is_not_hidden(commands, tmp_path, mo
 
 
 @pytest.mark.parametrize(("mounts", "expected"), [(DISK, ["start"]), (DISK + HIDDEN, ["halt", "umount", "start"])])
-def test_the_disk_of_the_data_is_never_unmounted(commands, tmp_path, monkeypatch, mounts, expected):
+def test_the_data_disk_is_never_unmounted(commands, tmp_path, monkeypatch, mounts, expected):
     (tmp_path / "mountinfo").write_text(mounts.format(path=tmp_path))
-    monkeypatch.setattr(empty_disk, "MOUNTS", str(tmp_path / "mountinfo"))
+    monkeypatch.setattr(empty_disk, "MOUNTINFO", str(tmp_path / "mountinfo"))
     empty_disk.end({"path": str(tmp_path), "units": ["mariadb"], "readers": []})
     assert commands == expected
 
@@ -47,7 +47,7 @@ def test_a_corrupted_copy_is_small_and_has_no_link_to_real_files(tmp_path):
     (real / "state").write_text("joined")
     (real / "ibdata1").write_bytes(b"x" * (8 << 20))
     (real / "elsewhere").symlink_to(real / "shop")
-    empty_disk.corrupted_copy(str(real), str(copy))
+    empty_disk.make_corrupted_copy(str(real), str(copy))
     assert sorted(path.name for path in copy.rglob("*")) == ["ibdata1", "shop", "state"]
     assert (copy / "state").read_text() == "joined"
     assert (copy / "ibdata1").stat().st_size == 8 << 20

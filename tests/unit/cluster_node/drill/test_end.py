@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster_cli.operations.drills.node_fault import START
+from cluster_cli.operations.drills.node_fault import START_PROGRAM
 from cluster_node.base.errors import RefusedError
 from cluster_node.drill import fault, files, machine
 
@@ -16,19 +16,19 @@ from cluster_node.drill import fault, files, machine
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Return the directory of an active fault."""
-    found = tmp_path / "cluster-drill"
-    found.mkdir()
-    (found / "request.json").write_text(json.dumps({"fault": "stop", "units": ["mariadb"], "seconds": 0}))
-    monkeypatch.setattr(fault, "FOLDER", str(found))
-    monkeypatch.setattr(fault, "REQUEST", str(found / "request.json"))
-    return found
+    path = tmp_path / "cluster-drill"
+    path.mkdir()
+    (path / "request.json").write_text(json.dumps({"fault": "stop", "units": ["mariadb"], "seconds": 0}))
+    monkeypatch.setattr(fault, "DRILL_DIR", str(path))
+    monkeypatch.setattr(fault, "REQUEST_FILE", str(path / "request.json"))
+    return path
 
 
 def refuse(_request: object) -> None:
     raise RefusedError("umount failed: busy")
 
 
-def test_the_request_stays_until_the_fault_has_ended(
+def test_the_request_is_kept_until_the_fault_has_ended(
     folder: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(sys, "argv", ["program", "end"])
@@ -42,7 +42,7 @@ def test_the_request_stays_until_the_fault_has_ended(
 
 
 @pytest.mark.usefixtures("folder")
-def test_only_a_refusal_says_that_a_fault_is_impossible(
+def test_only_a_refusal_marks_a_fault_as_impossible(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def fail(_request: object) -> None:
@@ -55,7 +55,7 @@ def test_only_a_refusal_says_that_a_fault_is_impossible(
         assert capsys.readouterr().err == expected
 
 
-def test_all_steps_of_a_fault_end_even_if_one_does_not(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_other_steps_of_a_fault_are_ended_even_if_one_fails(monkeypatch: pytest.MonkeyPatch) -> None:
     ended: list[object] = []
     monkeypatch.setitem(fault.FAULTS, "stop", fault.Fault(refuse, refuse))
     monkeypatch.setitem(fault.FAULTS, "cut", fault.Fault(refuse, lambda request: ended.append(request["port"])))
@@ -66,21 +66,21 @@ def test_all_steps_of_a_fault_end_even_if_one_does_not(monkeypatch: pytest.Monke
 
 
 def test_a_file_that_stays_replaced_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    def run(*words: str) -> str:
-        if words[0] == "umount":
+    def run(*args: str) -> str:
+        if args[0] == "umount":
             raise RefusedError("umount failed")
         return ""
 
     monkeypatch.setattr(files, "run", run)
-    monkeypatch.setattr(files, "output", lambda *_: "")
+    monkeypatch.setattr(files, "command_output", lambda *_: "")
     request = {"files": {"/etc/my.cnf": ""}, "units": ["mariadb"]}
-    files.put_back(request)  # nothing is mounted: the fault has not begun, or has ended
+    files.restore_originals(request)  # nothing is mounted: the fault has not begun, or has ended
     monkeypatch.setattr(files, "is_replaced", lambda _: True)
     with pytest.raises(RefusedError):
-        files.put_back(request)
+        files.restore_originals(request)
 
 
-def test_a_mounted_file_is_found() -> None:
+def test_a_mount_point_counts_as_replaced() -> None:
     assert files.is_replaced("/proc")
     assert not files.is_replaced(__file__)
 
@@ -88,13 +88,13 @@ def test_a_mounted_file_is_found() -> None:
 def test_the_true_time_is_stored_before_the_clock_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Without the stored time, nothing would restart time synchronisation after a failure."""
     stored = tmp_path / "true-time"
-    monkeypatch.setattr(machine, "TRUE_TIME", str(stored))
+    monkeypatch.setattr(machine, "BOOT_TIME_FILE", str(stored))
     monkeypatch.setattr(machine, "refuse_container", lambda: None)
     monkeypatch.setattr(machine.time, "clock_settime", lambda *_: None)
-    seen: list[bool] = []
-    monkeypatch.setattr(machine, "systemctl", lambda *_: seen.append(stored.exists()))
+    was_stored: list[bool] = []
+    monkeypatch.setattr(machine, "systemctl", lambda *_: was_stored.append(stored.exists()))
     machine.shift_clock({})
-    assert seen == [True]
+    assert was_stored == [True]
 
 
 def test_a_new_fault_is_refused_if_the_previous_one_failed_to_end(folder: Path, tmp_path: Path) -> None:
@@ -105,12 +105,12 @@ def test_a_new_fault_is_refused_if_the_previous_one_failed_to_end(folder: Path, 
     (programs / "systemd-run").write_text(f"#!/bin/sh\necho 0 >{folder}/begun\n")
     for program in programs.iterdir():
         program.chmod(0o755)
-    given = {"files": {"__main__.py": ""}, "request": {"key": "secret"}, "limit": 1}
-    text = START.format(given=json.dumps(given)).replace("/run/cluster-drill", str(folder))
+    payload = {"files": {"__main__.py": ""}, "request": {"key": "secret"}, "limit": 1}
+    text = START_PROGRAM.format(given=json.dumps(payload)).replace("/run/cluster-drill", str(folder))
 
     def start() -> subprocess.CompletedProcess[str]:
-        words, path = [sys.executable, "-I", "-"], {"PATH": f"{programs}:{os.environ['PATH']}"}
-        return subprocess.run(words, input=text, env=path, capture_output=True, text=True, timeout=20, check=False)
+        args, path = [sys.executable, "-I", "-"], {"PATH": f"{programs}:{os.environ['PATH']}"}
+        return subprocess.run(args, input=text, env=path, capture_output=True, text=True, timeout=20, check=False)
 
     assert "an earlier fault has not ended" in start().stderr
     (folder / "request.json").unlink()

@@ -1,4 +1,4 @@
-"""Only the job of a drill sees the wrong file, and a backup that was already running is never stopped."""
+"""Only the job that a drill starts sees the wrong file. A backup that was already running is never stopped."""
 
 import fcntl
 from types import SimpleNamespace
@@ -11,8 +11,8 @@ from cluster_node.drill import jobs
 
 @pytest.fixture
 def node(tmp_path, monkeypatch):
-    found = SimpleNamespace(state="inactive", verbs=[])
-    found.request = {
+    fake = SimpleNamespace(state="inactive", verbs=[])
+    fake.request = {
         "units": ["backup"],
         "path": str(tmp_path / "key"),
         "text": "wrong",
@@ -22,15 +22,15 @@ def node(tmp_path, monkeypatch):
     monkeypatch.setattr(jobs, "DROP_IN", f"{tmp_path}/{{job}}.d/drill.conf")
     monkeypatch.setattr(jobs.files, "FOLDER", str(tmp_path / "files"))
     for module in (jobs, jobs.units):
-        monkeypatch.setattr(module, "run", lambda _, verb, *__: found.verbs.append(verb))
-        monkeypatch.setattr(module, "systemctl", lambda *_: SimpleNamespace(stdout=found.state))
-    return found
+        monkeypatch.setattr(module, "run", lambda _, verb, *__: fake.verbs.append(verb))
+        monkeypatch.setattr(module, "systemctl", lambda *_: SimpleNamespace(stdout=fake.state))
+    return fake
 
 
-def test_the_real_file_is_unchanged_and_nothing_is_left(node, tmp_path):
-    jobs.run_changed(node.request)
+def test_the_real_file_is_unchanged_and_the_drop_in_is_removed(node, tmp_path):
+    jobs.run_altered(node.request)
     assert f"={tmp_path}/files/job:{tmp_path}/key\n" in (tmp_path / "backup.d/drill.conf").read_text()
-    jobs.run_unchanged(node.request)
+    jobs.run_normally(node.request)
     assert node.verbs == ["daemon-reload", "start", "stop", "daemon-reload", "start"]
     assert not (tmp_path / "backup.d").exists()
     assert (tmp_path / "key").read_text() == "real"
@@ -38,32 +38,32 @@ def test_the_real_file_is_unchanged_and_nothing_is_left(node, tmp_path):
 
 def test_a_running_backup_is_left_alone(node):
     node.state = "activating"
-    with pytest.raises(RefusedError, match="is running"):
-        jobs.run_changed(node.request)
-    jobs.run_unchanged(node.request)
+    with pytest.raises(RefusedError, match="is already running"):
+        jobs.run_altered(node.request)
+    jobs.run_normally(node.request)
     assert node.verbs == []
 
 
-def test_a_job_that_would_only_find_its_lock_held_is_refused(node):
+def test_a_job_is_refused_if_its_lock_is_held(node):
     with node.request["lock"].open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         with pytest.raises(RefusedError, match="another backup is running"):
-            jobs.run_changed(node.request)
+            jobs.run_altered(node.request)
     assert node.verbs == []
 
 
-def test_a_disk_is_not_filled_under_a_running_backup(monkeypatch):
+def test_a_disk_is_not_filled_while_a_backup_is_running(monkeypatch):
     request, lines = {"jobs": "backup@*", "except": "backup@binlogs:*"}, ["backup@binlogs:main.service loaded"]
     monkeypatch.setattr(jobs, "run", lambda *_: "\n".join(lines))
-    jobs.refuse_running(request)
+    jobs.refuse_if_running(request)
     lines.append("backup@prove:main.service loaded")
     with pytest.raises(RefusedError, match="backup@prove:main"):
-        jobs.refuse_running(request)
+        jobs.refuse_if_running(request)
 
 
 def test_a_file_without_the_setting_to_edit_is_refused(node, tmp_path):
     with pytest.raises(RefusedError, match="lacks the setting"):
-        jobs.run_changed({**node.request, "edit": ["missing", "other"]})
+        jobs.run_altered({**node.request, "edit": ["missing", "other"]})
     assert node.verbs == []
-    jobs.run_changed({**node.request, "edit": ["re(al)", r"nation\1"]})
+    jobs.run_altered({**node.request, "edit": ["re(al)", r"nation\1"]})
     assert (tmp_path / "files/job").read_text() == "national"

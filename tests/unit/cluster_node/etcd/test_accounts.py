@@ -29,49 +29,52 @@ class Cluster:
         return self.answers[path]
 
 
-def requests(cluster: Cluster, *wanted: dict[str, Any]) -> list[str]:
-    return [request for _, request, _ in accounts.changes(cast("Client", cluster), wanted)]
+def planned_requests(cluster: Cluster, *configured: dict[str, Any]) -> list[str]:
+    return [request for _, request, _ in accounts.plan_changes(cast("Client", cluster), configured)]
 
 
 @pytest.fixture(autouse=True)
 def same_password(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(accounts, "accepts", lambda *_: True)
+    monkeypatch.setattr(accounts, "accepts_login", lambda *_: True)
 
 
 def test_a_correct_account_is_not_changed() -> None:
-    assert requests(Cluster({**KEYS, "permType": "READWRITE"}), SHOP) == []
+    assert planned_requests(Cluster({**KEYS, "permType": "READWRITE"}), SHOP) == []
 
 
 def test_permissions_are_corrected() -> None:
     other = {"key": encoded("/"), "range_end": encoded("0"), "permType": "READWRITE"}
-    assert requests(Cluster(KEYS, other), SHOP) == ["auth/role/grant", "auth/role/revoke"]  # READ is the default
+    assert planned_requests(Cluster(KEYS, other), SHOP) == [
+        "auth/role/grant",
+        "auth/role/revoke",
+    ]  # READ is the default
 
 
 def test_only_accounts_of_the_cluster_are_removed() -> None:
-    assert requests(Cluster()) == ["auth/user/delete", "auth/role/delete"]
+    assert planned_requests(Cluster()) == ["auth/user/delete", "auth/role/delete"]
 
 
 def test_an_account_made_by_hand_keeps_its_password(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(accounts, "accepts", lambda *_: False)
-    planned = accounts.changes(cast("Client", Cluster()), [SHOP, SHOP | {"name": "by-hand"}])
-    with pytest.raises(RefusedError, match="account by-hand that was created by hand"):
+    monkeypatch.setattr(accounts, "accepts_login", lambda *_: False)
+    planned = accounts.plan_changes(cast("Client", Cluster()), [SHOP, SHOP | {"name": "by-hand"}])
+    with pytest.raises(RefusedError, match="account `by-hand` that was created by hand"):
         next(planned)
 
 
 def test_a_deleted_role_is_created_again() -> None:
     cluster = Cluster()
     cluster.answers |= {"auth/role/list": {"roles": ["root"]}, "auth/user/get": {}}
-    assert requests(cluster, SHOP) == ["auth/role/add", "auth/role/grant", "auth/user/grant"]
+    assert planned_requests(cluster, SHOP) == ["auth/role/add", "auth/role/grant", "auth/user/grant"]
 
 
 def test_a_new_cluster_gets_an_administrator_first() -> None:
     cluster = Cluster({**KEYS, "permType": "READWRITE"})
     cluster.token = ""
     cluster.answers |= {"auth/user/list": {}, "auth/role/list": {}}
-    found = requests(cluster, SHOP)
-    assert found[:4] == ["auth/user/add", "auth/role/add", "auth/user/grant", "auth/enable"]
-    assert found[4:] == ["auth/role/add", "auth/role/grant", "auth/user/add", "auth/user/grant"]
+    planned = planned_requests(cluster, SHOP)
+    assert planned[:4] == ["auth/user/add", "auth/role/add", "auth/user/grant", "auth/enable"]
+    assert planned[4:] == ["auth/role/add", "auth/role/grant", "auth/user/add", "auth/user/grant"]
 
 
-def test_a_prefix_ends_before_the_next_one() -> None:
+def test_the_range_end_of_a_prefix_increments_its_last_character() -> None:
     assert end_of("/shop/") == "/shop0"

@@ -18,7 +18,7 @@ class Member:
     def __init__(self, _settings: object, node: str) -> None:
         self.node = node
 
-    def leads(self) -> bool:
+    def is_leader(self) -> bool:
         return Member.leader == self.node
 
     def has_quorum(self) -> bool:
@@ -49,7 +49,7 @@ def cluster(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(defragment, "Client", Member)
 
 
-def on(node: str, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+def run_on(node: str, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Run the program on a node, and return the requests that change something."""
     settings = {"node": node, "addresses": dict.fromkeys(MEMBERS, "")}
     monkeypatch.setattr(defragment, "read_json", lambda _: settings)
@@ -57,19 +57,19 @@ def on(node: str, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return [line for line in LOG if line.split()[1] in ("kv/compaction", "defragment", "transfer-leadership")]
 
 
-def test_the_leader_is_last_and_hands_over(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A member is full, so old values are removed first, and the alarm is ended last."""
-    wanted = ["n1 kv/compaction", "n2 defragment", "n3 defragment", "n1 transfer-leadership", "n1 defragment"]
-    assert on("n1", monkeypatch) == wanted
+def test_the_leader_is_last_and_transfers_its_leadership(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A member is full, so old values are removed first, and the alarm is cleared last."""
+    expected = ["n1 kv/compaction", "n2 defragment", "n3 defragment", "n1 transfer-leadership", "n1 defragment"]
+    assert run_on("n1", monkeypatch) == expected
     assert LOG[-2:] == ["n1 alarm", "n1 alarm"]
 
 
 def test_only_the_leader_acts(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert on("n2", monkeypatch) == []
+    assert run_on("n2", monkeypatch) == []
 
 
 def test_defragmentation_needs_all_other_members(monkeypatch: pytest.MonkeyPatch) -> None:
     Member.down = "n3"
     with pytest.raises(defragment.RefusedError, match="n3"):
-        on("n1", monkeypatch)
+        run_on("n1", monkeypatch)
     assert "n2 defragment" not in LOG

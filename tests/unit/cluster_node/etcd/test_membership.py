@@ -12,7 +12,7 @@ UNHEALTHY, NO_ANSWER = 14, -1
 
 
 class Cluster:
-    """A cluster of n1, n2 and n3. `refused` counts, by member, how often its removal is refused."""
+    """A cluster of n1, n2 and n3. `refused` maps a member to the number of times that its removal is refused."""
 
     settings = SETTINGS
 
@@ -34,17 +34,17 @@ class Cluster:
 
 
 def entry(number: int) -> dict[str, Any]:
-    """Return a member."""
+    """Return an entry of etcd's member list."""
     return {"ID": str(number), "name": f"n{number}", "peerURLs": [f"https://10.0.0.{number}:2380"]}
 
 
 @pytest.fixture
 def cluster(monkeypatch: pytest.MonkeyPatch) -> Cluster:
-    found = Cluster()
+    fake = Cluster()
     monkeypatch.setattr(membership, "read_json", lambda _: SETTINGS)
-    monkeypatch.setattr(membership, "log_in", lambda _: found)
-    monkeypatch.setattr(membership, "PERIOD", 0)
-    return found
+    monkeypatch.setattr(membership, "log_in", lambda _: fake)
+    monkeypatch.setattr(membership, "POLL_INTERVAL", 0)
+    return fake
 
 
 def names(cluster: Cluster) -> list[str]:
@@ -54,9 +54,9 @@ def names(cluster: Cluster) -> list[str]:
 def test_a_new_node_replaces_a_former_member(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     started: list[tuple[Any, ...]] = []
     monkeypatch.setattr(server, "set_aside", lambda: "")
-    monkeypatch.setattr(server, "start_first", lambda *words: started.append(words[1:]))
+    monkeypatch.setattr(server, "start_without_data", lambda *args: started.append(args[1:]))
     monkeypatch.setattr(server, "wait_for_majority", lambda *_: None)
-    monkeypatch.setattr(server, "end_first_start", lambda _: None)
+    monkeypatch.setattr(server, "finish_first_start", lambda _: None)
     assert membership.join() == {"aside": ""}
     assert names(cluster) == ["n2", "n3", "new"]
     urls = {"n2": "https://10.0.0.2:2380", "n3": "https://10.0.0.3:2380", "n4": "https://10.0.0.4:2380"}
@@ -75,27 +75,27 @@ def test_a_member_that_is_down_is_removed_first(cluster: Cluster) -> None:
     """etcd refuses to remove a working member while another one is down."""
     cluster.members.append(entry(5))
     cluster.refused = {"n1": 1}
-    assert membership.trim() == {"removed": ["n5", "n1"]}
+    assert membership.remove_former_members() == {"removed": ["n5", "n1"]}
 
 
-def test_a_change_without_an_answer_is_not_repeated(cluster: Cluster) -> None:
+def test_a_change_without_a_response_is_not_retried(cluster: Cluster) -> None:
     cluster.refused, cluster.code = {"n1": 1}, NO_ANSWER
     with pytest.raises(EtcdError):
-        membership.trim()
+        membership.remove_former_members()
     assert cluster.refused == {"n1": 0}
 
 
 def test_data_is_no_longer_disposable_once_the_cluster_works(cluster, monkeypatch, tmp_path) -> None:
     cluster.members, cluster.node = [entry(number) for number in (2, 3, 4)], "n4"
-    monkeypatch.setattr(membership, "working_member", lambda _: cluster)
+    monkeypatch.setattr(membership, "find_healthy_member", lambda _: cluster)
     monkeypatch.setattr(membership, "own_entry", lambda _: entry(4))
     monkeypatch.setattr(membership.data_unit, "start", lambda _: None)
-    for name in ("has_data", "wait_for_majority", "end_first_start"):
+    for name in ("has_data", "wait_for_majority", "finish_first_start"):
         monkeypatch.setattr(server, name, lambda *_: True)
-    monkeypatch.setattr(server, "INCOMPLETE", tmp_path / "incomplete")
-    server.INCOMPLETE.touch()
-    assert not membership.look()["votes"]
+    monkeypatch.setattr(server, "INCOMPLETE_MARKER", tmp_path / "incomplete")
+    server.INCOMPLETE_MARKER.touch()
+    assert not membership.inspect_node()["votes"]
     membership.start()
-    assert membership.look()["votes"]
-    monkeypatch.setattr(membership, "working_member", lambda _: None)
-    assert membership.look()["holds"]
+    assert membership.inspect_node()["votes"]
+    monkeypatch.setattr(membership, "find_healthy_member", lambda _: None)
+    assert membership.inspect_node()["holds"]

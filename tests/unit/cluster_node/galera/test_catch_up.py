@@ -19,7 +19,7 @@ def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name in FILES:
         (tmp_path / "data" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "data" / name).write_text(name)
-    monkeypatch.setattr(catch_up, "DATA", tmp_path / "data")
+    monkeypatch.setattr(catch_up, "DATA_DIR", tmp_path / "data")
     return tmp_path / "data"
 
 
@@ -44,13 +44,15 @@ def files(folder: Path) -> set[str]:
         ("", ["Inconsistent"], False),
     ],
 )
-def test_when_the_server_is_killed(data, signals, monkeypatch, saved, states, killed) -> None:
+def test_only_a_crashed_server_that_fails_to_catch_up_is_killed(
+    data, signals, monkeypatch, saved, states, killed
+) -> None:
     if saved:
         (data / "grastate.dat").write_text(saved)
     (data.parent / "pid").write_text("74\n")
-    answers = (state and f"wsrep_local_state_comment\t{state}\npid_file\t{data.parent}/pid\n" for state in states)
+    outputs = (state and f"wsrep_local_state_comment\t{state}\npid_file\t{data.parent}/pid\n" for state in states)
     monkeypatch.setattr(catch_up, "INTERVAL", 0)
-    monkeypatch.setattr(catch_up, "output", lambda *_: next(answers))
+    monkeypatch.setattr(catch_up, "command_output", lambda *_: next(outputs))
     catch_up.main()
     assert signals == ([signal.SIGSTOP, signal.SIGKILL] if killed else [])
 

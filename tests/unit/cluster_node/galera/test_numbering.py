@@ -1,4 +1,4 @@
-"""A node returns to the domain and server id of its group, and uses no number twice."""
+"""A node returns to the GTID domain and server id of its group, and never reuses a sequence number."""
 
 import pytest
 
@@ -11,7 +11,8 @@ from cluster_node.mariadb.gtid import GAP
 class Server:
     """A server in the group with domain 7.
 
-    `jumps` are its successive answers about the last jump. Only the jump after the last answer succeeds.
+    A jump skips a range of sequence numbers. `jumps` holds the successive results of the query for the last
+    jump. A new jump succeeds only after all these results have been read.
     """
 
     def __init__(self, in_use: str, *jumps: str, mode: int = 1, ready: str = "ON", obeys: bool = True) -> None:
@@ -20,32 +21,32 @@ class Server:
         self.stored = "0-0-0"
         self.start = self.position = self.history = "7-11-5000"  # `start` is the position when the server started
 
-    def answer(self, *words: str) -> str:
-        sql = words[-1]
+    def answer(self, *args: str) -> str:
+        sql = args[-1]
         if "SET GLOBAL wsrep_start_position" in sql and self.obeys:
             self.in_use = sql.rstrip("'").rpartition(",")[2]
         elif "INSERT" in sql:
             if self.jumps:
                 raise RefusedError("Duplicate entry")
             self.rows.append(sql.partition("VALUES ")[2].partition(";")[0])
-        elif sql == numbering.LAST_JUMP:
+        elif sql == numbering.LAST_JUMP_SQL:
             return self.jumps.pop(0)
         return {
-            numbering.READY: f"wsrep_ready\t{self.ready}\n",
-            numbering.STATE: f"{self.in_use}\t{self.mode}\t0-12-90,7-11-5000\n",
-            numbering.START_POSITION: f"{NO_GROUP}:70,{self.stored}\n",
-            numbering.CURRENT_LOG: "log.000002\t400\n",
-            numbering.LOG_START.format(name="log.000002"): f"{self.start}\n",
-            numbering.POSITION: f"{self.position}\n",
-            numbering.HISTORY: f"{self.history}\n",
-            numbering.IN_USE: f"{self.in_use}\n",
+            numbering.READY_QUERY: f"wsrep_ready\t{self.ready}\n",
+            numbering.STATE_QUERY: f"{self.in_use}\t{self.mode}\t0-12-90,7-11-5000\n",
+            numbering.START_POSITION_QUERY: f"{NO_GROUP}:70,{self.stored}\n",
+            numbering.CURRENT_LOG_QUERY: "log.000002\t400\n",
+            numbering.LOG_START_QUERY.format(name="log.000002"): f"{self.start}\n",
+            numbering.POSITION_QUERY: f"{self.position}\n",
+            numbering.HISTORY_QUERY: f"{self.history}\n",
+            numbering.GTID_IN_USE_QUERY: f"{self.in_use}\n",
         }.get(sql, "")
 
 
 @pytest.fixture
 def correct(monkeypatch: pytest.MonkeyPatch):
     def correct(server: Server, *options: str) -> Server:
-        monkeypatch.setattr(numbering, "output", server.answer)
+        monkeypatch.setattr(numbering, "command_output", server.answer)
         monkeypatch.setattr(numbering, "run", server.answer)
         monkeypatch.setattr(numbering, "INTERVAL", 0)
         monkeypatch.setattr(numbering.sys, "argv", ["galera-numbering", "7", *options])
@@ -70,7 +71,7 @@ def test_the_first_node_uses_the_id_of_the_last_transaction_of_the_group(correct
     assert (server.in_use, server.rows) == ("7-11-0", [f"(1, 11, {5000 + 2 * GAP})"])
 
 
-def test_a_node_follows_the_simultaneous_jump_of_another(correct) -> None:
+def test_a_node_follows_a_simultaneous_jump_of_another_node(correct) -> None:
     server = correct(Server("0-12-90", "", f"1\t13\t{5000 + 2 * GAP}\n"))
     assert (server.in_use, server.rows) == ("7-13-0", [f"(2, 13, {5000 + 4 * GAP})"])
 
@@ -93,13 +94,13 @@ def test_a_node_that_starts_a_group_continues_after_its_last_gtid_without_a_gap(
 
 
 @pytest.mark.parametrize(("logged", "in_use"), [("7-11-5000", "7-11-5000"), ("", "7-12-5002")])
-def test_the_stored_gtid_counts_after_a_failed_statement_or_a_copy(correct, logged, in_use) -> None:
+def test_the_stored_gtid_is_used_after_a_failed_statement_or_a_copy(correct, logged, in_use) -> None:
     server = Server(in_use)
     server.stored, server.start, server.position = "7-11-5002", logged, logged
     assert (correct(server, "--first").in_use, server.rows) == ("7-11-5002", [])
 
 
-def test_a_large_server_id_is_printed_as_negative(correct) -> None:
+def test_a_server_id_that_is_printed_as_negative_is_converted(correct) -> None:
     server = Server("7-12-0")
     server.stored = "7--1062731510-5000"
     assert correct(server, "--first").in_use == "7-3232235786-5000"

@@ -1,14 +1,14 @@
-"""When a Galera node pauses its server, so that the other nodes can form the group."""
+"""A Galera node with an outdated view pauses its server, so that the other nodes can form the group."""
 
 import signal
 
 import pytest
 
 from cluster_node.galera import reform
-from cluster_node.galera.reform import Pause, Peers, Waiting, may_pause
+from cluster_node.galera.reform import Peers, ServerPauser, WaitingState, may_pause
 
 GROUP, OTHER = "b46550b9-02b5-11f2-a5b2-1a463c883154", "99999999-2222-3333-4444-555555555555"
-OWN = Waiting(GROUP, seqno=100, view=43)
+OWN_STATE = WaitingState(GROUP, seqno=100, view=43)
 VIEW = """my_uuid: b464d1e4-02b5-11f2-{start}-33861f2d4eab
 #vwbeg
 view_id: 3 b464d1e4-02b5-11f2-be88-33861f2d4eab 43
@@ -32,7 +32,7 @@ member: b4fa5366-02b5-11f2-a6ff-03ae9640bd1d 0
     ],
 )
 def test_a_node_pauses_only_if_no_write_would_be_lost(others, expected):
-    assert may_pause(OWN, [Waiting(*other) for other in others]) is expected
+    assert may_pause(OWN_STATE, [WaitingState(*other) for other in others]) is expected
 
 
 @pytest.fixture
@@ -48,14 +48,14 @@ def node(tmp_path, monkeypatch):
     for name, text in files.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text)
-    monkeypatch.setattr(reform, "DATA", tmp_path)
+    monkeypatch.setattr(reform, "DATA_DIR", tmp_path)
     monkeypatch.setattr(reform, "PROC", tmp_path)
     return tmp_path
 
 
 @pytest.mark.usefixtures("node")
 def test_a_waiting_server_is_found():
-    assert reform.waiting_server() == (56, OWN)
+    assert reform.waiting_server() == (56, OWN_STATE)
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_other_servers_do_not_count_as_waiting(node, name, text):
         pytest.param(False, True, False, id="in crash recovery"),
     ],
 )
-def test_a_started_server_has_the_group_port_and_the_client_socket(node, group_port, client_socket, expected):
+def test_a_started_server_listens_on_group_port_and_client_socket(node, group_port, client_socket, expected):
     (node / "net/unix").write_text(f"Num Path\n0: {reform.SOCKET if client_socket else '/run/other.sock'}\n")
     if not group_port:
         (node / "net/tcp").write_text("sl local_address rem_address st\n")
@@ -90,22 +90,22 @@ def test_a_started_server_has_the_group_port_and_the_client_socket(node, group_p
 
 def test_only_recent_reports_of_members_count():
     members = ["127.45.67.1", "127.45.67.2"]
-    first, second, stranger = (Peers(address, members) for address in (*members, "127.45.67.3"))
-    with first.socket, second.socket, stranger.socket:
-        stranger.send(OWN._replace(view=50))
-        second.send(OWN)
+    first, second, outsider = (Peers(address, members) for address in (*members, "127.45.67.3"))
+    with first.socket, second.socket, outsider.socket:
+        outsider.send(OWN_STATE._replace(view=50))
+        second.send(OWN_STATE)
         second.socket.sendto(b"nonsense", first.socket.getsockname())
-        assert first.receive(0) == [OWN]
-        assert first.receive(reform.REPORT_SECONDS + 1) == []
+        assert first.receive(0) == [OWN_STATE]
+        assert first.receive(reform.REPORT_TTL_SECONDS + 1) == []
 
 
-def test_the_server_is_paused_after_a_delay_and_then_continued(monkeypatch):
+def test_the_server_is_paused_after_a_delay_and_then_resumed(monkeypatch):
     sent = []
     monkeypatch.setattr(reform.os, "kill", lambda *arguments: sent.append(arguments))
-    pause = Pause()
-    for now, wanted in ((0, True), (2, False), (3, True), (5, True)):
-        assert not pause.update(56, wanted, now)
+    pause = ServerPauser()
+    for now, should_pause in ((0, True), (2, False), (3, True), (5, True)):
+        assert not pause.update(56, should_pause, now)
     assert "paused" in pause.update(56, True, 6)
     assert not pause.update(56, True, 7)
-    assert "continued" in pause.update(0, False, 8)
+    assert "resumed" in pause.update(0, False, 8)
     assert sent == [(56, signal.SIGSTOP), (56, signal.SIGCONT)]

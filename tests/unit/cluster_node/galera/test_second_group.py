@@ -23,7 +23,7 @@ def start(monkeypatch: pytest.MonkeyPatch, tmp_path):
             if other == "waiting":
                 sockets.enter_context(socket.socket(type=socket.SOCK_DGRAM)).bind(server.getsockname())
             monkeypatch.setattr(second_group, "PORT", server.getsockname()[1])
-            monkeypatch.setattr(second_group, "DATA", tmp_path)
+            monkeypatch.setattr(second_group, "DATA_DIR", tmp_path)
             monkeypatch.setattr(second_group, "TIMEOUT", 0.2)
             monkeypatch.setattr(second_group.sys, "argv", ["galera-second-group", "127.0.0.1"])
             second_group.main()
@@ -48,4 +48,4 @@ def test_only_a_second_group_is_refused(start, members: int, other: str, refused
         message = str(error)
     else:
         message = ""
-    assert ("the server now runs on 127.0.0.1." in message) == refused
+    assert ("a server now runs on 127.0.0.1." in message) == refused

@@ -9,13 +9,13 @@ from cluster_node.galera import state
 
 
 def test_a_server_that_refuses_the_client_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Otherwise it would count as a server without its group, and be stopped."""
+    """Otherwise the server would be considered outside its group, and would be stopped."""
     refusal = "ERROR 2026 (HY000): TLS/SSL error: unable to get local issuer certificate"
-    monkeypatch.setattr(state, "run", lambda *words: subprocess.CompletedProcess(words, 1, "", refusal))
+    monkeypatch.setattr(state, "run", lambda *args: subprocess.CompletedProcess(args, 1, "", refusal))
     with pytest.raises(SystemExit, match="unable to get local issuer certificate"):
         state.server_status()
     missing = "ERROR 2002 (HY000): Can't connect"
-    monkeypatch.setattr(state, "run", lambda *words: subprocess.CompletedProcess(words, 1, "", missing))
+    monkeypatch.setattr(state, "run", lambda *args: subprocess.CompletedProcess(args, 1, "", missing))
     assert state.server_status() == {}
 
 
@@ -31,13 +31,13 @@ def position(monkeypatch: pytest.MonkeyPatch, folder: Path, saved: str, output: 
     """
     (folder / "grastate.dat").write_text(saved)
     monkeypatch.setattr(state, "STATE_FILE", str(folder / "grastate.dat"))
-    monkeypatch.setattr(state, "COPY_MARK", str(folder / "sst_in_progress"))
-    monkeypatch.setattr(state, "run", lambda *words: subprocess.CompletedProcess(words, 1, "", output))
+    monkeypatch.setattr(state, "SST_MARKER", str(folder / "sst_in_progress"))
+    monkeypatch.setattr(state, "run", lambda *args: subprocess.CompletedProcess(args, 1, "", output))
     return state.stored_position()
 
 
 def test_an_unknown_position_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """If it counted as -1, it would be the lowest position, and a node with older data would start the group."""
+    """If an unknown position counted as -1, a node with older data would start the group."""
     for saved in (f"uuid: {GROUP}\nseqno: -1\n", ""):  # after a crash; after a crash on a full disk
         with pytest.raises(SystemExit, match="last transaction.*aria control file"):
             position(monkeypatch, tmp_path, saved, "[ERROR] Can't lock aria control file\n[ERROR] Aborting\n")

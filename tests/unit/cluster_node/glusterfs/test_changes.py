@@ -1,9 +1,9 @@
-"""The commands that make the volumes of the pool equal to the settings."""
+"""The commands that make the pool's volumes match the settings."""
 
 import pytest
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.glusterfs.changes import changes
+from cluster_node.glusterfs.changes import plan_changes
 from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import Volume
 
@@ -15,11 +15,11 @@ def share(*nodes: str, arbiter: bool = False) -> Share:
     return Share("uploads", "/data/uploads", nodes, arbiter, OPTIONS)
 
 
-def commands(wanted: Share | None, volume: Volume | None, pool: tuple[str, ...] = (A, B, C, D)) -> list[str]:
+def commands(configured: Share | None, volume: Volume | None, pool: tuple[str, ...] = (A, B, C, D)) -> list[str]:
     """Return the commands for a pool with this volume."""
-    shares = [wanted] if wanted else []
-    settings = Settings(A, wanted.nodes if wanted else [A], shares)
-    return [" ".join(words) for _, words in changes(settings, pool, {"uploads": volume} if volume else {})]
+    shares = [configured] if configured else []
+    settings = Settings(A, configured.nodes if configured else [A], shares)
+    return [" ".join(args) for _, args in plan_changes(settings, pool, {"uploads": volume} if volume else {})]
 
 
 def volume(*nodes: str, started: bool = True, arbiter: bool = False) -> Volume:
@@ -56,8 +56,8 @@ def test_one_copy_moves_at_a_time() -> None:
 
 def test_a_node_is_allowed_to_connect_before_it_gets_a_copy() -> None:
     """GlusterFS mounts the share on the new node during the move. Without access, the move would stop half-way."""
-    found = commands(share(A, B, D), Volume(True, share(A, B, C).bricks, {}))
-    assert [text.split()[1] for text in found] == ["set", "replace-brick"]
+    planned = commands(share(A, B, D), Volume(True, share(A, B, C).bricks, {}))
+    assert [text.split()[1] for text in planned] == ["set", "replace-brick"]
 
 
 @pytest.mark.parametrize("wanted", [share(A, C, B, arbiter=True), share(A, B), share(A, B, C), share(A, B, D)])

@@ -13,7 +13,7 @@ from cluster_node.glusterfs.volumes import Volume
 def test_no_copy_is_created_on_an_unmounted_disk(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     settings = Settings("a", ["a"], [Share("uploads", f"{tmp_path}/uploads", ["a"], False, {})])
     monkeypatch.setattr(disks, "mount_points", lambda: [f"{tmp_path}/uploads", f"{tmp_path}/up"])
-    with pytest.raises(RefusedError, match="uploads is in /etc/fstab and not mounted"):
+    with pytest.raises(RefusedError, match="uploads is in /etc/fstab but is not mounted"):
         disks.prepare(settings)
     assert not (tmp_path / "uploads").exists()
     monkeypatch.setattr(disks, "mount_points", lambda: [f"{tmp_path}/up"])
@@ -30,19 +30,19 @@ def test_a_node_does_not_use_the_old_files_of_its_former_copy(
     Path(share.brick).mkdir(parents=True)
     monkeypatch.setattr(disks, "mount_points", list)
     monkeypatch.setattr(disks, "has_data", lambda _: True)
-    monkeypatch.setattr(disks, "answers", lambda _: True)
+    monkeypatch.setattr(disks, "is_reachable", lambda _: True)
     bricks = tuple(f"{node}:{share.brick}" for node in nodes)
     monkeypatch.setattr(
-        disks, "volumes", lambda other: {"uploads": Volume(True, bricks, {})} if other == "b" else {}
+        disks, "list_volumes", lambda other: {"uploads": Volume(True, bricks, {})} if other == "b" else {}
     )
     disks.prepare(Settings("a", ["a", "b"], [share]))
-    found = [path.name for path in Path(share.folder).iterdir()]
-    assert (found == ["brick"]) == kept
-    assert len(found) == 1
+    names = [path.name for path in Path(share.folder).iterdir()]
+    assert (names == ["brick"]) == kept
+    assert len(names) == 1
 
 
 @pytest.mark.parametrize(("known", "up", "lost"), [(False, False, True), (True, False, True), (True, True, False)])
-def test_an_empty_copy_that_does_not_run_is_lost(
+def test_an_empty_brick_that_is_not_running_counts_as_lost(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, *, known: bool, up: bool, lost: bool
 ) -> None:
     """The move of the copy failed half-way. `known` is whether the copy belongs to the share."""

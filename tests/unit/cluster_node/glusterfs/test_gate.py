@@ -1,4 +1,4 @@
-"""Which bricks take writes."""
+"""A flag controls whether a brick is open (accepts writes) or closed (read-only)."""
 
 import pytest
 
@@ -12,7 +12,7 @@ SETTINGS = Settings("10.0.0.1", ["10.0.0.1"], [Share("uploads", "/data", ["10.0.
 
 @pytest.fixture
 def brick(tmp_path, monkeypatch):
-    for name, value in {"RUN": tmp_path, "FOLDER": tmp_path, "LOCK": tmp_path / "lock"}.items():
+    for name, value in {"RUN_DIR": tmp_path, "GLUSTERD_DIR": tmp_path, "LOCK_FILE": tmp_path / "lock"}.items():
         monkeypatch.setattr(gate, name, value)
     folder = tmp_path / "vols/uploads"
     folder.mkdir(parents=True)
@@ -22,30 +22,30 @@ def brick(tmp_path, monkeypatch):
 
 
 def test_a_brick_stays_open_if_glusterfs_writes_its_volume_file_again(brick):
-    assert [gate.set_open("uploads", True), gate.set_open("uploads", True)] == [True, False]
+    assert [gate.set_writable("uploads", True), gate.set_writable("uploads", True)] == [True, False]
     brick.write_text(VOLUME_FILE.format("on"))
     gate.apply_flags(SETTINGS)
     assert brick.read_text() == VOLUME_FILE.format("off")
 
 
 def test_a_brick_starts_read_only(brick):
-    gate.set_open("uploads", True)
-    gate.close_all(SETTINGS)
+    gate.set_writable("uploads", True)
+    gate.make_all_read_only(SETTINGS)
     gate.apply_flags(SETTINGS)
     assert brick.read_text() == VOLUME_FILE.format("on")
 
 
 @pytest.mark.usefixtures("brick")
 def test_a_flag_expires_with_its_lease():
-    found = []
-    for until in (None, gate.clock() + 60, gate.clock() - 1):
-        gate.set_open("uploads", True, until)
-        found.append(gate.has_expired("uploads"))
-    assert found == [False, False, True]
+    expired = []
+    for until in (None, gate.seconds_since_boot() + 60, gate.seconds_since_boot() - 1):
+        gate.set_writable("uploads", True, until)
+        expired.append(gate.has_expired("uploads"))
+    assert expired == [False, False, True]
 
 
 def test_a_share_with_one_site_is_never_closed(brick):
     brick.with_name("info").write_text("features.read-only=off\n")
     brick.write_text(VOLUME_FILE.format("off"))
-    gate.close_all(SETTINGS)
+    gate.make_all_read_only(SETTINGS)
     assert brick.read_text() == VOLUME_FILE.format("off")

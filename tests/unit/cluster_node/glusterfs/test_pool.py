@@ -1,4 +1,4 @@
-"""The return of a replaced machine to the pool."""
+"""A replaced machine rejoins the pool."""
 
 from pathlib import Path
 
@@ -8,7 +8,7 @@ from cluster_node.glusterfs import pool
 from cluster_node.glusterfs.settings import Settings
 
 A, B, C = "127.0.0.11", "127.0.0.12", "127.0.0.13"
-LIST = """UUID\t\t\t\t\tHostname  \tState
+POOL_LIST = """UUID\t\t\t\t\tHostname  \tState
 aaaa\t127.0.0.11\tDisconnected
 cccc\t127.0.0.13\tConnected
 bbbb\tlocalhost \tConnected
@@ -17,18 +17,18 @@ bbbb\tlocalhost \tConnected
 
 @pytest.fixture
 def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
-    monkeypatch.setattr(pool, "FOLDER", str(tmp_path))
+    monkeypatch.setattr(pool, "GLUSTERD_DIR", str(tmp_path))
     return tmp_path
 
 
-def answer(monkeypatch: pytest.MonkeyPatch, text: str) -> None:
+def fake_peer(monkeypatch: pytest.MonkeyPatch, text: str) -> None:
     """Make node B the only reachable peer, and make it return `text` as its list of the pool."""
-    monkeypatch.setattr(pool, "answers", lambda address: address == B)
-    monkeypatch.setattr(pool, "output", lambda *words, **_: text if f"--remote-host={B}" in words else "")
+    monkeypatch.setattr(pool, "is_reachable", lambda address: address == B)
+    monkeypatch.setattr(pool, "command_output", lambda *args, **_: text if f"--remote-host={B}" in args else "")
 
 
 def test_a_replaced_machine_gets_its_former_id(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
-    answer(monkeypatch, LIST)
+    fake_peer(monkeypatch, POOL_LIST)
     pool.rejoin(Settings(A, [A, C, B], []))
     assert (folder / "glusterd.info").read_text() == "UUID=aaaa\noperating-version=100000\n"
     assert (folder / "peers" / "bbbb").read_text() == f"uuid=bbbb\nstate=3\nhostname1={B}\n"
@@ -36,13 +36,13 @@ def test_a_replaced_machine_gets_its_former_id(monkeypatch: pytest.MonkeyPatch, 
 
 
 def test_a_new_node_waits_until_the_others_add_it(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
-    answer(monkeypatch, LIST.replace(A, "127.0.0.14"))
+    fake_peer(monkeypatch, POOL_LIST.replace(A, "127.0.0.14"))
     pool.rejoin(Settings(A, [A, B, C], []))
     assert list(folder.iterdir()) == []
 
 
 def test_a_member_keeps_its_state(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:
-    answer(monkeypatch, LIST)
+    fake_peer(monkeypatch, POOL_LIST)
     (folder / "glusterd.info").write_text("UUID=dddd\n")
     pool.rejoin(Settings(A, [A, B, C], []))
     assert (folder / "glusterd.info").read_text() == "UUID=dddd\n"

@@ -11,10 +11,10 @@ from cluster_node.group_replication import connection
 from cluster_node.group_replication.login_check import LoginCheck
 
 
-def test_only_a_series_of_failed_logins_counts() -> None:
+def test_only_consecutive_failed_logins_count() -> None:
     login, stopped = LoginCheck(), pymysql.OperationalError(2003, "no such file")
-    hangs = connection.NoLoginError("timed out")
-    failures = [(hangs, 0.0), (hangs, 19.0), (stopped, 20.0), (hangs, 21.0)]
+    timed_out = connection.LoginTimeoutError("timed out")
+    failures = [(timed_out, 0.0), (timed_out, 19.0), (stopped, 20.0), (timed_out, 21.0)]
     for error, now in failures:
         login.record_failure(error, now)
         assert not login.is_overdue(now)

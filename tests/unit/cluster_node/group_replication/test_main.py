@@ -1,4 +1,4 @@
-"""A MySQL server returns to its group, and leaves it if its commits wait for each other."""
+"""A MySQL server rejoins its group, and leaves the group if its commits wait for each other."""
 
 import time
 from typing import Any
@@ -38,7 +38,7 @@ class Server:
         pass
 
     def rows(self, sql: str) -> Any:
-        return next(answer for part, answer in self.answers.items() if part in sql)
+        return next(result for part, result in self.answers.items() if part in sql)
 
     def value(self, sql: str, *_: object) -> int:
         return next(value for part, value in self.values.items() if part in sql)
@@ -47,11 +47,11 @@ class Server:
         self.executed.append(sql)
 
 
-def run(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, commits: StuckCommits) -> str:
+def check_once(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, commits: StuckCommits) -> str:
     """Check a server once. `others` is "" if a working group exists, or else the reason why none was found."""
     for module in (main, membership):
         monkeypatch.setattr(module, "connect", lambda *_: server)
-        monkeypatch.setattr(module, "find_group", lambda *_: others)
+        monkeypatch.setattr(module, "explain_missing_group", lambda *_: others)
     return main.check(["192.0.2.2"], "ca.pem", commits)
 
 
@@ -60,7 +60,7 @@ def run(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, commits: S
     [
         (Server(OUTSIDE), "", ["START GROUP_REPLICATION"]),
         (Server(((1, "ERROR", ""),)), "", ["STOP GROUP_REPLICATION", "START GROUP_REPLICATION"]),
-        (Server(OUTSIDE), "db2 is OFFLINE", []),  # it never starts a group
+        (Server(OUTSIDE), "db2 is OFFLINE", []),  # the program does not start a new group
         (Server(OUTSIDE, starting=1), "", []),  # the role is starting the group
         (Server(OUTSIDE, account=()), "", []),
         (Server(((1, "RECOVERING", ""),)), "", []),
@@ -71,7 +71,7 @@ def run(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, commits: S
 def test_a_server_joins_a_working_group(
     monkeypatch: pytest.MonkeyPatch, server: Server, others: str, executed: list[str]
 ) -> None:
-    run(monkeypatch, server, others, StuckCommits())
+    check_once(monkeypatch, server, others, StuckCommits())
     assert server.executed == executed
 
 
@@ -89,7 +89,7 @@ def test_the_relay_log_is_deleted_only_if_another_member_has_applied_it(
     assert server.executed == [*executed, "START GROUP_REPLICATION"]
 
 
-START_AGAIN = [
+RESTART_GROUP = [
     "SET GLOBAL offline_mode = ON",
     "SET GLOBAL group_replication_bootstrap_group = ON",
     "START GROUP_REPLICATION",
@@ -104,14 +104,14 @@ START_AGAIN = [
         (GROUP, "db2 is OFFLINE", [], "left the group to join it again: 1 commits waited"),
         (((1, "RECOVERING", ""), (0, "ONLINE", "PRIMARY")), "", [], "left the group to join it again"),
         (GROUP[:1], "", [], "left the group to join it again: 1 commits waited"),
-        (GROUP[:1], "db2 is OFFLINE", START_AGAIN, "started the group again: 1 commits waited"),
+        (GROUP[:1], "db2 is OFFLINE", RESTART_GROUP, "started the group again: 1 commits waited"),
     ],
 )
 def test_a_server_with_stuck_commits_leaves_its_group(
     monkeypatch: pytest.MonkeyPatch, group: Any, others: str, executed: list[str], done: str
 ) -> None:
-    server, commits, moments = Server(group, sessions=STUCK), StuckCommits(), iter((100.0, 110.0))
-    monkeypatch.setattr(time, "monotonic", lambda: next(moments))
-    assert not run(monkeypatch, server, others, commits)
-    assert run(monkeypatch, server, others, commits).startswith(done)
+    server, commits, times = Server(group, sessions=STUCK), StuckCommits(), iter((100.0, 110.0))
+    monkeypatch.setattr(time, "monotonic", lambda: next(times))
+    assert not check_once(monkeypatch, server, others, commits)
+    assert check_once(monkeypatch, server, others, commits).startswith(done)
     assert server.executed == ["STOP GROUP_REPLICATION", *executed]

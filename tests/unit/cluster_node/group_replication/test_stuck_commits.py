@@ -14,4 +14,4 @@ def test_one_commit_that_keeps_waiting_is_stuck() -> None:
 
 def test_a_busy_session_is_not_stuck() -> None:
     commits = StuckCommits()
-    assert not any(commits.record_waiting({7: moment % 3}, float(moment)) for moment in range(60))
+    assert not any(commits.record_waiting({7: second % 3}, float(second)) for second in range(60))

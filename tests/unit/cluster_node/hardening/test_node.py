@@ -11,7 +11,7 @@ SU = """auth       sufficient pam_rootok.so
 # auth       required   pam_wheel.so
 @include common-auth
 """
-OURS = "auth       required   pam_wheel.so use_uid group=sudo"
+WHEEL_RULE = "auth       required   pam_wheel.so use_uid group=sudo"
 
 
 def test_other_settings_of_login_defs_are_kept() -> None:
@@ -32,7 +32,7 @@ def test_su_is_permitted_for_root_and_administrators(text: str) -> None:
     lines = node.merged_su(text).splitlines()
     assert (
         lines.index("auth       sufficient pam_rootok.so")
-        < lines.index(OURS)
+        < lines.index(WHEEL_RULE)
         < lines.index("@include common-auth")
     )
 
@@ -46,16 +46,19 @@ def test_merging_su_again_changes_nothing() -> None:
 def test_reverse_path_filtering_is_loose_with_several_interfaces(
     monkeypatch: pytest.MonkeyPatch, interfaces: tuple[str, ...], wanted: int
 ) -> None:
-    shown = "".join(f"{number}: {name}    inet 10.0.{number}.1/24\n" for number, name in enumerate(interfaces))
-    monkeypatch.setattr(node, "output", lambda *_: shown)
-    assert node.adapted({"net.ipv4.conf.*.rp_filter": 1, "a": 1}) == {"net.ipv4.conf.*.rp_filter": wanted, "a": 1}
+    output = "".join(f"{number}: {name}    inet 10.0.{number}.1/24\n" for number, name in enumerate(interfaces))
+    monkeypatch.setattr(node, "command_output", lambda *_: output)
+    assert node.adapt_rp_filter({"net.ipv4.conf.*.rp_filter": 1, "a": 1}) == {
+        "net.ipv4.conf.*.rp_filter": wanted,
+        "a": 1,
+    }
 
 
-def test_only_later_files_replace_kernel_settings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_only_later_files_override_kernel_settings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     (tmp_path / "90-cluster.conf").write_text(
         "# a comment = 1\nnet.ipv4.tcp_rfc1337 = 0\n-net/ipv4/ip_forward=1\n"
     )
     (tmp_path / "60-before.conf").write_text("net.ipv4.tcp_syncookies = 0\n")
-    monkeypatch.setattr(node, "FOLDERS", (str(tmp_path),))
-    overridden = node.overridden("/etc/sysctl.d/80-cluster-hardening.conf")
+    monkeypatch.setattr(node, "SYSCTL_DIRS", (str(tmp_path),))
+    overridden = node.overridden_keys("/etc/sysctl.d/80-cluster-hardening.conf")
     assert overridden == {"net.ipv4.tcp_rfc1337", "net.ipv4.ip_forward"}

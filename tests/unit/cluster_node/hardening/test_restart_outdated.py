@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED
+from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED_FILE
 
 
 @pytest.mark.parametrize(
@@ -15,13 +15,13 @@ from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED
     ],
 )
 def test_replaced_files_are_found_in_the_memory_map(path: str, is_replaced: bool) -> None:
-    assert bool(REPLACED.search(f"7f00-7f01 r-xp 00000000 08:01 42   {path}\n")) == is_replaced
+    assert bool(REPLACED_FILE.search(f"7f00-7f01 r-xp 00000000 08:01 42   {path}\n")) == is_replaced
 
 
 @pytest.mark.parametrize(
     ("unit", "restarts"),
     [
-        ("ifup@eth0.service", False),  # holds the DHCP client: the interface would go down
+        ("ifup@eth0.service", False),  # it runs the DHCP client, so the interface would go down
         ("networking.service", False),
         ("systemd-networkd.service", False),
         ("NetworkManager.service", False),

@@ -31,7 +31,7 @@ def line(second: int, node: str = "web1", service: str = "nginx") -> str:
 
 
 def numbers(lines: list[str]) -> list[int]:
-    return [int(each.split()[-1]) for each in lines]
+    return [int(record.split()[-1]) for record in lines]
 
 
 @pytest.mark.parametrize(
@@ -50,12 +50,12 @@ def numbers(lines: list[str]) -> list[int]:
 def test_matching_records_are_sorted_by_time(
     stored: dict[str, Path], asked: dict[str, Any], shown: list[int]
 ) -> None:
-    assert numbers(reader.records(reader.Query(**asked), stored)) == shown
+    assert numbers(reader.read_records(reader.Query(**asked), stored)) == shown
 
 
 def test_older_files_are_not_read(stored: dict[str, Path]) -> None:
     os.utime(stored["logs"] / "web1/nginx.log-20260131", (1000, 1000))
-    assert numbers(reader.records(reader.Query(), stored, after=2000)) == [1, 3, 4, 5]
+    assert numbers(reader.read_records(reader.Query(), stored, after=2000)) == [1, 3, 4, 5]
 
 
 def test_new_records_are_found_after_a_rotation_and_in_new_files(stored: dict[str, Path]) -> None:
@@ -82,23 +82,23 @@ def test_a_service_can_be_given_by_its_unit() -> None:
     ]
 
 
-def test_systemd_parses_times(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_times_are_parsed_by_systemd(monkeypatch: pytest.MonkeyPatch) -> None:
     output = "  Original form: x\n   UNIX seconds: @1769860800.000001\n"
     monkeypatch.setattr(subprocess, "run", lambda *_, **__: SimpleNamespace(stdout=output))
-    assert reader.timestamp(reader.seconds("x")) == "2026-01-31T12:00:00.000001+00:00"
+    assert reader.format_timestamp(reader.parse_time("x")) == "2026-01-31T12:00:00.000001+00:00"
     monkeypatch.setattr(subprocess, "run", lambda *_, **__: SimpleNamespace(stdout=""))
     with pytest.raises(ValueError, match="is not a time"):
-        reader.seconds("soon")
+        reader.parse_time("soon")
 
 
 def test_a_file_that_is_being_compressed_is_read_from_its_original(stored: dict[str, Path]) -> None:
     (stored["logs"] / "web1/nginx.log-20260131.gz").write_bytes(gzip.compress(line(2).encode())[:-20])
-    assert numbers(reader.records(reader.Query(), stored)) == [1, 2, 3, 4, 5]
+    assert numbers(reader.read_records(reader.Query(), stored)) == [1, 2, 3, 4, 5]
 
 
 def test_a_service_with_log_in_its_name_is_found(stored: dict[str, Path]) -> None:
     (stored["logs"] / "web1/shop.login.log").write_text(line(6, service="shop.login"))
-    assert numbers(reader.records(reader.Query(services=("shop.login",)), stored)) == [6]
+    assert numbers(reader.read_records(reader.Query(services=("shop.login",)), stored)) == [6]
 
 
 def test_a_unicode_line_separator_does_not_end_a_new_record(stored: dict[str, Path]) -> None:

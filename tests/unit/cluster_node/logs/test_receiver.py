@@ -1,4 +1,4 @@
-"""The receiver of logs: it runs while there is enough free space, and removes old logs."""
+"""The log receiver runs while there is enough free space, and removes old logs."""
 
 import os
 import re
@@ -39,12 +39,12 @@ def disk(free: int, size: int, inodes: int = 1000) -> SimpleNamespace:
 )
 def test_low_free_space_is_reported(monkeypatch: pytest.MonkeyPatch, found: SimpleNamespace, why: str) -> None:
     monkeypatch.setattr(os, "statvfs", lambda _: found)
-    assert free_space.shortages(["/x"], 256 * MIB) == why
+    assert free_space.first_shortage(["/x"], 256 * MIB) == why
 
 
 def test_rsyslog_is_stopped_while_free_space_is_low(monkeypatch: pytest.MonkeyPatch) -> None:
     process = rsyslog.Rsyslog("x.conf")
-    answers, steps = iter(["", "", "full", "full", ""]), []
+    reasons, steps = iter(["", "", "full", "full", ""]), []
     child = SimpleNamespace(poll=lambda: None, terminate=lambda: steps.append("ended"), wait=lambda _: 0)
 
     def start() -> None:
@@ -52,13 +52,13 @@ def test_rsyslog_is_stopped_while_free_space_is_low(monkeypatch: pytest.MonkeyPa
         process.process = child
 
     def shortage(*_: object) -> str:
-        answer = next(answers, None)
-        if answer is None:
+        reason = next(reasons, None)
+        if reason is None:
             process.stopping.set()
-        return answer or ""
+        return reason or ""
 
     monkeypatch.setattr(process, "start", start)
-    monkeypatch.setattr(rsyslog, "shortages", shortage)
+    monkeypatch.setattr(rsyslog, "first_shortage", shortage)
     monkeypatch.setattr(rsyslog, "INTERVAL", 0.001)
     notifications: list[bool] = []
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, notifications.append) == 0
@@ -70,7 +70,7 @@ def test_rsyslog_is_stopped_while_free_space_is_low(monkeypatch: pytest.MonkeyPa
 def test_rsyslog_does_not_run_with_an_expired_certificate(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, seconds: int | None, accepted: bool
 ) -> None:
-    """Senders would discard their queues. An unreadable certificate (None) is left to rsyslog."""
+    """Senders would discard their queues. If the certificate is unreadable (None), rsyslog is still started."""
     config, path = tmp_path / "receiver.conf", tmp_path / "my cert.pem"
     config.write_text(f'input(type="imrelp" tls.myCert="{path}")')
     if seconds is not None:
@@ -84,15 +84,15 @@ def test_rsyslog_does_not_run_with_an_expired_certificate(
     assert steps == (["started", True] if accepted else [False])
 
 
-def test_the_receiver_ends_if_rsyslog_ends(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_receiver_exits_if_rsyslog_exits(monkeypatch: pytest.MonkeyPatch) -> None:
     process = rsyslog.Rsyslog("x.conf")
-    monkeypatch.setattr(rsyslog, "shortages", lambda *_: "")
+    monkeypatch.setattr(rsyslog, "first_shortage", lambda *_: "")
     monkeypatch.setattr(process, "start", lambda: setattr(process, "process", SimpleNamespace(poll=lambda: 1)))
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, print) == 1
 
 
 def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Otherwise rsyslog would keep running without its port: the nodes' queues would fill up with no alert."""
+    """Otherwise rsyslog would run without its port, and the nodes' queues would fill up with no alert."""
     process, notifications = rsyslog.Rsyslog("x.conf"), []
     starts: list[int] = []
 
@@ -106,25 +106,25 @@ def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyP
             process.stopping.set()
 
     monkeypatch.setattr(process, "start", start)
-    monkeypatch.setattr(rsyslog, "shortages", lambda *_: "")
+    monkeypatch.setattr(rsyslog, "first_shortage", lambda *_: "")
     monkeypatch.setattr(
-        rsyslog, "listens", lambda _: len(starts) > 2
+        rsyslog, "is_listening", lambda _: len(starts) > 2
     )  # the address exists from the third start on
     monkeypatch.setattr(rsyslog, "INTERVAL", 0.001)
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, report) == 0
-    few = rsyslog.CLOSED_PORT_CHECKS
-    assert starts == [0, few - 1, 2 * few - 1]
-    assert notifications == [True] * (few - 1) + [False] * (few + 1) + [True]
+    checks = rsyslog.CLOSED_PORT_CHECKS
+    assert starts == [0, checks - 1, 2 * checks - 1]
+    assert notifications == [True] * (checks - 1) + [False] * (checks + 1) + [True]
 
 
-def test_the_port_of_the_configuration_is_checked(tmp_path: Path) -> None:
+def test_the_configured_port_is_checked(tmp_path: Path) -> None:
     config = tmp_path / "receiver.conf"
     with socket.create_server(("127.0.0.1", 0)) as server:
         number = server.getsockname()[1]
         config.write_text(f'global()\ninput(type="imrelp" address="127.0.0.1" port="{number}" ruleset="receive"\n')
-        assert port.listens(str(config))
+        assert port.is_listening(str(config))
         config.write_text(f'input(type="imrelp" address="127.0.0.2" port="{number}" ruleset="receive"\n')
-        assert not port.listens(str(config))
+        assert not port.is_listening(str(config))
 
 
 # Stored logs.
@@ -132,7 +132,7 @@ def test_the_port_of_the_configuration_is_checked(tmp_path: Path) -> None:
 
 @pytest.fixture
 def weighed(tmp_path: Path) -> Callable[..., Path]:
-    """Write a file with this size in KiB and this age in days."""
+    """Return a function that writes a file of a given size in KiB and a given age in days."""
 
     def write(name: str, kib: int, days: float) -> Path:
         path = tmp_path / name
@@ -144,12 +144,12 @@ def weighed(tmp_path: Path) -> Callable[..., Path]:
     return write
 
 
-def keeping(folder: Path, most: int) -> Any:
-    """Return stored logs whose total size is limited to `most` KiB."""
-    return StoredLogs({str(folder / "logs"): 30, str(folder / "security"): 180}, most * 1024)
+def stored_logs(folder: Path, max_kib: int) -> Any:
+    """Return stored logs whose total size is limited to `max_kib` KiB."""
+    return StoredLogs({str(folder / "logs"): 30, str(folder / "security"): 180}, max_kib * 1024)
 
 
-def left(folder: Path) -> list[str]:
+def remaining_files(folder: Path) -> list[str]:
     """Return the remaining files."""
     return sorted(str(path.relative_to(folder)) for path in folder.rglob("*.log*"))
 
@@ -159,10 +159,10 @@ def test_old_logs_of_removed_nodes_are_deleted(weighed: Callable[..., Path], tmp
     weighed("logs/gone/nginx.log-20260102.gz", 1, 29)
     weighed("security/gone.log-20260101", 1, 31)
     weighed("security/gone.log-20250101", 1, 181)
-    stored = keeping(tmp_path, 0)
+    stored = stored_logs(tmp_path, 0)
     assert not stored.clean_up()
-    assert left(tmp_path) == ["logs/gone/nginx.log-20260102.gz", "security/gone.log-20260101"]
-    assert (stored.size, stored.removed) == (2048, 0)
+    assert remaining_files(tmp_path) == ["logs/gone/nginx.log-20260102.gz", "security/gone.log-20260101"]
+    assert (stored.size, stored.removed_bytes) == (2048, 0)
 
 
 def test_the_oldest_logs_are_removed_first_and_security_logs_last(
@@ -172,21 +172,25 @@ def test_the_oldest_logs_are_removed_first_and_security_logs_last(
         weighed(f"logs/a/nginx.log-2026010{9 - day}.gz", 100, day)
     weighed("logs/b/kernel.log", 4, 9)
     weighed("security/a.log-20260101", 100, 20)
-    stored = keeping(tmp_path, 250)
+    stored = stored_logs(tmp_path, 250)
     assert not stored.clean_up()
-    assert left(tmp_path) == ["logs/a/nginx.log-20260108.gz", "logs/b/kernel.log", "security/a.log-20260101"]
-    assert (stored.size, stored.removed) == (204 * 1024, 200 * 1024)
+    assert remaining_files(tmp_path) == [
+        "logs/a/nginx.log-20260108.gz",
+        "logs/b/kernel.log",
+        "security/a.log-20260101",
+    ]
+    assert (stored.size, stored.removed_bytes) == (204 * 1024, 200 * 1024)
     assert "removed the oldest 200 KiB" in capsys.readouterr().out
-    assert not keeping(tmp_path, 90).clean_up()
-    assert left(tmp_path) == ["logs/b/kernel.log"]
+    assert not stored_logs(tmp_path, 90).clean_up()
+    assert remaining_files(tmp_path) == ["logs/b/kernel.log"]
 
 
 def test_a_large_file_is_rotated_early(weighed: Callable[..., Path], tmp_path: Path) -> None:
     weighed("logs/a/flood.log", 30, 0)
     weighed("logs/a/nginx.log", 4, 0)
-    stored = keeping(tmp_path, 100)
+    stored = stored_logs(tmp_path, 100)
     assert stored.clean_up()
-    assert [re.sub(r"\d{14}", "TIME", name) for name in left(tmp_path)] == [
+    assert [re.sub(r"\d{14}", "TIME", name) for name in remaining_files(tmp_path)] == [
         "logs/a/flood.log-TIME",
         "logs/a/nginx.log",
     ]
@@ -197,24 +201,24 @@ def test_a_large_file_is_rotated_early(weighed: Callable[..., Path], tmp_path: P
 def test_the_largest_of_many_small_files_is_rotated_first(weighed: Callable[..., Path], tmp_path: Path) -> None:
     for number in range(30):
         weighed(f"logs/a/s{number}.log", 5 if number == 7 else 4, 0)
-    stored = keeping(tmp_path, 110)
+    stored = stored_logs(tmp_path, 110)
     for _ in range(9):
         stored.clean_up()
     assert stored.size <= 110 * 1024
-    assert "logs/a/s7.log" not in left(tmp_path)
-    assert len(left(tmp_path)) > 20
+    assert "logs/a/s7.log" not in remaining_files(tmp_path)
+    assert len(remaining_files(tmp_path)) > 20
 
 
 def test_rsyslog_reopens_its_files_after_an_early_rotation(monkeypatch: pytest.MonkeyPatch) -> None:
     process, notifications = rsyslog.Rsyslog("x.conf"), []
-    monkeypatch.setattr(rsyslog, "shortages", lambda *_: "")
+    monkeypatch.setattr(rsyslog, "first_shortage", lambda *_: "")
     monkeypatch.setattr(process, "start", lambda: setattr(process, "process", SimpleNamespace(poll=lambda: 1)))
     monkeypatch.setattr(process, "reopen_files", lambda: notifications.append("closed"))
     rsyslog.receive(process, SimpleNamespace(clean_up=lambda: True, folders=[]), 0, print)
     assert notifications == ["closed"]
 
 
-def test_metrics_are_in_the_format_of_prometheus() -> None:
+def test_metrics_are_in_prometheus_format() -> None:
     text = main.metrics_text(1, 2048, 0)
     assert "# TYPE cluster_logs_taken gauge\ncluster_logs_taken 1\n" in text
     assert text.endswith("cluster_logs_removed_bytes_total 0\n")

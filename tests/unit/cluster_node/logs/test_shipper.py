@@ -1,4 +1,4 @@
-"""The log shipper sends every line once, also after rotations, outages and restarts, and reports lost lines."""
+"""The log shipper sends every line once, even after rotations, outages and restarts, and reports lost lines."""
 
 import gzip
 import http.client
@@ -25,7 +25,7 @@ from cluster_node.logs.shipper.progress import Progress
 from cluster_node.logs.shipper.stored_logs import StoredLogs
 from tests import log_endpoints
 
-MOST = 2**18
+MAX_BYTES = 2**18
 KINDS = {"elasticsearch": elasticsearch, "loki": loki}
 
 
@@ -53,15 +53,15 @@ def test_invalid_records_are_ignored(text: str) -> None:
 
 def test_the_id_of_a_record_depends_on_its_content_only() -> None:
     text = line(1).rstrip("\n")
-    one = record.parse("logs", text).digest("shop")
-    assert one == record.parse("logs", text).digest("shop")
+    digest = record.parse("logs", text).digest("shop")
+    assert digest == record.parse("logs", text).digest("shop")
     others = {
         record.parse("security", text).digest("shop"),
         record.parse("logs", text).digest("store"),
         record.parse("logs", text + "!").digest("shop"),
     }
     assert len(others) == 3
-    assert one not in others
+    assert digest not in others
 
 
 class Folder:
@@ -83,18 +83,18 @@ class Folder:
     def rotate(self, name: str) -> Path:
         return self.path.rename(f"{self.path}-{name}")
 
-    def pack(self, path: Path) -> None:
+    def compress(self, path: Path) -> None:
         with gzip.open(f"{path}.gz", "wb") as file:
             file.write(path.read_bytes())
         path.unlink()
 
-    def read(self, most: int = MOST) -> Any:
-        part = self.stream.read(self.stored.streams()[self.name], self.position, most)
+    def read(self, max_bytes: int = MAX_BYTES) -> Any:
+        part = self.stream.read(self.stored.streams()[self.name], self.position, max_bytes)
         self.position = part.after
         return part
 
-    def numbers(self, most: int = MOST) -> list[int]:
-        return [int(text.split()[-1]) for text in self.read(most).lines]
+    def numbers(self, max_bytes: int = MAX_BYTES) -> list[int]:
+        return [int(text.split()[-1]) for text in self.read(max_bytes).lines]
 
 
 @pytest.fixture
@@ -112,9 +112,9 @@ def test_every_line_is_read_once_despite_rotation_and_compression(folder: Folder
     assert folder.numbers() == [3, 4]
     folder.write(5)
     second = folder.rotate("20260202")
-    folder.pack(first)
+    folder.compress(first)
     folder.write(6)
-    folder.pack(second)
+    folder.compress(second)
     third = folder.rotate("20260203")
     folder.write(7)
     assert folder.numbers() == [5, 6, 7]
@@ -143,10 +143,10 @@ def test_lines_added_to_a_renamed_file_are_read(folder: Folder) -> None:
 def test_the_size_of_a_read_is_limited(folder: Folder, most: int) -> None:
     most = max(most, len(line(1)))
     folder.write(*range(1, 8))
-    folder.pack(folder.rotate("20260201"))
+    folder.compress(folder.rotate("20260201"))
     folder.write(8, 9)
     numbers: list[int] = []
-    while not (part := folder.read(most)).all or part.lines:
+    while not (part := folder.read(most)).at_end or part.lines:
         assert len(numbers) < 10
         numbers += [int(text.split()[-1]) for text in part.lines]
     assert numbers == list(range(1, 10))
@@ -156,8 +156,8 @@ def test_unread_lines_of_a_removed_file_are_counted_as_lost(folder: Folder) -> N
     folder.write(1)
     folder.read()
     folder.write(2, 3)
-    part = folder.stream.read(folder.stored.streams()[folder.name], folder.position, MOST)
-    folder.position = part.before  # they could not be sent
+    part = folder.stream.read(folder.stored.streams()[folder.name], folder.position, MAX_BYTES)
+    folder.position = part.before  # the lines could not be sent
     folder.rotate("20260201").unlink()
     folder.write(4)
     part = folder.read()
@@ -178,7 +178,7 @@ def test_a_stream_can_be_read_from_its_end(folder: Folder) -> None:
     folder.write(1)
     folder.rotate("20260201")
     folder.write(2, 3)
-    folder.position = folder.stream.end(folder.stored.streams()[folder.name], 100)
+    folder.position = folder.stream.end_position(folder.stored.streams()[folder.name], 100)
     assert folder.numbers() == []
     folder.write(4)
     assert folder.numbers() == [4]
@@ -210,30 +210,32 @@ def pair(tmp_path: Path) -> Path:
 
 
 def test_a_certificate_is_checked(folder: Folder, tmp_path: Path, pair: Path) -> None:
-    with serving("loki", tmp_path, "", str(pair), str(pair)) as port:
+    with run_endpoint("loki", tmp_path, "", str(pair), str(pair)) as port:
         address = {"url": f"https://127.0.0.1:{port}"}
-        stranger = Shipper("loki", folder, tmp_path / "state.json", **address)
+        without_ca = Shipper("loki", folder, tmp_path / "state.json", **address)
         folder.write(1)
-        stranger.shipping.send_batch()
-        assert stranger.progress.error == "its certificate is not trusted: self-signed certificate"
-        stranger.progress.save(now=True)
-        elsewhere = Shipper("loki", folder, tmp_path / "state.json", url=f"https://localhost:{port}", ca=str(pair))
-        elsewhere.shipping.send_batch()
-        assert "Hostname mismatch" in elsewhere.progress.error
-        Shipper("loki", folder, tmp_path / "state.json", **address, ca=str(pair)).turns()
-    assert stored(tmp_path, "loki") == [1]
+        without_ca.shipping.send_batch()
+        assert without_ca.progress.error == "its certificate is not trusted: self-signed certificate"
+        without_ca.progress.save(force=True)
+        wrong_host = Shipper(
+            "loki", folder, tmp_path / "state.json", url=f"https://localhost:{port}", ca=str(pair)
+        )
+        wrong_host.shipping.send_batch()
+        assert "Hostname mismatch" in wrong_host.progress.error
+        Shipper("loki", folder, tmp_path / "state.json", **address, ca=str(pair)).send_batches()
+    assert received_numbers(tmp_path, "loki") == [1]
 
 
 def test_a_closed_connection_is_opened_again(folder: Folder, tmp_path: Path) -> None:
-    with serving("loki", tmp_path) as port:
+    with run_endpoint("loki", tmp_path) as port:
         shipper = Shipper("loki", folder, tmp_path / "state.json", port)
         folder.write(1)
-        shipper.turns()
-    with serving("loki", tmp_path, port=port):
+        shipper.send_batches()
+    with run_endpoint("loki", tmp_path, port=port):
         shipper.shipping.endpoint.connection.sock.shutdown(socket.SHUT_RDWR)
         folder.write(2)
-        shipper.turns(1)
-    assert stored(tmp_path, "loki") == [1, 2]
+        shipper.send_batches(1)
+    assert received_numbers(tmp_path, "loki") == [1, 2]
     assert shipper.messages == []
 
 
@@ -247,7 +249,7 @@ def test_a_closed_connection_is_opened_again(folder: Folder, tmp_path: Path) -> 
     ],
 )
 def test_connection_errors_have_a_description(error: Exception, words: str) -> None:
-    assert endpoint.reason(error) == words
+    assert endpoint.explain_exception(error) == words
 
 
 @pytest.mark.parametrize(
@@ -267,10 +269,10 @@ def test_credentials_are_sent_in_a_header(kind: str, header: dict[str, str]) -> 
 
 
 @contextmanager
-def serving(kind: str, folder: Path, wanted: str = "", *tls: str, port: int = 0) -> Iterator[int]:
-    """Run a strict endpoint on a port of this machine."""
-    (folder / "authorization").write_text(wanted)
-    server = log_endpoints.serving(kind, "127.0.0.1", port, folder, folder / "authorization", *tls)
+def run_endpoint(kind: str, folder: Path, authorization: str = "", *tls: str, port: int = 0) -> Iterator[int]:
+    """Run a local endpoint that validates each request, and yield its port."""
+    (folder / "authorization").write_text(authorization)
+    server = log_endpoints.create_server(kind, "127.0.0.1", port, folder, folder / "authorization", *tls)
     threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     try:
         yield server.server_port
@@ -282,7 +284,7 @@ def serving(kind: str, folder: Path, wanted: str = "", *tls: str, port: int = 0)
 class Shipper:
     """A shipper for a directory. The test triggers each batch itself."""
 
-    def __init__(self, kind: str, folder: Folder, state: Path, port: int = 1, **changed: str) -> None:
+    def __init__(self, kind: str, folder: Folder, state: Path, port: int = 1, **overrides: str) -> None:
         settings = {
             "name": "there",
             "url": f"http://127.0.0.1:{port}",
@@ -294,23 +296,23 @@ class Shipper:
             "user": "",
             "authorization": "",
         }
-        settings |= changed
+        settings |= overrides
         self.messages: list[str] = []
         protocol = KINDS[kind]
-        reached = endpoint.Endpoint(settings, "secret", protocol.headers(settings))
+        target = endpoint.Endpoint(settings, "secret", protocol.headers(settings))
         self.progress = Progress(str(state))
-        self.shipping = shipping.Shipping(
-            settings, reached, protocol, folder.stored, self.progress, self.messages.append
+        self.shipping = shipping.Shipper(
+            settings, target, protocol, folder.stored, self.progress, self.messages.append
         )
-        self.shipping.begin()
+        self.shipping.skip_existing_logs()
 
-    def turns(self, most: int = 20) -> None:
+    def send_batches(self, max_batches: int = 20) -> None:
         """Send batches until the shipper would pause."""
-        assert any(self.shipping.send_batch() for _ in range(most))
+        assert any(self.shipping.send_batch() for _ in range(max_batches))
 
 
-def stored(folder: Path, kind: str, what: str = "json") -> list[int]:
-    path = folder / f"{kind}.{what}"
+def received_numbers(folder: Path, kind: str, suffix: str = "json") -> list[int]:
+    path = folder / f"{kind}.{suffix}"
     rows = path.read_text().splitlines() if path.exists() else []
     return [int(json.loads(row)["message"].split()[-1]) for row in rows]
 
@@ -322,24 +324,24 @@ def kind(request: pytest.FixtureRequest) -> str:
 
 def test_every_line_arrives_once_from_two_receivers(kind: str, tmp_path: Path) -> None:
     folders = [Folder(tmp_path / name) for name in ("a", "b")]
-    with serving(kind, tmp_path) as port:
-        shippers = [Shipper(kind, each, tmp_path / f"{n}.json", port) for n, each in enumerate(folders)]
+    with run_endpoint(kind, tmp_path) as port:
+        shippers = [Shipper(kind, item, tmp_path / f"{n}.json", port) for n, item in enumerate(folders)]
         for folder, shipper in zip(folders, shippers, strict=True):
             folder.write(*range(3000))
-            shipper.turns()
-    assert stored(tmp_path, kind) == list(range(3000))
-    assert stored(tmp_path, kind, "again") == list(range(3000))
-    assert [each.progress.sent for each in shippers] == [3000, 3000]
-    assert [each.progress.refused for each in shippers] == [0, 0]
+            shipper.send_batches()
+    assert received_numbers(tmp_path, kind) == list(range(3000))
+    assert received_numbers(tmp_path, kind, "again") == list(range(3000))
+    assert [item.progress.sent for item in shippers] == [3000, 3000]
+    assert [item.progress.refused for item in shippers] == [0, 0]
 
 
 def test_the_fields_of_a_record_are_sent(tmp_path: Path) -> None:
     folder = Folder(tmp_path / "a")
     for kind in KINDS:
-        with serving(kind, tmp_path) as port:
+        with run_endpoint(kind, tmp_path) as port:
             shipper = Shipper(kind, folder, tmp_path / f"{kind}-state.json", port)
             (folder.path.parents[2] / f"security/{kind}.log").write_text(line(1))
-            shipper.turns()
+            shipper.send_batches()
     row = json.loads((tmp_path / "elasticsearch.json").read_text())
     assert row.pop("key").startswith("cluster-2026.01.31/")
     assert row == {
@@ -369,11 +371,11 @@ def test_the_fields_of_a_record_are_sent(tmp_path: Path) -> None:
 
 def test_logs_from_before_the_first_start_are_not_sent(kind: str, folder: Folder, tmp_path: Path) -> None:
     folder.write(1)
-    with serving(kind, tmp_path) as port:
+    with run_endpoint(kind, tmp_path) as port:
         shipper = Shipper(kind, folder, tmp_path / "state.json", port)
         folder.write(2)
-        shipper.turns()
-    assert stored(tmp_path, kind) == [2]
+        shipper.send_batches()
+    assert received_numbers(tmp_path, kind) == [2]
 
 
 def test_an_outage_is_reported_and_loses_no_lines(kind: str, folder: Folder, tmp_path: Path) -> None:
@@ -381,58 +383,58 @@ def test_an_outage_is_reported_and_loses_no_lines(kind: str, folder: Folder, tmp
     folder.write(1, 2)
     until = shipper.progress.until
     assert [shipper.shipping.send_batch() for _ in range(7)] == [1, 2, 4, 8, 15, 30, 30]
-    message = "there (http://127.0.0.1:1): nothing listens there; the logs are kept and sent later"
+    message = "there (http://127.0.0.1:1): nothing listens there; the logs will be sent later"
     assert shipper.messages == [message]
     assert shipper.progress.status()["error"] == "nothing listens there"
     assert shipper.progress.until == until
     folder.rotate("20260201")
     folder.write(3)
-    shipper.progress.save(now=True)
-    with serving(kind, tmp_path) as port:
-        again = Shipper(kind, folder, tmp_path / "state.json", port)
-        again.turns()
-    assert stored(tmp_path, kind) == [1, 2, 3]
-    assert again.progress.until > until
+    shipper.progress.save(force=True)
+    with run_endpoint(kind, tmp_path) as port:
+        restarted = Shipper(kind, folder, tmp_path / "state.json", port)
+        restarted.send_batches()
+    assert received_numbers(tmp_path, kind) == [1, 2, 3]
+    assert restarted.progress.until > until
 
 
 def test_a_wrong_password_is_reported_and_loses_no_lines(kind: str, folder: Folder, tmp_path: Path) -> None:
-    with serving(kind, tmp_path, "Basic Y2x1c3RlcjpzZWNyZXQ=") as port:
+    with run_endpoint(kind, tmp_path, "Basic Y2x1c3RlcjpzZWNyZXQ=") as port:
         wrong = Shipper(kind, folder, tmp_path / "state.json", port, authorization="Basic")
         folder.write(1)
         wrong.shipping.send_batch()
         assert "the password, key or token is wrong (401" in wrong.progress.error
         assert "secret" not in wrong.progress.error
-        wrong.progress.save(now=True)
+        wrong.progress.save(force=True)
         right = Shipper(kind, folder, tmp_path / "state.json", port, authorization="basic", user="cluster")
-        right.turns()
-    assert stored(tmp_path, kind) == [1]
+        right.send_batches()
+    assert received_numbers(tmp_path, kind) == [1]
     assert right.progress.error == ""
 
 
 def test_a_permanently_refused_record_is_skipped_and_reported(folder: Folder, tmp_path: Path) -> None:
-    with serving("elasticsearch", tmp_path) as port:
+    with run_endpoint("elasticsearch", tmp_path) as port:
         shipper = Shipper("elasticsearch", folder, tmp_path / "state.json", port)
         folder.path.write_text(line(1).replace("number", "unparsable"))
         shipper.shipping.send_batch()
-        assert shipper.progress.error == "it answers (400: failed to parse)"  # it accepts no record
+        assert shipper.progress.error == "it answers (400: failed to parse)"  # no record was accepted
         folder.write(2)
-        shipper.turns()
-    assert stored(tmp_path, "elasticsearch") == [2]
+        shipper.send_batches()
+    assert received_numbers(tmp_path, "elasticsearch") == [2]
     assert shipper.progress.refused == 1
-    assert "there: it refused 1 records permanently: failed to parse" in shipper.messages
+    assert "there: the endpoint refused 1 records permanently: failed to parse" in shipper.messages
 
 
 @pytest.mark.parametrize(("alone", "refused"), [(False, 0), (True, 1)])
 def test_old_lines_that_another_receiver_sent_are_skipped(
     folder: Folder, tmp_path: Path, alone: bool, refused: int
 ) -> None:
-    with serving("loki", tmp_path) as port:
+    with run_endpoint("loki", tmp_path) as port:
         shipper = Shipper("loki", folder, tmp_path / "state.json", port, alone=alone)  # type: ignore[arg-type]
         folder.path.write_text(
             line(1, second=3599) + line(2, second=3598).replace("T12", "T10") + line(3, second=3599)
         )
-        shipper.turns()
-    assert stored(tmp_path, "loki") == [1, 3]
+        shipper.send_batches()
+    assert received_numbers(tmp_path, "loki") == [1, 3]
     assert shipper.progress.refused == refused
 
 
@@ -446,7 +448,7 @@ def test_large_batches_are_split(folder: Folder, tmp_path: Path) -> None:
 
     shipper.shipping.endpoint = SimpleNamespace(post=post)
     folder.write(*range(8))
-    shipper.turns()
+    shipper.send_batches()
     assert sizes == [8, 4, 2, 2, 4, 2, 2]
     assert (shipper.progress.sent, shipper.progress.refused) == (8, 0)
 
@@ -461,20 +463,20 @@ def test_large_batches_are_split(folder: Folder, tmp_path: Path) -> None:
         ([{"status": 201}, {"status": 400, "error": {"reason": "parse"}}], 1),
     ],
 )
-def test_each_record_of_a_bulk_request_has_its_own_answer(items: list[dict[str, Any]], found: Any) -> None:
+def test_each_record_of_a_bulk_request_has_its_own_status(items: list[dict[str, Any]], found: Any) -> None:
     text = json.dumps({"items": [{"create": item} for item in items]})
     if isinstance(found, int):
-        assert elasticsearch.refused({}, 200, text)[0] == found
+        assert elasticsearch.parse_refusals({}, 200, text)[0] == found
     else:
         with pytest.raises(endpoint.NotAcceptedError, match=r".*") as caught:
-            elasticsearch.refused({}, 200, text)
+            elasticsearch.parse_refusals({}, 200, text)
         assert str(caught.value) == found
 
 
 @pytest.mark.parametrize(("code", "text"), [(200, "<html>"), (200, "{}"), (503, "busy"), (301, ""), (404, "")])
 def test_an_invalid_bulk_response_is_retried(code: int, text: str) -> None:
     with pytest.raises(endpoint.NotAcceptedError):
-        elasticsearch.refused({}, code, text)
+        elasticsearch.parse_refusals({}, code, text)
 
 
 @pytest.mark.parametrize(
@@ -482,9 +484,9 @@ def test_an_invalid_bulk_response_is_retried(code: int, text: str) -> None:
 )
 def test_records_are_resent_to_loki_unless_they_are_invalid(code: int, text: str) -> None:
     with pytest.raises(endpoint.NotAcceptedError):
-        loki.refused({"alone": True}, code, text)
+        loki.parse_refusals({"alone": True}, code, text)
 
 
 def test_records_that_loki_ignored_are_counted() -> None:
     text = "has timestamp too old\nuser 'x', total ignored: 3 out of 9\nuser 'x', total ignored: 1 out of 2"
-    assert loki.refused({"alone": True}, 400, text)[0] == 4
+    assert loki.parse_refusals({"alone": True}, 400, text)[0] == 4

@@ -9,7 +9,7 @@ from cluster_node.logs import spool
 
 
 def record(text: bytes) -> bytes:
-    """A record as rsyslog 8.2302 queues it, with fewer properties."""
+    """Return a record as rsyslog 8.2302 queues it, but with fewer properties."""
     return b"<Obj:1:msg:1:\n+iSeverity:2:1:5:\n+pszRawMsg:1:%d:%s:\n>End\n.\n" % (len(text), text)
 
 
@@ -27,7 +27,7 @@ def index_content(size: int, writes: tuple[int, int], reads: tuple[int, int]) ->
     return head + stream(*writes) + stream(*reads)
 
 
-def queue(folder: Path, files: dict[int, bytes], content: bytes) -> Path:
+def write_queue(folder: Path, files: dict[int, bytes], content: bytes) -> Path:
     for number, data in files.items():
         (folder / f"q.{number:08}").write_bytes(data)
     (folder / "q.qi").write_bytes(content)
@@ -36,19 +36,20 @@ def queue(folder: Path, files: dict[int, bytes], content: bytes) -> Path:
 
 def positions(content: bytes) -> list[dict[bytes, int]]:
     """Return the number of records in an index, and the positions for writing and reading."""
-    return [spool.fields(part) for part in content.split(spool.OBJECT)]
+    return [spool.parse_fields(part) for part in content.split(spool.STREAM_MARKER)]
 
 
 def test_a_queue_continues_after_a_removed_file(tmp_path: Path) -> None:
     rows = record(b"one") + record(b"two")
-    index = queue(tmp_path, {8: rows, 9: rows}, index_content(5, (9, len(rows)), (7, 300)))
-    assert spool.repair(index) == "q starts in file 8: file 7 was sent, even if rsyslog reports a loss"
+    index = write_queue(tmp_path, {8: rows, 9: rows}, index_content(5, (9, len(rows)), (7, 300)))
+    message = "queue q resumes at file 8. File 7 was already sent, even if rsyslog reports it as lost"
+    assert spool.repair(index) == message
     assert index.read_bytes() == index_content(5, (9, len(rows)), (8, 0))
 
 
 def test_data_after_the_write_position_is_removed(tmp_path: Path) -> None:
     content = record(b"in the queue")
-    index = queue(
+    index = write_queue(
         tmp_path, {8: content + record(b"not yet")[:20], 9: b"<Obj"}, index_content(1, (8, len(content)), (8, 0))
     )
     assert spool.repair(index) == ""
@@ -61,7 +62,9 @@ def test_the_last_sent_records_are_sent_again(tmp_path: Path, sent: int, again: 
     """A record whose text looks like several records counts as one, because its length shows where it ends."""
     rows = [record(b"%d\n>End\n.\n" % number + record(b"forged")) for number in range(40)]
     offset = len(b"".join(rows[:sent]))
-    index = queue(tmp_path, {1: b"".join(rows)}, index_content(40 - sent, (1, len(b"".join(rows))), (1, offset)))
+    index = write_queue(
+        tmp_path, {1: b"".join(rows)}, index_content(40 - sent, (1, len(b"".join(rows))), (1, offset))
+    )
     assert spool.repair(index) == ""
     size, _, reads = positions(index.read_bytes())
     assert size[b"iQueueSize"] == 40 - sent + again
@@ -71,15 +74,15 @@ def test_the_last_sent_records_are_sent_again(tmp_path: Path, sent: int, again: 
 def test_a_file_that_starts_within_a_record_is_not_changed(tmp_path: Path) -> None:
     rows = b"rest of a long one:\n>End\n.\n" + record(b"next")
     content = index_content(0, (2, len(rows)), (2, len(rows)))
-    index = queue(tmp_path, {2: rows}, content)
+    index = write_queue(tmp_path, {2: rows}, content)
     assert spool.repair(index) == ""
     assert positions(index.read_bytes())[2][b"iCurrOffs"] == len(rows)
 
 
-def test_an_empty_index_is_built_again_from_the_complete_records(tmp_path: Path) -> None:
+def test_an_empty_index_is_rebuilt_from_the_complete_records(tmp_path: Path) -> None:
     one, two, three = record(b"one" + record(b"forged")), record(b"two"), record(b"three")
-    index = queue(tmp_path, {4: one + two[:20], 5: two[20:] + three[:30] + three + one[:25]}, b"")
-    assert "its 3 records are sent again" in spool.rebuild(index)
+    index = write_queue(tmp_path, {4: one + two[:20], 5: two[20:] + three[:30] + three + one[:25]}, b"")
+    assert "its 3 records will be sent again" in spool.rebuild(index)
     assert [path.read_bytes() for path in sorted(tmp_path.glob("q.0*"))] == [one, two + three]
     size, writes, reads = positions(index.read_bytes())
     assert size[b"iQueueSize"] == 3
@@ -88,14 +91,14 @@ def test_an_empty_index_is_built_again_from_the_complete_records(tmp_path: Path)
 
 
 def test_a_queue_without_an_index_and_without_records_is_removed(tmp_path: Path) -> None:
-    spool.rebuild(queue(tmp_path, {1: record(b"cut short")[:30]}, b""))
+    spool.rebuild(write_queue(tmp_path, {1: record(b"cut short")[:30]}, b""))
     assert not list(tmp_path.iterdir())
 
 
 def test_an_invalid_index_is_reported(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    queue(tmp_path, {}, b"nonsense")
+    write_queue(tmp_path, {}, b"nonsense")
     monkeypatch.setattr(sys, "argv", ["log-spool", str(tmp_path)])
     spool.main()
     assert f"{tmp_path}/q.qi cannot be read" in capsys.readouterr().out

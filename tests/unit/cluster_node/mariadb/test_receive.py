@@ -11,18 +11,18 @@ from cluster_node.mariadb import receive
 
 
 class Source:
-    """A node that sends a copy in chunks. `made` overrides fields of its report about the copy."""
+    """A node that sends a copy in chunks. Keyword arguments override fields of its report about the copy."""
 
     name = "db2"
 
-    def __init__(self, chunks: list[bytes], **made: Any) -> None:
-        self.chunks, self.made = chunks, {"whole": True, "position": "7-1-9", **made}
+    def __init__(self, chunks: list[bytes], **overrides: Any) -> None:
+        self.chunks, self.report = chunks, {"whole": True, "position": "7-1-9", **overrides}
 
     def copy(self, **_: Any) -> Iterator[bytes]:
         return iter(self.chunks)
 
-    def ask(self, _path: str, **_: Any) -> dict[str, Any]:
-        return {"bytes": sum(map(len, self.chunks)), **self.made}
+    def get_json(self, _path: str, **_: Any) -> dict[str, Any]:
+        return {"bytes": sum(map(len, self.chunks)), **self.report}
 
 
 @pytest.mark.parametrize(
@@ -38,7 +38,7 @@ class Source:
 def test_an_incomplete_copy_is_refused(
     monkeypatch: pytest.MonkeyPatch, source: Any, unpack: str, why: str
 ) -> None:
-    start = subprocess.Popen
-    monkeypatch.setattr(subprocess, "Popen", lambda _, **options: start(["sh", "-c", unpack], **options))
+    popen = subprocess.Popen
+    monkeypatch.setattr(subprocess, "Popen", lambda _, **options: popen(["sh", "-c", unpack], **options))
     with pytest.raises(RefusedError, match=why):
         receive.receive(source, "/nowhere", lambda _count: None)

@@ -1,4 +1,4 @@
-"""Undecided transactions in a copy are rolled back."""
+"""Prepared but uncommitted transactions in a copy are rolled back."""
 
 import subprocess
 
@@ -20,5 +20,5 @@ def test_a_successful_rollback_is_recognised_with_exit_code_0_or_1(
     monkeypatch: pytest.MonkeyPatch, code: int, log: str, error: str
 ) -> None:
     """MariaDB 11.8 exits with code 1 even after a successful rollback."""
-    monkeypatch.setattr(subprocess, "run", lambda words, **_: subprocess.CompletedProcess(words, code, "", log))
+    monkeypatch.setattr(subprocess, "run", lambda args, **_: subprocess.CompletedProcess(args, code, "", log))
     assert rollback.roll_back("/copy") == error

@@ -1,4 +1,4 @@
-"""Requests and answers of the binary protocol."""
+"""Requests and responses of memcached's binary protocol."""
 
 import socket
 from collections.abc import Iterator
@@ -14,34 +14,36 @@ Pair = tuple[Client, socket.socket]
 @pytest.fixture
 def pair() -> Iterator[Pair]:
     """Return a client, and the socket of its server."""
-    near, far = socket.socketpair()
-    with near, far, near.makefile("rb") as answers:
-        yield Client(near, answers), far
+    client_socket, server_socket = socket.socketpair()
+    with client_socket, server_socket, client_socket.makefile("rb") as reader:
+        yield Client(client_socket, reader), server_socket
 
 
-def answer(key: bytes = b"", value: bytes = b"", extras: bytes = b"", status: int = 0) -> bytes:
+def response(key: bytes = b"", value: bytes = b"", extras: bytes = b"", status: int = 0) -> bytes:
     body = extras + key + value
     return HEADER.pack(0x81, 0, len(key), len(extras), 0, status, len(body)) + body
 
 
-def test_statistics_end_with_an_empty_answer(pair: Pair) -> None:
+def test_statistics_end_with_an_empty_response(pair: Pair) -> None:
     client, server = pair
-    server.sendall(answer(b"pid", b"7") + answer(b"bytes", b"0") + answer() + answer(value=b"x", extras=bytes(4)))
+    server.sendall(
+        response(b"pid", b"7") + response(b"bytes", b"0") + response() + response(value=b"x", extras=bytes(4))
+    )
     assert client.statistics() == {"pid": "7", "bytes": "0"}
     assert client.get("key") == "x"
 
 
 def test_a_wrong_password_is_refused(pair: Pair) -> None:
     client, server = pair
-    server.sendall(answer(value=b"Auth failure.", status=0x20))
+    server.sendall(response(value=b"Auth failure.", status=0x20))
     with pytest.raises(RefusedError, match="Auth failure"):
         client.log_in("shop", "wrong")
     assert server.recv(100)[HEADER.size :] == b"PLAIN\0shop\0wrong"
 
 
-def test_an_incomplete_answer_is_an_error(pair: Pair) -> None:
+def test_an_incomplete_response_is_an_error(pair: Pair) -> None:
     client, server = pair
-    server.sendall(answer(value=b"value")[:-1])
+    server.sendall(response(value=b"value")[:-1])
     server.shutdown(socket.SHUT_WR)
     with pytest.raises(ConnectionError):
         client.get("key")

@@ -1,4 +1,4 @@
-"""GTIDs of both engines: contained positions and distances."""
+"""Comparison of GTID positions for MariaDB and MySQL."""
 
 import pytest
 from hypothesis import given
@@ -30,26 +30,28 @@ def test_an_invalid_position_is_refused(text: str) -> None:
 
 
 def test_parsed_positions_have_the_format_of_the_server() -> None:
-    assert [str(each) for each in gtid.parse("0-1-5, 1-2-7\n")] == ["0-1-5", "1-2-7"]
+    assert [str(parsed) for parsed in gtid.parse("0-1-5, 1-2-7\n")] == ["0-1-5", "1-2-7"]
     assert gtid.parse("") == ()
 
 
 @given(LOGS, st.integers(0, 12))
 def test_a_history_contains_all_earlier_positions(log: list[int], count: int) -> None:
     assert positions.contains(history(log), position(log[:count]))
-    assert positions.missing(history(log[:count]), history(log)) == ()
+    assert positions.missing_transactions(history(log[:count]), history(log)) == ()
 
 
 @given(LOGS, LOGS, SERVERS)
 def test_transactions_of_one_node_are_missing_on_others(common: list[int], other: list[int], server: int) -> None:
-    others = [each for each in other if each != server]
-    mine = [*common, server]
-    assert not positions.contains(history([*common, *others]), position(mine))
-    assert positions.missing(history(mine), history([*common, *others])) == (f"1-{server}-{len(mine)}",)
+    others = [writer for writer in other if writer != server]
+    own_log = [*common, server]
+    assert not positions.contains(history([*common, *others]), position(own_log))
+    assert positions.missing_transactions(history(own_log), history([*common, *others])) == (
+        f"1-{server}-{len(own_log)}",
+    )
 
 
 def test_a_missing_range_is_described_by_its_ends() -> None:
-    assert positions.missing("1-11-8,1-12-12", "1-11-10,1-12-9") == ("1-12-10 to 1-12-12",)
+    assert positions.missing_transactions("1-11-8,1-12-12", "1-11-10,1-12-9") == ("1-12-10 to 1-12-12",)
 
 
 @given(LOGS, st.integers(0, 12))
@@ -60,66 +62,66 @@ def test_distance_is_the_number_of_missing_transactions(log: list[int], count: i
 
 @given(st.lists(st.integers(0, 50), min_size=1))
 def test_the_furthest_position_has_the_last_transaction(sequences: list[int]) -> None:
-    texts = [f"1-1-{each}" if each else "" for each in sequences]
-    assert positions.distance(positions.furthest(texts), "") == max(sequences)
+    texts = [f"1-1-{sequence}" if sequence else "" for sequence in sequences]
+    assert positions.distance(positions.most_advanced(texts), "") == max(sequences)
 
 
 FIRST, SECOND = "0b5ca31a-ea9f-11f1-b574-ba34a887460d", "0bbc6999-ea9f-11f1-abe1-fea3be504b05"
 NUMBERS = st.sets(st.integers(1, 12))
 
 
-def written(numbers: set[int], source: str = FIRST) -> str:
+def gtid_set_text(numbers: set[int], source: str = FIRST) -> str:
     """Return a GTID set in the format of a MySQL server."""
-    return ":".join([source, *(str(each) for each in sorted(numbers))]) if numbers else ""
+    return ":".join([source, *(str(number) for number in sorted(numbers))]) if numbers else ""
 
 
 @given(NUMBERS, NUMBERS)
 def test_gtid_sets_are_compared_as_sets(one: set[int], other: set[int]) -> None:
-    assert positions.contains(written(one), written(other)) == (other <= one)
-    assert positions.distance(written(one), written(other)) == len(one - other)
-    assert bool(positions.missing(written(one), written(other))) == bool(one - other)
+    assert positions.contains(gtid_set_text(one), gtid_set_text(other)) == (other <= one)
+    assert positions.distance(gtid_set_text(one), gtid_set_text(other)) == len(one - other)
+    assert bool(positions.missing_transactions(gtid_set_text(one), gtid_set_text(other))) == bool(one - other)
 
 
 @given(NUMBERS, NUMBERS)
 def test_applied_and_received_transactions_are_joined(one: set[int], other: set[int]) -> None:
-    both = positions.joined((written(one), written(other)))
+    both = positions.combine((gtid_set_text(one), gtid_set_text(other)))
     assert positions.distance(both, "") == len(one | other)
-    assert positions.contains(both, written(one))
+    assert positions.contains(both, gtid_set_text(one))
     assert " " not in both
 
 
 @given(st.lists(NUMBERS, min_size=1, max_size=4))
 def test_nodes_have_diverged_unless_one_set_has_all_transactions(sets: list[set[int]]) -> None:
-    texts, whole = [written(each) for each in sets], set().union(*sets)
-    if whole in sets:
-        assert positions.furthest(texts) == texts[sets.index(whole)]
+    texts, union = [gtid_set_text(numbers) for numbers in sets], set().union(*sets)
+    if union in sets:
+        assert positions.most_advanced(texts) == texts[sets.index(union)]
     else:
         with pytest.raises(positions.DivergedError):
-            positions.furthest(texts)
-    assert bool(positions.divergence(dict(zip("abcd", texts, strict=False)))) == (whole not in sets)
+            positions.most_advanced(texts)
+    assert bool(positions.describe_divergence(dict(zip("abcd", texts, strict=False)))) == (union not in sets)
 
 
 def test_missing_transactions_are_listed_by_their_source() -> None:
     one, other = f"{FIRST}:1-9,{SECOND}:1-3", f"{FIRST}:1-7"
-    assert positions.missing(one, other) == (f"{FIRST}:8-9", f"{SECOND}:1-3")
-    assert positions.divergence({"db1": written({1, 2}), "db2": written({1, 3})}) == (
+    assert positions.missing_transactions(one, other) == (f"{FIRST}:8-9", f"{SECOND}:1-3")
+    assert positions.describe_divergence({"db1": gtid_set_text({1, 2}), "db2": gtid_set_text({1, 3})}) == (
         f"db1 lacks {FIRST}:3",
         f"db2 lacks {FIRST}:2",
     )
 
 
 @given(LOGS, st.integers(1, 12))
-def test_the_history_until_a_position_is_complete(log: list[int], count: int) -> None:
-    """The history is complete up to the position, also for servers that have stopped writing."""
-    then = log[:count]
-    earlier = gtid.history_until(history(log), position(then))
-    assert ",".join(earlier[-1:]) == position(then)
-    assert positions.contains(history(then), ",".join(earlier))
-    silent = {server for server in then if server not in log[len(then) :]}
-    assert {each.server for each in gtid.parse(",".join(earlier))} >= silent
+def test_the_history_up_to_a_position_is_complete(log: list[int], count: int) -> None:
+    """The history is complete up to the position, even for servers that have stopped writing."""
+    prefix = log[:count]
+    earlier = gtid.history_until(history(log), position(prefix))
+    assert ",".join(earlier[-1:]) == position(prefix)
+    assert positions.contains(history(prefix), ",".join(earlier))
+    stopped_writers = {server for server in prefix if server not in log[len(prefix) :]}
+    assert {parsed.server for parsed in gtid.parse(",".join(earlier))} >= stopped_writers
 
 
-def test_the_history_until_a_position_excludes_other_domains() -> None:
+def test_the_history_up_to_a_position_excludes_other_domains() -> None:
     assert gtid.history_until("9-1-4,1-1-7,1-2-9", "1-2-9") == ("1-1-7", "1-2-9")
 
 
@@ -162,22 +164,24 @@ def test_positions_of_both_engines_are_compared() -> None:
 
 
 def test_positions_are_merged() -> None:
-    assert positions.merged("1-1-5,3-1-1", "1-2-4,2-1-7") == "1-1-5,2-1-7,3-1-1"
-    assert positions.merged(f"{FIRST}:1-3", f"{FIRST}:5-7,{SECOND}:1") == f"{FIRST}:1-3:5-7,{SECOND}:1"
+    assert positions.merge("1-1-5,3-1-1", "1-2-4,2-1-7") == "1-1-5,2-1-7,3-1-1"
+    assert positions.merge(f"{FIRST}:1-3", f"{FIRST}:5-7,{SECOND}:1") == f"{FIRST}:1-3:5-7,{SECOND}:1"
 
 
 def test_local_transactions_of_a_node_are_left_out() -> None:
-    """MySQL has no domains: all transactions are replicated."""
+    """MySQL has no GTID domains, so all its transactions count as replicated."""
     assert positions.in_domain("7-7-1,1-1-5, 1-2-6", 1) == "1-1-5,1-2-6"
     assert gtid.outside_domain("7-7-1,1-1-5, 1-2-6", 1) == "7-7-1"
     assert positions.in_domain(f"{FIRST.upper()}:1-3,\n {SECOND}:4", 7) == f"{FIRST}:1-3,{SECOND}:4"
 
 
 def test_transactions_are_lost_if_the_database_continued_without_them() -> None:
-    goal, without, late = f"{FIRST}:1-9", f"{FIRST}:1-8,{SECOND}:1", f"{FIRST}:1-8"
-    assert positions.is_lost(goal, [without], [without, late])
-    assert not positions.is_lost(goal, [late], [late]), "a node can still receive them"
-    assert not positions.is_lost(goal, [without], [without, goal]), "a node with old data has them"
-    assert not positions.is_lost(goal, [], [without])
-    assert positions.is_lost("1-1-9", ["1-2-9"], ["1-2-9"]), "MariaDB used the number again"
+    target, diverged, lagging = f"{FIRST}:1-9", f"{FIRST}:1-8,{SECOND}:1", f"{FIRST}:1-8"
+    assert positions.is_lost(target, [diverged], [diverged, lagging])
+    assert not positions.is_lost(target, [lagging], [lagging]), "a node can still receive the transactions"
+    assert not positions.is_lost(target, [diverged], [diverged, target]), (
+        "a node with old data has the transactions"
+    )
+    assert not positions.is_lost(target, [], [diverged])
+    assert positions.is_lost("1-1-9", ["1-2-9"], ["1-2-9"]), "MariaDB reused the sequence number"
     assert not positions.is_lost("1-1-9", ["1-1-8"], ["1-1-8"])

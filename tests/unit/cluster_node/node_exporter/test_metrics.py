@@ -1,4 +1,4 @@
-"""Metrics of services, computed from their answers."""
+"""Metrics of services, computed from command output and health checks."""
 
 import hashlib
 import http.server
@@ -14,8 +14,8 @@ from cluster_node.node_exporter import backends, certificates, databases, manage
 from cluster_node.node_exporter.metrics import Row
 
 
-def rows(name: str, argument: object, monkeypatch: pytest.MonkeyPatch, output: str) -> list[Row]:
-    monkeypatch.setattr(system, "output", lambda *_, **__: output)
+def collect_rows(name: str, argument: object, monkeypatch: pytest.MonkeyPatch, output: str) -> list[Row]:
+    monkeypatch.setattr(system, "command_output", lambda *_, **__: output)
     return list(getattr(system, name)(argument))
 
 
@@ -26,14 +26,14 @@ old.timer         loaded    failed   failed  What was once
 ssh.service       loaded    active   running OpenBSD Secure Shell server
 sshd.service      not-found inactive dead    sshd.service
 """
-    assert rows("units", units, monkeypatch, output) == [
+    assert collect_rows("unit_rows", units, monkeypatch, output) == [
         ("unit_active", {"unit": "haproxy", "balances": "yes"}, 0),
         ("unit_active", {"unit": "ssh", "balances": "no"}, 1),
         ("unit_failed", {"unit": "haproxy"}, 1),
         ("unit_failed", {"unit": "old.timer"}, 1),
     ]
-    assert rows("units", [units[1]], monkeypatch, "") == []  # systemctl did not answer
-    stopped = rows("units", [units[1]], monkeypatch, "haproxy.service loaded active running HAProxy\n")
+    assert collect_rows("unit_rows", [units[1]], monkeypatch, "") == []  # systemctl printed nothing
+    stopped = collect_rows("unit_rows", [units[1]], monkeypatch, "haproxy.service loaded active running HAProxy\n")
     assert stopped == [("unit_active", {"unit": "ssh", "balances": "no"}, 0)]
 
 
@@ -48,23 +48,23 @@ sshd.service      not-found inactive dead    sshd.service
 def test_a_clock_without_state_is_not_synchronised(
     monkeypatch: pytest.MonkeyPatch, output: str, synchronised: int
 ) -> None:
-    assert rows("clock", True, monkeypatch, output)[0] == ("clock_synchronised", {}, synchronised)
+    assert collect_rows("clock_rows", True, monkeypatch, output)[0] == ("clock_synchronised", {}, synchronised)
 
 
 def test_each_virtual_ip_is_reported_as_held_or_not(monkeypatch: pytest.MonkeyPatch) -> None:
     output = '[{"addr_info": [{"local": "192.0.2.100"}]}]'
-    samples = rows("virtual_ips", ["192.0.2.100", "192.0.2.101"], monkeypatch, output)
+    samples = collect_rows("virtual_ip_rows", ["192.0.2.100", "192.0.2.101"], monkeypatch, output)
     assert [value for _, _, value in samples] == [1, 0]
-    assert rows("virtual_ips", ["192.0.2.100"], monkeypatch, "") == []
+    assert collect_rows("virtual_ip_rows", ["192.0.2.100"], monkeypatch, "") == []
 
 
-def test_invalid_records_of_runs_have_no_metrics(tmp_path: Path) -> None:
+def test_invalid_run_records_produce_no_metrics(tmp_path: Path) -> None:
     path = tmp_path / "runs.json"
     assert runs.rows(str(path)) == []
     labels = {"run": "1", "verb": "up", "about": "", "who": "eva@desk", "result": "ok"}
-    ended = {**labels, "started": "2026-05-04T00:00:00+00:00", "seconds": 12.5, "changed": 3, "code": 0}
-    killed = ended | {"run": "2", "seconds": None, "who": "e\nva\t@desk"}
-    path.write_text(json.dumps([ended, killed]))
+    finished = {**labels, "started": "2026-05-04T00:00:00+00:00", "seconds": 12.5, "changed": 3, "code": 0}
+    killed = finished | {"run": "2", "seconds": None, "who": "e\nva\t@desk"}
+    path.write_text(json.dumps([finished, killed]))
     assert runs.rows(str(path)) == [
         ("run_started_timestamp_seconds", labels, "1777852800"),
         ("run_changed", {"run": "1"}, 3),
@@ -72,13 +72,13 @@ def test_invalid_records_of_runs_have_no_metrics(tmp_path: Path) -> None:
         ("run_started_timestamp_seconds", labels | {"run": "2"}, "1777852800"),
         ("run_changed", {"run": "2"}, 3),
     ]
-    for text in ("[", "{}", "[1]", '[{"run": "1"}]', json.dumps([ended | {"seconds": "x"}])):
+    for text in ("[", "{}", "[1]", '[{"run": "1"}]', json.dumps([finished | {"seconds": "x"}])):
         path.write_text(text)
         assert runs.rows(str(path)) == []
 
 
 class Site(http.server.BaseHTTPRequestHandler):
-    """Answers 204 for its host name, and 404 for others."""
+    """A site that responds with 204 for its own host name, and with 404 for other names."""
 
     def do_GET(self) -> None:
         self.send_response(204 if self.headers["Host"] == "shop.example.com" else 404)
@@ -88,7 +88,7 @@ class Site(http.server.BaseHTTPRequestHandler):
         """Log nothing."""
 
 
-def test_a_server_is_up_if_it_gives_the_expected_answer() -> None:
+def test_a_server_is_up_if_it_gives_the_expected_response() -> None:
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Site)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     with socket.create_server(("127.0.0.1", 0)) as closed:
@@ -101,7 +101,7 @@ def test_a_server_is_up_if_it_gives_the_expected_answer() -> None:
         {**site, "name": "web4", "check": "tcp", "host": "", "port": closed_port},
     ]
     try:
-        samples = list(backends.reachable(servers))
+        samples = list(backends.reachability_rows(servers))
     finally:
         server.shutdown()
         server.server_close()
@@ -137,11 +137,11 @@ def test_a_server_is_up_if_it_gives_the_expected_answer() -> None:
     ],
 )
 def test_a_database_state_is_converted_to_metrics(state: dict[str, str], expected: dict[str, object]) -> None:
-    assert dict(databases.values(state)) == expected
+    assert dict(databases.metrics_from_state(state)) == expected
 
 
 class HealthCheck(http.server.BaseHTTPRequestHandler):
-    """A database health check ("doorbell") that answers 503 and reports stopped replication."""
+    """A database health check ("doorbell") that responds with 503 and reports stopped replication."""
 
     def do_GET(self) -> None:
         self.send_response(503)
@@ -157,24 +157,26 @@ def test_the_health_check_of_a_database_is_read() -> None:
     threading.Thread(target=server.serve_forever, daemon=True).start()
     address = {"address": "127.0.0.1", "port": server.server_port}
     try:
-        assert databases.ask(address, "/read") == (503, {"io": "Yes", "sql": "No", "lag": "None"})
+        assert databases.query_health_check(address, "/read") == (503, {"io": "Yes", "sql": "No", "lag": "None"})
     finally:
         server.shutdown()
         server.server_close()
-    assert databases.ask(address, "/read") == (0, {})
+    assert databases.query_health_check(address, "/read") == (0, {})
 
 
 @pytest.mark.parametrize("output", [b"", b"HTTP/1.0", b"what?\r\n\r\n"])
 def test_an_invalid_response_is_ignored(output: bytes) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as listening:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
 
-        def answer() -> None:
-            with listening.accept()[0] as client:
+        def respond() -> None:
+            with listener.accept()[0] as client:
                 client.recv(100)
                 client.sendall(output)
 
-        threading.Thread(target=answer, daemon=True).start()
-        assert databases.ask({"address": "127.0.0.1", "port": listening.getsockname()[1]}, "/read") == (0, {})
+        threading.Thread(target=respond, daemon=True).start()
+        assert databases.query_health_check(
+            {"address": "127.0.0.1", "port": listener.getsockname()[1]}, "/read"
+        ) == (0, {})
 
 
 def test_metrics_are_grouped_by_name() -> None:
@@ -183,7 +185,7 @@ def test_metrics_are_grouped_by_name() -> None:
         ("clock_stratum", {}, 3),
         ("virtual_ip_held", {"address": "b"}, 0),
     ]
-    assert metrics.text(samples).splitlines() == [
+    assert metrics.format_metrics(samples).splitlines() == [
         "# HELP cluster_virtual_ip_held Whether the node holds a virtual IP.",
         "# TYPE cluster_virtual_ip_held gauge",
         'cluster_virtual_ip_held{address="a"} 1',
@@ -195,7 +197,7 @@ def test_metrics_are_grouped_by_name() -> None:
 
 
 def metrics_of_files(record: Path, files: dict[Path, bytes], digests: dict[Path, bytes]) -> list[Row]:
-    """Write `files` and return their metrics. `digests` has the contents that the last run left."""
+    """Write `files` and return their metrics. `digests` has the contents that the last run wrote."""
     for path, content in files.items():
         path.write_bytes(content)
     recorded = {str(path): hashlib.sha256(content).hexdigest() for path, content in digests.items()}
@@ -204,16 +206,16 @@ def metrics_of_files(record: Path, files: dict[Path, bytes], digests: dict[Path,
 
 
 def test_changed_files_are_reported_by_name(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(managed_files, "EXCLUSIVE", (f"{tmp_path}/etc/",))
+    monkeypatch.setattr(managed_files, "EXCLUSIVE_DIRS", (f"{tmp_path}/etc/",))
     (tmp_path / "etc").mkdir()
     same, other, gone, elsewhere = (tmp_path / name for name in ("etc/same", "etc/other", "etc/gone", "elsewhere"))
-    note, as_left = tmp_path / "files.json", {same: b"a", other: b"b", gone: b"c", elsewhere: b"d"}
-    assert metrics_of_files(note, {same: b"a", other: b"b", elsewhere: b"x"}, as_left) == [
+    record, recorded = tmp_path / "files.json", {same: b"a", other: b"b", gone: b"c", elsewhere: b"d"}
+    assert metrics_of_files(record, {same: b"a", other: b"b", elsewhere: b"x"}, recorded) == [
         ("files_changed", {}, 0)
     ]
     expected = [("files_changed", {}, 1), ("file_changed", {"path": str(other)}, 1)]
-    assert metrics_of_files(note, {other: b"B"}, as_left) == expected
-    assert metrics_of_files(note, {other: b"b"}, as_left) == [("files_changed", {}, 0)]
+    assert metrics_of_files(record, {other: b"B"}, recorded) == expected
+    assert metrics_of_files(record, {other: b"b"}, recorded) == [("files_changed", {}, 0)]
     assert list(managed_files.rows(str(tmp_path / "nothing"))) == []
 
 
@@ -237,15 +239,15 @@ def test_files_are_checked_after_a_run_and_periodically(tmp_path: Path, monkeypa
     assert value_after_update(written=999, now=1001) == "2"
     assert value_after_update(written=1001, now=1060) == "2"
     assert value_after_update(written=1001, now=1061) == "3"
-    assert value_after_update(written=1061, now=1060) == "4", "a clock was put back"
+    assert value_after_update(written=1061, now=1060) == "4", "the clock was set back"
 
 
 def test_certificates_are_read_after_a_change_and_periodically(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    folder, metrics_file, asked = tmp_path / "certificates", tmp_path / "output", []
+    folder, metrics_file, calls = tmp_path / "certificates", tmp_path / "output", []
     monkeypatch.setattr(
-        certificates, "validity", lambda paths, _: asked.append(paths) or {paths[0]: (len(asked), 9)}
+        certificates, "validity_periods", lambda paths, _: calls.append(paths) or {paths[0]: (len(calls), 9)}
     )
 
     def text_after_update(*, written: float | None = None, now: float | None = None) -> str:
@@ -256,42 +258,44 @@ def test_certificates_are_read_after_a_change_and_periodically(
         return metrics_file.read_text()
 
     assert text_after_update(now=0) == ""
-    assert asked == []
+    assert calls == []
     certificate = folder / "web" / "cert.pem"
     certificate.parent.mkdir(parents=True)
     certificate.write_text("one")
-    touched = certificate.stat().st_ctime
-    assert 'not_before_seconds{certificate="web"} 1' in text_after_update(written=touched - 1, now=touched + 1)
-    assert asked == [[str(certificate)]]
-    assert '{certificate="web"} 1' in text_after_update(written=touched + 1, now=touched + 2)
-    assert '{certificate="web"} 2' in text_after_update(written=touched + 1, now=touched + 1000)
-    assert '{certificate="web"} 3' in text_after_update(written=touched + 2, now=touched + 1), (
-        "a clock was put back"
+    changed_at = certificate.stat().st_ctime
+    assert 'not_before_seconds{certificate="web"} 1' in text_after_update(
+        written=changed_at - 1, now=changed_at + 1
     )
-    monkeypatch.setattr(certificates, "validity", lambda *_: {})
-    assert '{certificate="web"} 3' in text_after_update(written=touched + 1, now=touched + 1000), (
+    assert calls == [[str(certificate)]]
+    assert '{certificate="web"} 1' in text_after_update(written=changed_at + 1, now=changed_at + 2)
+    assert '{certificate="web"} 2' in text_after_update(written=changed_at + 1, now=changed_at + 1000)
+    assert '{certificate="web"} 3' in text_after_update(written=changed_at + 2, now=changed_at + 1), (
+        "the clock was set back"
+    )
+    monkeypatch.setattr(certificates, "validity_periods", lambda *_: {})
+    assert '{certificate="web"} 3' in text_after_update(written=changed_at + 1, now=changed_at + 1000), (
         "the command timed out"
     )
     certificate.unlink()
-    assert text_after_update(written=touched - 1, now=touched + 2) == ""
+    assert text_after_update(written=changed_at - 1, now=changed_at + 2) == ""
 
 
 def test_certificates_that_are_no_longer_listed_are_not_reported(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """Their files remain but are not renewed, so an expiry alert for them would never clear."""
-    monkeypatch.setattr(certificates, "validity", lambda paths, _: dict.fromkeys(paths, (1, 2)))
+    monkeypatch.setattr(certificates, "validity_periods", lambda paths, _: dict.fromkeys(paths, (1, 2)))
     for name in ("monitoring", "edge-secure"):
         (tmp_path / "all" / name).mkdir(parents=True)
         (tmp_path / "all" / name / "cert.pem").touch()
-    found = {}
-    for wanted in ([], ["monitoring"]):
-        file = tmp_path / f"{len(wanted)}.prom"
-        certificates.update(str(tmp_path / "all"), str(file), wanted)
-        found[len(wanted)] = "edge-secure" in file.read_text(), "monitoring" in file.read_text()
-    assert found == {0: (True, True), 1: (False, True)}
+    reported = {}
+    for listed in ([], ["monitoring"]):
+        file = tmp_path / f"{len(listed)}.prom"
+        certificates.update(str(tmp_path / "all"), str(file), listed)
+        reported[len(listed)] = "edge-secure" in file.read_text(), "monitoring" in file.read_text()
+    assert reported == {0: (True, True), 1: (False, True)}
 
 
 def test_quotes_in_labels_are_escaped() -> None:
-    text = metrics.text([("file_changed", {"path": '/etc/a"b\\c'}, 1)])
+    text = metrics.format_metrics([("file_changed", {"path": '/etc/a"b\\c'}, 1)])
     assert '{path="/etc/a\\"b\\\\c"} 1' in text

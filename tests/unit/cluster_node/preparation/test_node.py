@@ -37,16 +37,16 @@ def test_unrelated_lines_of_etc_hosts_are_kept(before: str, after: str) -> None:
     ("current", "after"), [("DB1", "DB1"), ("db1.lab", "db1.lab"), ("db1.old", "db1"), ("db2", "db1")]
 )
 def test_a_valid_hostname_is_not_changed(current: str, after: str) -> None:
-    assert node.own_hostname(current, "db1", HOSTS) == after
+    assert node.choose_hostname(current, "db1", HOSTS) == after
 
 
 def test_only_repositories_added_by_cluster_are_listed() -> None:
-    assert node.repositories(["debian.sources", "cluster-mysql.sources", ".cluster-xcluster-a.sources"]) == [
+    assert node.added_repositories(["debian.sources", "cluster-mysql.sources", ".cluster-xcluster-a.sources"]) == [
         "mysql"
     ]
 
 
-def test_foreign_ssh_keys_are_kept() -> None:
+def test_unmanaged_ssh_keys_are_kept() -> None:
     before = 'from="10.0.0.9" ssh-ed25519 AAAA1 old comment\nssh-rsa AAAA2 friend'
     keys = ["ssh-ed25519 AAAA1 new comment", "ssh-ed25519 AAAA3 me"]
     after = node.merged_keys(before, keys)
@@ -89,7 +89,7 @@ def test_a_sysctl_key_is_converted_to_its_path(key: str, path: str) -> None:
 
 
 UNITS = "/etc/systemd/system"
-WRITTEN = {
+MANAGED_FILES = {
     f"{UNITS}/keepalived.service.d/40-sandbox.conf": "1",
     f"{UNITS}/haproxy.service.d/40-sandbox.conf": "2",
     f"{UNITS}/prometheus-node-exporter.service.d/40-sandbox.conf": "3",
@@ -113,7 +113,7 @@ WRITTEN = {
 )  # fmt: skip
 def test_unneeded_units_are_found(monkeypatch: pytest.MonkeyPatch, wanted: list[str], ended: list[str]) -> None:
     """The result omits needed units, units that cluster has not set up (nginx), and database servers."""
-    run = {
+    running = {
         *ended,
         "haproxy",
         "nginx",
@@ -122,14 +122,14 @@ def test_unneeded_units_are_found(monkeypatch: pytest.MonkeyPatch, wanted: list[
         "mariadb@theirs",
     }
 
-    def asked(*words: str) -> tuple[int, str, str]:
-        if "list-units" in words:
-            names = sorted(each for each in run if each.startswith(words[-1].removesuffix("*.service")))
+    def fake_run(*args: str) -> tuple[int, str, str]:
+        if "list-units" in args:
+            names = sorted(unit for unit in running if unit.startswith(args[-1].removesuffix("*.service")))
             return 0, "".join(f"{name}.service loaded active running x\n" for name in names), ""
-        if "is-enabled" in words:
+        if "is-enabled" in args:
             return 0, "alias\n", ""
-        return (0 if words[-1] in run else 3), "", ""
+        return (0 if args[-1] in running else 3), "", ""
 
-    monkeypatch.setattr(node, "run", asked)
-    monkeypatch.setattr(node, "read", lambda _: json.dumps(WRITTEN))
+    monkeypatch.setattr(node, "run", fake_run)
+    monkeypatch.setattr(node, "read_text", lambda _: json.dumps(MANAGED_FILES))
     assert node.unneeded_units(wanted) == ended

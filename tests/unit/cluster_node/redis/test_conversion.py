@@ -1,4 +1,4 @@
-"""Valkey reads the files of Redis."""
+"""The data files of Redis are converted so that Valkey can read them."""
 
 import os
 import pwd
@@ -17,7 +17,9 @@ DATA = b"keys and values"
 OLD, NEW = b"REDIS0012" + DATA + b"checksum", b"REDIS0011" + DATA + bytes(8)
 
 
-def test_all_snapshots_get_the_version_that_valkey_knows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_all_snapshots_get_an_rdb_version_that_valkey_supports(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """The append-only file begins with a snapshot, so it must be converted too."""
     monkeypatch.setattr(conversion.pwd, "getpwnam", lambda _: pwd.getpwuid(os.getuid()))
     state = tmp_path / "sessions"
@@ -26,31 +28,31 @@ def test_all_snapshots_get_the_version_that_valkey_knows(tmp_path: Path, monkeyp
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(OLD)
     settings = replace(SETTINGS, state=str(state))
-    conversion.take_over(settings)
+    conversion.adopt_data_files(settings)
     assert [path.read_bytes() for path in paths] == [OLD] * 2
     for _ in range(2):
-        conversion.take_over(replace(settings, engine="valkey"))
+        conversion.adopt_data_files(replace(settings, engine="valkey"))
         assert [path.read_bytes() for path in paths] == [NEW] * 2
 
 
 @pytest.mark.parametrize(("running", "saves"), [("redis_version", True), ("valkey_version", False)])
-def test_a_server_saves_its_position_only_for_the_other_engine(
+def test_a_server_saves_its_position_only_if_the_engine_changes(
     monkeypatch: pytest.MonkeyPatch, running: str, saves: bool
 ) -> None:
-    called = []
+    calls = []
 
     class Server:
         def info(self, _section: str) -> dict[str, str]:
             return {running: "8"}
 
-        def call(self, *words: Any) -> None:
-            called.append(words[0])
+        def call(self, *args: Any) -> None:
+            calls.append(args[0])
 
     @contextmanager
     def connect(*_: Any) -> Iterator[Server]:
         yield Server()
 
     monkeypatch.setattr(conversion, "Connection", connect)
-    monkeypatch.setattr(conversion, "save", lambda _: called.append("save"))
+    monkeypatch.setattr(conversion, "save_snapshot", lambda _: calls.append("save"))
     conversion.save_for_other_engine(replace(SETTINGS, engine="valkey"))
-    assert called == (["CLIENT", "CONFIG", "CONFIG", "save"] if saves else [])
+    assert calls == (["CLIENT", "CONFIG", "CONFIG", "save"] if saves else [])

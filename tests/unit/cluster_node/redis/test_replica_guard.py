@@ -6,41 +6,45 @@ import pytest
 
 from cluster_node.redis import replica_guard, sentinels
 from cluster_node.redis.connection import AnswerError, UnreachableError
-from cluster_node.redis.live_settings import ACCOUNT, EXCEPT, is_set_by_a_guard
-from cluster_node.redis.replica_guard import Pings, check
-from cluster_node.redis.sentinels import View
+from cluster_node.redis.live_settings import ACCOUNT_SETTING, EXCEPT_PREFIX, is_set_by_a_guard
+from cluster_node.redis.replica_guard import Pinger, check
+from cluster_node.redis.sentinels import SentinelView
 from cluster_node.redis.settings import Settings
 
 NODES = {"c1": "c1", "c2": "c2", "c3": "c3"}
 SETTINGS = Settings("sessions", "redis", "c2", 6379, NODES, NODES, "", "", "", False, "", "cluster", [])
-FINE, WAITING, REPLACING = View(1, "c1"), View(1, "c1", answers=False), View(1, "c1", False, replacing=True)
+HEALTHY, WAITING, REPLACING = (
+    SentinelView(1, "c1"),
+    SentinelView(1, "c1", answers=False),
+    SentinelView(1, "c1", False, replacing=True),
+)
 STOPPED, CUT_OFF = ConnectionRefusedError(), UnreachableError()
 
 
-def result(value):
+def return_or_raise(value):
     if isinstance(value, Exception):
         raise value
     return value
 
 
 class Replica:
-    """The server of c2, which follows c1, and what it hears from the other nodes."""
+    """The server of c2, which replicates from c1, and the replies that it gets from the other nodes."""
 
     def __init__(self):
         self.follows, self.account, self.linked = "c1", "cluster", True
-        self.login, self.ping, self.views = "OK", "PONG", [FINE] * 3
-        self.pings = Pings(SETTINGS)
+        self.login, self.ping, self.views = "OK", "PONG", [HEALTHY] * 3
+        self.pings = Pinger(SETTINGS)
 
-    def call(self, *words):
-        if words[:2] == ("CONFIG", "SET"):
-            self.account = words[3]
-        elif words[:2] == ("CLIENT", "KILL"):
+    def call(self, *args):
+        if args[:2] == ("CONFIG", "SET"):
+            self.account = args[3]
+        elif args[:2] == ("CLIENT", "KILL"):
             self.linked = False
-        return [ACCOUNT, self.account]
+        return [ACCOUNT_SETTING, self.account]
 
     def connect(self, *_):
-        result(self.login)
-        return SimpleNamespace(call=lambda _: result(self.ping), close=lambda: None)
+        return_or_raise(self.login)
+        return SimpleNamespace(call=lambda _: return_or_raise(self.ping), close=lambda: None)
 
     def is_blocked(self):
         check(SETTINGS, self, self.pings)
@@ -49,12 +53,14 @@ class Replica:
 
 @pytest.fixture
 def replica(monkeypatch):
-    found = Replica()
+    fake = Replica()
     monkeypatch.setattr(replica_guard, "PERIOD", 0)
-    monkeypatch.setattr(replica_guard, "read", lambda _: found)
-    monkeypatch.setattr(replica_guard, "Connection", found.connect)
-    monkeypatch.setattr(sentinels, "view", lambda _settings, node, **_: result(found.views[int(node[1]) - 1]))
-    return found
+    monkeypatch.setattr(replica_guard, "read_state", lambda _: fake)
+    monkeypatch.setattr(replica_guard, "Connection", fake.connect)
+    monkeypatch.setattr(
+        sentinels, "read_view", lambda _settings, node, **_: return_or_raise(fake.views[int(node[1]) - 1])
+    )
+    return fake
 
 
 @pytest.fixture
@@ -87,15 +93,15 @@ def test_a_replica_disconnects_only_from_a_failing_primary(replica, step, answer
 @pytest.mark.parametrize(
     ("views", "reconnects"),
     [
-        ([FINE, FINE, FINE], True),
-        ([FINE, FINE, WAITING], True),
-        ([FINE, FINE, CUT_OFF], True),
-        ([FINE, FINE, View(0, "c3")], True),
+        ([HEALTHY, HEALTHY, HEALTHY], True),
+        ([HEALTHY, HEALTHY, WAITING], True),
+        ([HEALTHY, HEALTHY, CUT_OFF], True),
+        ([HEALTHY, HEALTHY, SentinelView(0, "c3")], True),
         ([STOPPED, STOPPED, STOPPED], True),
-        ([FINE, WAITING, WAITING], False),
-        ([CUT_OFF, FINE, CUT_OFF], False),
-        ([FINE, FINE, REPLACING], False),
-        ([FINE, FINE, View(2, "c3")], False),
+        ([HEALTHY, WAITING, WAITING], False),
+        ([CUT_OFF, HEALTHY, CUT_OFF], False),
+        ([HEALTHY, HEALTHY, REPLACING], False),
+        ([HEALTHY, HEALTHY, SentinelView(2, "c3")], False),
     ],
 )
 def test_a_replica_reconnects_only_if_the_sentinels_keep_the_primary(blocked, views, reconnects):
@@ -117,5 +123,5 @@ def test_a_failover_ends_the_block(blocked, primary):
 
 
 def test_a_reload_does_not_end_the_block():
-    assert is_set_by_a_guard(SETTINGS, ACCOUNT, f"{EXCEPT}c1")
-    assert not is_set_by_a_guard(SETTINGS, ACCOUNT, "nobody")
+    assert is_set_by_a_guard(SETTINGS, ACCOUNT_SETTING, f"{EXCEPT_PREFIX}c1")
+    assert not is_set_by_a_guard(SETTINGS, ACCOUNT_SETTING, "nobody")

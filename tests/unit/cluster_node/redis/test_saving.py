@@ -8,7 +8,7 @@ from cluster_node.redis.connection import AnswerError
 
 
 class Server:
-    """A server that answers BGSAVE with these errors, and then saves."""
+    """A server that replies to BGSAVE with each of these errors in turn, and then saves."""
 
     def __init__(self, *errors: str) -> None:
         self.errors = list(errors)
@@ -21,10 +21,10 @@ class Server:
         return {"rdb_bgsave_in_progress": "0", "rdb_last_bgsave_status": "ok"}
 
 
-def test_only_a_busy_server_is_asked_again(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_saving_is_retried_only_if_the_server_is_busy(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(saving, "PERIOD", 0)
     busy = Server("ERR Background save already in progress", "ERR Another child process: can't BGSAVE right now.")
-    saving.save(busy)  # type: ignore[arg-type]
+    saving.save_snapshot(busy)  # type: ignore[arg-type]
     assert not busy.errors
     with pytest.raises(RefusedError, match="could not save a snapshot: NOPERM"):
-        saving.save(Server("NOPERM this user has no permissions"))  # type: ignore[arg-type]
+        saving.save_snapshot(Server("NOPERM this user has no permissions"))  # type: ignore[arg-type]

@@ -1,4 +1,4 @@
-"""The guard that keeps the writes of a cache at one site."""
+"""The guard that lets only one site of a cache accept writes."""
 
 from types import SimpleNamespace
 
@@ -6,7 +6,7 @@ import pytest
 
 from cluster_node.redis import site_guard
 from cluster_node.redis.settings import Settings
-from cluster_node.redis.site_guard import LEASE_SECONDS, MIN_REPLICAS, PREFERRED_SECONDS, TOO_MANY, Guard
+from cluster_node.redis.site_guard import LEASE_SECONDS, MIN_REPLICAS, PREFERRED_SECONDS, TOO_MANY_REPLICAS, Guard
 
 
 class Node:
@@ -28,17 +28,17 @@ class Node:
 
 @pytest.fixture
 def node(tmp_path, monkeypatch):
-    found, data = Node(), tmp_path / "sessions"
+    fake, data = Node(), tmp_path / "sessions"
     data.mkdir()
-    monkeypatch.setattr(site_guard, "clock", lambda: found.now)
-    monkeypatch.setattr(site_guard, "read", lambda _: SimpleNamespace(follows=found.follows))
-    monkeypatch.setattr(site_guard, "is_confirmed", lambda _: found.confirmed)
-    monkeypatch.setattr(site_guard, "wanted", lambda _: {MIN_REPLICAS: "1"})
-    monkeypatch.setattr(site_guard, "save", lambda _: (data / "dump.rdb").write_text("keys"))
-    found.guard = Guard(
+    monkeypatch.setattr(site_guard, "seconds_since_boot", lambda: fake.now)
+    monkeypatch.setattr(site_guard, "read_state", lambda _: SimpleNamespace(follows=fake.follows))
+    monkeypatch.setattr(site_guard, "is_confirmed", lambda _: fake.confirmed)
+    monkeypatch.setattr(site_guard, "read_config", lambda _: {MIN_REPLICAS: "1"})
+    monkeypatch.setattr(site_guard, "save_snapshot", lambda _: (data / "dump.rdb").write_text("keys"))
+    fake.guard = Guard(
         Settings("sessions", "redis", "e1", 1, {}, {}, str(data), "", "", False, "", "", [], ["e1", "e2"])
     )
-    return found
+    return fake
 
 
 @pytest.mark.parametrize(("primary", "priority"), [("", 100), ("e2", 100), ("w1", 0)])
@@ -64,7 +64,7 @@ def test_a_primary_without_a_lease_stops_and_keeps_its_data_if_it_is_replaced(
     node.check(LEASE_SECONDS - 1)
     assert node.config[MIN_REPLICAS] == 1
     node.check(2)
-    assert node.config[MIN_REPLICAS] == TOO_MANY
+    assert node.config[MIN_REPLICAS] == TOO_MANY_REPLICAS
     node.confirmed, node.follows = True, primary_afterwards
     node.check()
     assert node.config[MIN_REPLICAS] == 1
@@ -72,9 +72,9 @@ def test_a_primary_without_a_lease_stops_and_keeps_its_data_if_it_is_replaced(
 
 
 def test_a_restart_of_the_guard_does_not_allow_writes_again(node):
-    node.confirmed, node.config[MIN_REPLICAS] = False, TOO_MANY
+    node.confirmed, node.config[MIN_REPLICAS] = False, TOO_MANY_REPLICAS
     node.check()
-    assert node.config[MIN_REPLICAS] == TOO_MANY
+    assert node.config[MIN_REPLICAS] == TOO_MANY_REPLICAS
     node.confirmed = True
     node.check()
     assert node.config[MIN_REPLICAS] == 1

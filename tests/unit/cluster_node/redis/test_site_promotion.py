@@ -1,4 +1,4 @@
-"""A promotion races with the failover that the Sentinels begin by themselves."""
+"""A promotion races with the failover that the Sentinels start on their own."""
 
 from types import SimpleNamespace
 
@@ -10,7 +10,7 @@ from cluster_node.redis import site_promotion
 SETTINGS = SimpleNamespace(address="10.0.0.3")
 
 
-def refuse(reason):
+def refusing_step(reason):
     def step(*_):
         raise RefusedError(reason)
 
@@ -18,10 +18,10 @@ def refuse(reason):
 
 
 def test_a_refusal_counts_only_if_the_server_does_not_become_the_primary(monkeypatch):
-    monkeypatch.setattr(site_promotion, "server", lambda *_: SimpleNamespace(follows="10.0.0.1"))
-    monkeypatch.setattr(site_promotion, "start_failover", refuse("NOGOODSLAVE"))
-    monkeypatch.setattr(site_promotion, "promoted", lambda *_: SETTINGS.address)
+    monkeypatch.setattr(site_promotion, "query_server", lambda *_: SimpleNamespace(follows="10.0.0.1"))
+    monkeypatch.setattr(site_promotion, "start_failover", refusing_step("NOGOODSLAVE"))
+    monkeypatch.setattr(site_promotion, "wait_for_promotion", lambda *_: SETTINGS.address)
     site_promotion.promote(SETTINGS, "10.0.0.1")
-    monkeypatch.setattr(site_promotion, "promoted", refuse("not in time"))
+    monkeypatch.setattr(site_promotion, "wait_for_promotion", refusing_step("not in time"))
     with pytest.raises(RefusedError, match="NOGOODSLAVE"):
         site_promotion.promote(SETTINGS, "10.0.0.1")

@@ -6,9 +6,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from cluster_node.redis.samples import sample
-from cluster_node.redis.snapshot_proof import is_wrong
-from cluster_node.redis.snapshots import put, unchanged
+from cluster_node.redis.samples import sample_values
+from cluster_node.redis.snapshot_proof import is_mismatch
+from cluster_node.redis.snapshots import install_snapshot, unchanged_entries
 from tests.unit.cluster_node.redis.test_state_files import SETTINGS
 
 ACCOUNT = pwd.getpwuid(os.getuid()).pw_name
@@ -27,7 +27,7 @@ class FakeServer:
 
 
 def digest(kind: str, value: Any) -> str:
-    return sample(FakeServer(kind, {"a": value}), ["a", "gone"])["a"][0]  # type: ignore[arg-type]
+    return sample_values(FakeServer(kind, {"a": value}), ["a", "gone"])["a"][0]  # type: ignore[arg-type]
 
 
 def test_the_order_in_memory_does_not_matter() -> None:
@@ -42,20 +42,22 @@ def test_the_order_in_memory_does_not_matter() -> None:
 def test_only_values_that_did_not_change_are_compared() -> None:
     before = {"same": ("d", 0.0), "new": ("d", 0.0), "gone": ("d", 0.0), "longer": ("d", 100.0), "x": ("d", 100.0)}
     after = {"same": ("d", 0.0), "new": ("e", 0.0), "longer": ("d", 160.0), "x": ("d", 100.1)}
-    assert unchanged(before, after) == {"same": ("d", 0.0), "x": ("d", 100.0)}
+    assert unchanged_entries(before, after) == {"same": ("d", 0.0), "x": ("d", 100.0)}
 
 
 def test_a_missing_value_is_wrong_unless_it_expired() -> None:
-    assert not is_wrong(("d", 0), ("d", 0), now=50)
-    assert is_wrong(("d", 0), ("e", 0), now=50)
-    assert is_wrong(("d", 0), None, now=50)
-    assert is_wrong(("d", 60), None, now=50)
-    assert not is_wrong(("d", 40), None, now=50)
+    assert not is_mismatch(("d", 0), ("d", 0), now=50)
+    assert is_mismatch(("d", 0), ("e", 0), now=50)
+    assert is_mismatch(("d", 0), None, now=50)
+    assert is_mismatch(("d", 60), None, now=50)
+    assert not is_mismatch(("d", 40), None, now=50)
 
 
-def test_a_restored_server_begins_a_new_log(tmp_path: Path) -> None:
+def test_a_restored_server_starts_a_new_append_only_file(tmp_path: Path) -> None:
     (tmp_path / "snapshot").mkdir()
     (tmp_path / "snapshot/dump.rdb").write_text("data")
-    put(replace(SETTINGS, engine=ACCOUNT, state="/data"), str(tmp_path / "snapshot"), str(tmp_path / "new"))
+    install_snapshot(
+        replace(SETTINGS, engine=ACCOUNT, state="/data"), str(tmp_path / "snapshot"), str(tmp_path / "new")
+    )
     assert (tmp_path / "new/data/dump.rdb").read_text() == "data"
     assert list((tmp_path / "new/data/appendonlydir").iterdir()) == []

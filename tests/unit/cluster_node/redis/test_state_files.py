@@ -1,7 +1,12 @@
-"""Lines of the files that the server and Sentinel rewrite themselves."""
+"""Edits to the configuration files that the server and Sentinel also rewrite."""
 
 from cluster_node.redis.settings import Settings
-from cluster_node.redis.state_files import current, following, monitored, watching
+from cluster_node.redis.state_files import (
+    monitored_primary,
+    new_sentinel_lines,
+    server_lines,
+    updated_sentinel_lines,
+)
 
 C1, C2, C3, GONE = (f"10.0.0.{number}" for number in (11, 12, 13, 99))
 NODES = {"c1": C1, "c2": C2, "c3": C3}
@@ -10,14 +15,14 @@ SETTINGS = Settings("sessions", "redis", C1, 6379, NODES, NODES, "", "", "", Fal
 
 def test_a_former_primary_follows_the_new_one() -> None:
     lines = ["maxmemory 1", "appendonly yes", f"replicaof {C3} 6379"]
-    assert following(lines, SETTINGS, C2) == ["appendonly yes", f"replicaof {C2} 6379"]
-    assert following(lines, SETTINGS, C1) == ["appendonly yes"]
+    assert server_lines(lines, SETTINGS, C2) == ["appendonly yes", f"replicaof {C2} 6379"]
+    assert server_lines(lines, SETTINGS, C1) == ["appendonly yes"]
 
 
 def test_a_new_sentinel_watches_the_primary() -> None:
-    lines = watching(SETTINGS, C2)
+    lines = new_sentinel_lines(SETTINGS, C2)
     assert lines == [f"sentinel monitor sessions {C2} 6379 2"]
-    assert monitored(lines) == C2
+    assert monitored_primary(lines) == C2
 
 
 def test_removed_nodes_are_forgotten() -> None:
@@ -33,5 +38,5 @@ def test_removed_nodes_are_forgotten() -> None:
         f"sentinel known-replica sessions {GONE} 6379",
         f"sentinel known-sentinel sessions {GONE} 26379 id",
     ]
-    found = list(current([f"sentinel monitor sessions {C1} 6379 3", *kept, *gone], SETTINGS))
-    assert found == [f"sentinel monitor sessions {C1} 6379 2", *kept]
+    lines = list(updated_sentinel_lines([f"sentinel monitor sessions {C1} 6379 3", *kept, *gone], SETTINGS))
+    assert lines == [f"sentinel monitor sessions {C1} 6379 2", *kept]

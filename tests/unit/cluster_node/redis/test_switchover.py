@@ -9,11 +9,11 @@ from cluster_node.redis import switchover
 
 
 @pytest.mark.parametrize("offsets", [{"a": 7, "b": 6}, {"a": 7}], ids=["behind", "no answer"])
-def test_a_replica_that_may_lack_writes_prevents_it(offsets, monkeypatch):
+def test_a_replica_that_may_lack_writes_prevents_the_switchover(offsets, monkeypatch):
     servers = {node: SimpleNamespace(offset=offset) for node, offset in offsets.items()}
-    monkeypatch.setattr(switchover, "on_all", lambda *_: servers)
+    monkeypatch.setattr(switchover, "query_all", lambda *_: servers)
     monkeypatch.setattr(switchover, "CATCH_UP_SECONDS", 0)
     with pytest.raises(RefusedError, match="has not received all writes"):
-        switchover.wait_until_equal(None, 7, {"a": "10.0.0.1", "b": "10.0.0.2"})
+        switchover.wait_for_offset(None, 7, {"a": "10.0.0.1", "b": "10.0.0.2"})
     servers["b"] = SimpleNamespace(offset=7)
-    switchover.wait_until_equal(None, 7, {"a": "10.0.0.1", "b": "10.0.0.2"})
+    switchover.wait_for_offset(None, 7, {"a": "10.0.0.1", "b": "10.0.0.2"})

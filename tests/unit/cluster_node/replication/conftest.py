@@ -31,8 +31,8 @@ def node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Node:
         monkeypatch.setattr(paths, name, str(tmp_path / name.lower()))
     (tmp_path / "data").mkdir()
 
-    def run(server: Server, engine: str = "mariadb", **changed: object) -> Server:
-        Path(settings.SETTINGS_FILE).write_text(json.dumps(SETTINGS | {"engine": engine} | changed))
+    def run(server: Server, engine: str = "mariadb", **overrides: object) -> Server:
+        Path(settings.SETTINGS_FILE).write_text(json.dumps(SETTINGS | {"engine": engine} | overrides))
         monkeypatch.setattr(service, "connect", lambda *_, **__: server)
         return server
 

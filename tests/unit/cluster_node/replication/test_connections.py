@@ -1,4 +1,4 @@
-"""Disconnect servers that replicate from a primary but are not in the topology."""
+"""A primary disconnects replicas that are not in the topology."""
 
 from typing import Any
 
@@ -41,13 +41,13 @@ def _short_reconnect_wait(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(connections.time, "sleep", lambda _: None)
 
 
-def test_a_foreign_replica_is_disconnected(node: Node) -> None:
+def test_an_unknown_replica_is_disconnected(node: Node) -> None:
     server = node(Primary(reconnect=False))
     assert connections.disconnect_unknown_replicas() == {"cut": ["192.0.2.9"]}
     assert server.executed == ["KILL HARD 3"]
 
 
-def test_a_foreign_replica_that_reconnects_is_an_error(node: Node) -> None:
+def test_an_unknown_replica_that_reconnects_is_an_error(node: Node) -> None:
     node(Primary(reconnect=True))
     with pytest.raises(RefusedError, match=r"192\.0\.2\.9 replicates from this database, but is not one of its"):
         connections.disconnect_unknown_replicas()

@@ -1,4 +1,4 @@
-"""Change the delay of a replica, and stop it from applying changes."""
+"""The delay of a replica can be changed. A replica that is held applies no changes."""
 
 from pathlib import Path
 
@@ -49,9 +49,9 @@ def test_a_delayed_replica_is_healthy_even_with_unapplied_changes(
 def test_catching_up_skips_the_delay_only_if_the_replica_is_behind(
     node: Node, monkeypatch: pytest.MonkeyPatch, engine: str, seconds: int, includes: list[bool], hurries: int
 ) -> None:
-    calls, kind, left = list[str](), type(ENGINES[engine]), list(includes)
-    monkeypatch.setattr(kind, "apply_without_delay", lambda *_: calls.append("now") or "")
-    monkeypatch.setattr(kind, "includes", lambda *_: left.pop(0))
+    calls, engine_class, remaining = list[str](), type(ENGINES[engine]), list(includes)
+    monkeypatch.setattr(engine_class, "apply_without_delay", lambda *_: calls.append("now") or "")
+    monkeypatch.setattr(engine_class, "includes", lambda *_: remaining.pop(0))
     catch_up.catch_up(node(Server(delay=seconds), engine), "7-1-9")  # type: ignore[arg-type]
     assert len(calls) == hurries
 

@@ -1,4 +1,4 @@
-"""Stop the writes to a primary."""
+"""Stopping the writes to a primary."""
 
 from pathlib import Path
 
@@ -10,7 +10,7 @@ from cluster_node.replication import follow, writes
 from tests.unit.cluster_node.replication.conftest import Node
 from tests.unit.cluster_node.replication.fake_server import Server
 
-CLOSE, OPEN = "SET GLOBAL read_only = ON", "SET GLOBAL read_only = OFF"
+READ_ONLY_ON, READ_ONLY_OFF = "SET GLOBAL read_only = ON", "SET GLOBAL read_only = OFF"
 
 
 class BusyServer(Server):
@@ -18,7 +18,7 @@ class BusyServer(Server):
 
     def execute(self, sql: str, *values: object) -> None:
         super().execute(sql, *values)
-        if sql == CLOSE:
+        if sql == READ_ONLY_ON:
             raise pymysql.OperationalError(1205, "Lock wait timeout exceeded")
 
 
@@ -31,9 +31,9 @@ def test_writes_continue_if_they_cannot_be_stopped(
     monkeypatch.setattr(type(writes.engine()), "fence", str(tmp_path / "fenced.cnf"))
     if is_fenced:
         (tmp_path / "fenced.cnf").touch()
-    with pytest.raises(RefusedError, match="its writes do not end"):
-        writes.close()
-    assert (OPEN in server.executed) is not is_fenced
+    with pytest.raises(RefusedError, match="did not become read-only"):
+        writes.stop_writes()
+    assert (READ_ONLY_OFF in server.executed) is not is_fenced
 
 
 def test_a_former_primary_reports_its_position(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:

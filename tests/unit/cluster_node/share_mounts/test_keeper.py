@@ -10,29 +10,29 @@ PATH, UNIT = "/srv/uploads", "srv-uploads.mount"
 
 
 class Node:
-    """A node with one share. `reachable` is whether a server of the share answers."""
+    """A node with one share. `reachable` is whether a server of the share responds."""
 
     def __init__(self) -> None:
         self.mounted, self.reachable = True, True
         self.commands: list[str] = []
 
-    def run(self, *words: str) -> SimpleNamespace:
-        self.commands.append(" ".join(words))
-        if "umount" in words:
+    def run(self, *args: str) -> SimpleNamespace:
+        self.commands.append(" ".join(args))
+        if "umount" in args:
             self.mounted = False
-        if words[:2] == ("systemctl", "start"):
+        if args[:2] == ("systemctl", "start"):
             self.mounted = self.reachable
-        return SimpleNamespace(stdout="shop.service other.service\n" if "show" in words else "", returncode=0)
+        return SimpleNamespace(stdout="shop.service other.service\n" if "show" in args else "", returncode=0)
 
 
 @pytest.fixture
 def node(monkeypatch: pytest.MonkeyPatch) -> Node:
-    made = Node()
-    monkeypatch.setattr(main, "systemctl", lambda *words: made.run("systemctl", *words))
-    monkeypatch.setattr(main, "output", lambda *words, **_: made.run(*words).stdout)
-    monkeypatch.setattr(main, "sources", lambda: {PATH: "10.0.0.11:/uploads"} if made.mounted else {})
+    fake = Node()
+    monkeypatch.setattr(main, "systemctl", lambda *args: fake.run("systemctl", *args))
+    monkeypatch.setattr(main, "command_output", lambda *args, **_: fake.run(*args).stdout)
+    monkeypatch.setattr(main, "mount_sources", lambda: {PATH: "10.0.0.11:/uploads"} if fake.mounted else {})
     monkeypatch.setattr(main.os, "rmdir", lambda _: None)
-    return made
+    return fake
 
 
 def test_a_dead_mount_is_replaced_without_stopping_its_unit(node: Node) -> None:

@@ -1,7 +1,7 @@
 """The controllers of two sites and a witness, on simulated servers and a simulated network.
 
 The randomised test cuts links, restarts sites and switches the active site. It checks after every step that at
-most one site takes writes, and at the end that both sites have the same data.
+most one site accepts writes, and at the end that both sites have the same data.
 """
 
 import random
@@ -12,19 +12,19 @@ import pytest
 
 from cluster_node.sites import base_controller, controller, follower, store
 from cluster_node.sites.controller import Controller
-from cluster_node.sites.peers import FRESH_SECONDS, Answer
+from cluster_node.sites.peers import FRESH_SECONDS, Reply
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import Pair
 from cluster_node.sites.state import NodeState, Receiver, next_history
 
 SITES = {"e1": "east", "e2": "east", "e3": "east", "w1": "west", "w2": "west", "w3": "west", "witness": ""}
-OTHER = {"east": "west", "west": "east"}
+OTHER_SITE = {"east": "west", "west": "east"}
 LEASE, STEP = 10, 0.5
 
 
 @dataclass
 class Group:
-    """The servers of a site. `log` has each transaction: a row, or a new history."""
+    """The servers of a site. Each entry of `log` is a transaction that writes a row or starts a new history."""
 
     uuid: str
     log: list = field(default_factory=list)
@@ -36,14 +36,14 @@ class Group:
 
     @property
     def history(self):
-        return next((each for each in reversed(self.log) if not isinstance(each, int)), None)
+        return next((entry for entry in reversed(self.log) if not isinstance(entry, int)), None)
 
 
 @dataclass
 class Node:
     """A node, which also stands in for its server and for its view of the other nodes."""
 
-    world: "World"
+    world: "Simulation"
     name: str
     record: Record = field(default_factory=lambda: Record("east"))
     confirmed: int | None = None
@@ -55,16 +55,16 @@ class Node:
 
     def fresh(self):
         oldest = self.world.now - FRESH_SECONDS
-        return {name: each for name, each in self.answers.items() if each.state and each.observed > oldest}
+        return {name: reply for name, reply in self.answers.items() if reply.state and reply.observed > oldest}
 
     def agreed(self, term):
-        return {name: each.asked for name, each in self.answers.items() if each.term == term}
+        return {name: reply.asked for name, reply in self.answers.items() if reply.term == term}
 
     def keep(self, record):
-        self.record = max(self.record, record, key=lambda each: each.order)
+        self.record = max(self.record, record, key=lambda candidate: candidate.order)
 
 
-class World:
+class Simulation:
     """A simulation of both sites. It stands in for the engine, and redirects `store` to the node being checked.
 
     `primaries` maps each site to its only node that is allowed to write. The mapping is empty for Galera.
@@ -73,10 +73,10 @@ class World:
     fence = "/nonexistent"
 
     def __init__(self, monkeypatch, lease=LEASE, with_primaries=False):
-        monkeypatch.setattr(controller, "engine_of", lambda _: self)
+        monkeypatch.setattr(controller, "create_engine", lambda _: self)
         self.primaries = {"east": "e2", "west": "w2"} if with_primaries else {}
         self.now, self.rows, self.cut, self.lease = 1000.0, 0, set(), lease
-        self.groups = {site: Group(site) for site in OTHER}
+        self.groups = {site: Group(site) for site in OTHER_SITE}
         self.sites = {name: site for name, site in SITES.items() if site or lease}
         self.nodes = {name: Node(self, name) for name in self.sites}
         self.controllers = {name: self.new_controller(name) for name, site in self.sites.items() if site}
@@ -89,7 +89,7 @@ class World:
         monkeypatch.setattr(controller, "write_permit", lambda *_: None)
         monkeypatch.setattr(Pair, "copy_source", lambda *_: self)
         for module in (base_controller, controller, follower):
-            monkeypatch.setattr(module, "clock", lambda: self.now)
+            monkeypatch.setattr(module, "seconds_since_boot", lambda: self.now)
 
     def new_controller(self, name):
         addresses = {node: node for node in self.sites}
@@ -98,7 +98,7 @@ class World:
             self.nodes[name],
         )
 
-    def ask(self, *_, **__):
+    def get_json(self, *_, **__):
         return {"reaches_back": True}
 
     def prepare(self, *_):
@@ -113,18 +113,18 @@ class World:
     def may_write(self, name):
         return self.primaries.get(self.sites[name], name) == name
 
-    def elect(self, site, chance):
-        """Give a site another primary. The server of the previous one becomes read-only by itself."""
+    def elect(self, site, rng):
+        """Give a site another primary. The previous primary becomes read-only by itself."""
         if self.primaries:
             self.nodes[self.primaries[site]].writable = False
-            self.primaries[site] = chance.choice(self.at(site)).name
+            self.primaries[site] = rng.choice(self.at(site)).name
 
     def observe(self, node, term):
         site = self.sites[node.name]
         group = self.groups[site]
         if not group.running:
             raise pymysql.OperationalError(2002, "down")
-        members = tuple(each.name for each in self.at(site))
+        members = tuple(member.name for member in self.at(site))
         facts = (members, group.uuid, group.position, node.writable, group.history, node.receiver)
         return NodeState(node.name, site, term, True, *facts, may_write=self.may_write(node.name))
 
@@ -160,14 +160,14 @@ class World:
         return not {one, other} & down and (one == other or not {one, other} & self.cut)
 
     def writable(self):
-        return [site for site in OTHER if any(node.writable for node in self.at(site))]
+        return [site for site in OTHER_SITE if any(node.writable for node in self.at(site))]
 
-    def run(self, seconds, chance=None):
-        """Let time pass. Clients write a row to each writable site in every step."""
+    def run(self, seconds, rng=None):
+        """Advance the clock. Clients write a row to each writable site in every step."""
         for _ in range(int(seconds / STEP)):
             self.now += STEP
             names = list(self.nodes)
-            for name in chance.sample(names, len(names)) if chance else names:
+            for name in rng.sample(names, len(names)) if rng else names:
                 self.step(self.nodes[name])
             for site in self.writable():
                 self.rows += 1
@@ -179,14 +179,14 @@ class World:
             if other is not node and self.reaches(site, self.sites[other.name]):
                 other.keep(node.record)
                 node.keep(other.record)
-                node.answers[other.name] = Answer(self.now, other.latest[0], other.record.term, other.latest[1])
+                node.answers[other.name] = Reply(self.now, other.latest[0], other.record.term, other.latest[1])
         if site and self.groups[site].running:
-            if node.receiver and node.receiver.receives and self.reaches(site, OTHER[site]):
+            if node.receiver and node.receiver.receives and self.reaches(site, OTHER_SITE[site]):
                 own = self.groups[site].log
-                own.extend(self.groups[OTHER[site]].log[len(own) :][:3])
+                own.extend(self.groups[OTHER_SITE[site]].log[len(own) :][:3])
             node.latest = self.now, self.controllers[node.name].check(node.record)
         assert len(self.writable()) <= 1 or not self.lease
-        assert sum(bool(each.receiver) for each in self.at(site)) <= 1
+        assert sum(bool(member.receiver) for member in self.at(site)) <= 1
 
     def stop(self, site):
         self.groups[site].running = False
@@ -197,23 +197,23 @@ class World:
     def start(self, site):
         self.groups[site].running = True
 
-    def copy(self, to):
-        self.stop(to)
-        self.groups[to] = Group(f"{to} {self.now}", list(self.groups[OTHER[to]].log))
+    def copy(self, site):
+        self.stop(site)
+        self.groups[site] = Group(f"{site} {self.now}", list(self.groups[OTHER_SITE[site]].log))
 
-    def move(self, to):
+    def move(self, site):
         """Write the record as `cluster site switch` does, on the nodes of the new site and on the witness."""
-        record = max((node.record for node in self.nodes.values()), key=lambda each: each.order).moved_to(
-            to, self.now
-        )
-        for node in (*self.at(to), *self.at("")):
+        record = max(
+            (node.record for node in self.nodes.values()), key=lambda candidate: candidate.order
+        ).moved_to(site, self.now)
+        for node in (*self.at(site), *self.at("")):
             node.keep(record)
         return record
 
-    def promote(self, to):
-        record = self.move(to)
+    def promote(self, site):
+        record = self.move(site)
         self.run(self.lease + 3)
-        for node in self.at(to):
+        for node in self.at(site):
             node.confirmed = record.term
             node.keep(record.next_step(alone=True))
         self.run(5)
@@ -226,8 +226,8 @@ class World:
         return longer[: len(shorter)] == shorter and len(longer) - len(shorter) <= 3
 
 
-def paired(monkeypatch, lease=LEASE, with_primaries=False):
-    world = World(monkeypatch, lease, with_primaries)
+def start_paired_sites(monkeypatch, lease=LEASE, with_primaries=False):
+    world = Simulation(monkeypatch, lease, with_primaries)
     world.run(3)
     assert world.writable() == ["east"]
     assert (world.state("w1").problem, world.state("w1").needs_copy) == ("it has no copy of the data yet", True)
@@ -240,13 +240,13 @@ def paired(monkeypatch, lease=LEASE, with_primaries=False):
 
 @pytest.fixture(params=[False, True], ids=["galera", "with primaries"])
 def world(monkeypatch, request):
-    return paired(monkeypatch, with_primaries=request.param)
+    return start_paired_sites(monkeypatch, with_primaries=request.param)
 
 
 def test_the_other_site_replicates_from_a_replica_even_after_an_election(monkeypatch):
-    world, chance = paired(monkeypatch, with_primaries=True), random.Random(1)
+    world, rng = start_paired_sites(monkeypatch, with_primaries=True), random.Random(1)
     for site in ["east", "west"] * 5:
-        world.elect(site, chance)
+        world.elect(site, rng)
         world.run(15)
         assert world.nodes[world.primaries["east"]].writable
         assert world.nodes[world.primaries["west"]].receiver.source != world.primaries["east"]
@@ -254,12 +254,14 @@ def test_the_other_site_replicates_from_a_replica_even_after_an_election(monkeyp
 
 
 def test_the_nodes_finish_a_switch_by_themselves(world):
-    for to in ("west", "east"):
-        world.move(to)
+    for site in ("west", "east"):
+        world.move(site)
         world.run(10)
-        assert world.writable() == [to]
+        assert world.writable() == [site]
         assert world.is_same()
-        assert [each for each in world.groups[to].log if isinstance(each, int)] == list(range(1, world.rows + 1))
+        assert [entry for entry in world.groups[site].log if isinstance(entry, int)] == list(
+            range(1, world.rows + 1)
+        )
 
 
 def test_a_switch_waits_for_the_last_writes_and_can_be_reversed(world):
@@ -297,7 +299,7 @@ def test_a_diverged_site_does_not_replicate_from_the_active_site(world):
 
 
 def test_without_a_witness_a_site_continues_alone_but_restarts_read_only(monkeypatch):
-    world = paired(monkeypatch, lease=0)
+    world = start_paired_sites(monkeypatch, lease=0)
     world.cut = {"east"}
     world.run(60)
     assert world.writable() == ["east"]
@@ -319,26 +321,26 @@ def test_an_active_site_that_has_lost_data_stays_read_only(world, kept):
 
 @pytest.mark.parametrize("seed", range(12))
 def test_random_faults_never_leave_two_writable_sites(world, seed):
-    chance, active = random.Random(seed), "east"
+    rng, active = random.Random(seed), "east"
     for _ in range(6):
-        fault, site = chance.choice(["switch", "cut", "restart", "disaster"]), chance.choice(list(OTHER))
+        fault, site = rng.choice(["switch", "cut", "restart", "disaster"]), rng.choice(list(OTHER_SITE))
         if fault == "switch":
-            active = OTHER[active]
+            active = OTHER_SITE[active]
             world.move(active)
         elif fault == "cut":
-            world.cut = {chance.choice([site, ""])}
+            world.cut = {rng.choice([site, ""])}
         elif fault == "restart":
             world.stop(site)
         else:
-            world.cut, active = {active}, OTHER[active]
+            world.cut, active = {active}, OTHER_SITE[active]
             world.promote(active)
-        world.elect(site, chance)
-        world.run(chance.uniform(1, 20), chance)
+        world.elect(site, rng)
+        world.run(rng.uniform(1, 20), rng)
         world.cut = set()
         world.start(site)
-        world.run(15, chance)
+        world.run(15, rng)
         if fault == "disaster":
-            world.copy(OTHER[active])
-        world.run(15, chance)
+            world.copy(OTHER_SITE[active])
+        world.run(15, rng)
         assert world.writable() == [active]
         assert world.is_same()

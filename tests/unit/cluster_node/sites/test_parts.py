@@ -1,4 +1,4 @@
-"""Histories, the delay, the stored record, and the summary of saved writes."""
+"""Helpers of the site controller: histories, replication delay, the stored record, and saved writes."""
 
 from dataclasses import asdict
 
@@ -8,12 +8,12 @@ from cluster_node.base import site_permit
 from cluster_node.sites import store
 from cluster_node.sites.decisions import last_agreement
 from cluster_node.sites.delay import Delay
-from cluster_node.sites.extra_writes import Summary, without_histories
+from cluster_node.sites.extra_writes import Summary, skip_history_writes
 from cluster_node.sites.record import Record
-from cluster_node.sites.state import History, NodeState, Receiver, last_common, shares_history
+from cluster_node.sites.state import History, NodeState, Receiver, last_common_position, shares_history
 
 
-def node(history, sequence, **ancestors):
+def node_state(history, sequence, **ancestors):
     forks = {name: f"1-1-{last}" for name, last in ancestors.items()}
     return NodeState("n", "s", member=True, position=f"1-1-{sequence}", history=History(history, "s", "g", forks))
 
@@ -21,17 +21,17 @@ def node(history, sequence, **ancestors):
 @pytest.mark.parametrize(
     ("own", "source", "same_line", "common"),
     [
-        (node("a", 5), node("a", 9), True, "1-1-5"),
-        (node("a", 7), node("b", 20, a=7), True, "1-1-7"),
-        (node("a", 8), node("b", 20, a=7), False, "1-1-7"),
-        (node("a", 3), node("c", 20, a=7, b=9), True, "1-1-3"),
-        (node("x", 12, a=10), node("b", 20, a=7), False, "1-1-7"),
-        (node("x", 5), node("b", 20, a=7), False, None),
+        (node_state("a", 5), node_state("a", 9), True, "1-1-5"),
+        (node_state("a", 7), node_state("b", 20, a=7), True, "1-1-7"),
+        (node_state("a", 8), node_state("b", 20, a=7), False, "1-1-7"),
+        (node_state("a", 3), node_state("c", 20, a=7, b=9), True, "1-1-3"),
+        (node_state("x", 12, a=10), node_state("b", 20, a=7), False, "1-1-7"),
+        (node_state("x", 5), node_state("b", 20, a=7), False, None),
     ],
     ids=["behind", "at the fork", "past the fork", "two histories behind", "reopened alone", "unrelated"],
 )
 def test_histories_show_where_two_sites_diverged(own, source, same_line, common):
-    assert (shares_history(own, source), last_common(own, source)) == (same_line, common)
+    assert (shares_history(own, source), last_common_position(own, source)) == (same_line, common)
 
 
 def test_unknown_keys_of_a_newer_release_are_ignored_in_a_state():
@@ -50,14 +50,14 @@ def test_a_lease_needs_the_witness_or_a_majority_of_the_other_site(agreed, expec
 def test_the_delay_is_the_age_of_the_last_position_that_was_reached():
     delay = Delay()
     for at in (10, 11, 12):
-        delay.reported(at, f"1-1-{at * 10}")
+        delay.record_report(at, f"1-1-{at * 10}")
     assert delay.seconds(13) is None
-    delay.reached("1-1-115")
+    delay.record_position("1-1-115")
     assert (delay.seconds(20), delay.silence(20), delay.backlog("1-1-115")) == (9, 8, 5)
 
 
 def test_only_a_newer_record_is_stored(tmp_path, monkeypatch):
-    monkeypatch.setattr(store, "HOME", str(tmp_path))
+    monkeypatch.setattr(store, "STATE_FOLDER", str(tmp_path))
     first = store.read_record("main")
     assert first == Record("main")
     moving = first.moved_to("main-west", now=0)  # a wrong clock must not make a record older
@@ -67,13 +67,13 @@ def test_only_a_newer_record_is_stored(tmp_path, monkeypatch):
 
 
 def test_an_expired_permit_fails_the_write_check_but_not_the_read_check(tmp_path, monkeypatch):
-    monkeypatch.setattr(site_permit, "PERMIT", str(tmp_path / "permit"))
+    monkeypatch.setattr(site_permit, "PERMIT_FILE", str(tmp_path / "permit"))
     assert site_permit.is_permitted("/write")
-    site_permit.write_permit(site_permit.clock() - 1, None)
+    site_permit.write_permit(site_permit.seconds_since_boot() - 1, None)
     assert (site_permit.is_permitted("/write"), site_permit.is_permitted("/read")) == (False, True)
 
 
-def test_saved_writes_are_counted_and_lose_their_gtids():
+def test_saved_writes_are_counted_and_their_gtids_are_removed():
     lines = [
         b"#261225 22:50:01 server id 11  end_log_pos 42 CRC32 0x1 \tGTID 7-11-9 trans\n",
         b"/*!100001 SET @@session.gtid_domain_id=7*//*!*/;\n",
@@ -89,7 +89,7 @@ def test_saved_writes_are_counted_and_lose_their_gtids():
     assert summary.rows == {"shop.orders": {"insert": 1}, "shop.carts": {"delete": 1}}
 
 
-def test_saved_writes_of_mysql_are_counted_and_lose_their_gtids():
+def test_saved_mysql_writes_are_counted_and_their_gtids_are_removed():
     header = b"#261225 22:50:01 server id 11  end_log_pos 42 CRC32 0x1 \tGTID\tlast_committed=4\trbr_only=%s\t\n"
     lines = [
         header % b"yes",
@@ -115,5 +115,5 @@ def test_saved_writes_leave_out_the_history_of_the_site():
 
     history, order = transaction(9, "`mysql`.`cluster_site`"), transaction(10, "`shop`.`orders`")
     schema_change = [order[0].replace("trans", "ddl"), "DROP TABLE carts\n"]
-    kept = without_histories(line.encode() for line in (*schema_change, *history, *order, *schema_change))
+    kept = skip_history_writes(line.encode() for line in (*schema_change, *history, *order, *schema_change))
     assert b"".join(kept).decode() == "".join((*schema_change, history[0], *order, *schema_change))

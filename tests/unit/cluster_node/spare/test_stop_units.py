@@ -1,4 +1,4 @@
-"""A former node of a database is stopped, unless it takes writes."""
+"""A former node of a database is stopped, unless it accepts writes."""
 
 import json
 import subprocess
@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.base.node_programs import text_of
+from cluster_cli.base.node_programs import program_script
 
 
 @pytest.mark.parametrize(
@@ -22,16 +22,16 @@ from cluster_cli.base.node_programs import text_of
     ],
 )
 def test_a_server_is_stopped_unless_it_is_the_primary(tmp_path: Path, state: dict[str, Any], code: int) -> None:
-    done, log = stop_units(tmp_path, state, 'case "$*" in *mariadb) ;; *) exit 3;; esac')
-    assert done.returncode == code, done.stderr
-    assert ('["mariadb"]' in done.stdout) == (code == 0)
+    result, log = stop_units(tmp_path, state, 'case "$*" in *mariadb) ;; *) exit 3;; esac')
+    assert result.returncode == code, result.stderr
+    assert ('["mariadb"]' in result.stdout) == (code == 0)
     assert ("disable --now mariadb" in log) == (code == 0)
 
 
 def test_an_alias_of_a_unit_is_ignored(tmp_path: Path) -> None:
     """Debian's MariaDB package has the alias `mysql`. systemctl then prints `alias` with exit code 0."""
-    done, log = stop_units(tmp_path, {}, 'case "$1" in is-enabled) echo alias;; *) exit 3;; esac')
-    assert (done.returncode, done.stdout) == (0, "")
+    result, log = stop_units(tmp_path, {}, 'case "$1" in is-enabled) echo alias;; *) exit 3;; esac')
+    assert (result.returncode, result.stdout) == (0, "")
     assert "disable" not in log
 
 
@@ -44,8 +44,8 @@ def stop_units(
     tools.mkdir()
     (tools / "systemctl").write_text(f'#!/bin/sh\necho "$*" >> {log}\n{systemctl}\n')
     (tools / "systemctl").chmod(0o755)
-    text = text_of("spare.stop_units").replace("/usr/local/lib/cluster/replication", str(program))
-    words = [sys.executable, "-c", text, json.dumps(["cluster-doorbell", "mariadb"])]
+    text = program_script("spare.stop_units").replace("/usr/local/lib/cluster/replication", str(program))
+    args = [sys.executable, "-c", text, json.dumps(["cluster-doorbell", "mariadb"])]
     path = {"PATH": f"{tools}:/usr/bin:/bin:{Path(sys.executable).parent}"}
-    done = subprocess.run(words, capture_output=True, text=True, env=path, check=False)
-    return done, log.read_text()
+    result = subprocess.run(args, capture_output=True, text=True, env=path, check=False)
+    return result, log.read_text()

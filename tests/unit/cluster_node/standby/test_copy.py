@@ -9,7 +9,7 @@ from cluster_node.standby import copy, units
 
 def test_the_previous_data_is_kept(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     commands = list[tuple[str, ...]]()
-    monkeypatch.setattr(copy, "run", lambda *words: commands.append(words) or "")
+    monkeypatch.setattr(copy, "run", lambda *args: commands.append(args) or "")
     (home / "incoming").mkdir()
     assert copy.put_in_place("main", str(home / "incoming")) == ""
     assert commands == []  # the role starts the first server
@@ -18,13 +18,13 @@ def test_the_previous_data_is_kept(home: Path, monkeypatch: pytest.MonkeyPatch) 
     aside = Path(copy.put_in_place("main", str(home / "incoming")))
     assert (aside / "old").exists()
     assert list((home / "data").iterdir()) == []
-    assert [words[1] for words in commands] == ["stop", "start"]
+    assert [args[1] for args in commands] == ["stop", "start"]
 
 
 def test_units_of_unlisted_databases_are_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
     commands = list[tuple[str, ...]]()
     listed = "mariadb@main.service loaded active running\ncluster-standby@old.service loaded active running\n"
     monkeypatch.setattr(units, "read_settings", lambda: {"databases": [{"name": "main"}]})
-    monkeypatch.setattr(units, "run", lambda *words: commands.append(words) or listed)
-    assert units.stop_others() == ["cluster-standby@old.service"]
+    monkeypatch.setattr(units, "run", lambda *args: commands.append(args) or listed)
+    assert units.stop_obsolete_units() == ["cluster-standby@old.service"]
     assert commands[-1] == ("systemctl", "disable", "--now", "cluster-standby@old.service")

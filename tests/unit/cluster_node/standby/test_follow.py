@@ -31,11 +31,11 @@ RUNNING = ReplicaStatus("192.0.2.1", 3306, 60, True, "Yes", "Yes", 0, "", "", 60
 def test_replication_is_corrected_only_if_necessary(
     current: ReplicaStatus | None, held: bool, statements: list[str]
 ) -> None:
-    assert follow.corrections(current, 60, held) == statements
+    assert follow.corrective_statements(current, 60, held) == statements
 
 
 class Server:
-    """The server of a copy at this position."""
+    """The server of a standby copy, at the given GTID position."""
 
     def __init__(self, position: str) -> None:
         self.position, self.executed = position, list[str]()
@@ -53,17 +53,17 @@ def test_a_new_copy_starts_at_its_own_position_without_local_transactions(
     (home / "data").mkdir()
     mark = home / "data/cluster-copy.json"
     mark.write_text(json.dumps({"position": "7-1-4,91-3-2"}))
-    source: Any = SimpleNamespace(name="db2", address="192.0.2.2", ask=lambda _: {"position": "92-2-5,7-1-9"})
-    wanted = {"name": "main", "port": 3306, "passwords": ["one"], "delay": 60, "domain": 7}
+    source: Any = SimpleNamespace(name="db2", address="192.0.2.2", get_json=lambda _: {"position": "92-2-5,7-1-9"})
+    database = {"name": "main", "port": 3306, "passwords": ["one"], "delay": 60, "domain": 7}
     settings = {"user": "cluster_replication", "authority": "ca.pem"}
     monkeypatch.setattr(follow, "replica_status", lambda _: None)
     server: Any = Server("7-1-1")
-    follow.change_source(server, settings, wanted, source)
+    follow.change_source(server, settings, database, source)
     assert server.executed[0] == "SET GLOBAL gtid_slave_pos = 7-1-4,92-2-5"
     for option in ("master_host = 192.0.2.2", "master_delay = 60", "do_domain_ids = (7)"):
         assert option in server.executed[1]
     assert not mark.exists()
     monkeypatch.setattr(follow, "replica_status", lambda _: RUNNING)
     server = Server("7-1-6,92-2-5")
-    follow.change_source(server, settings, wanted, source)
+    follow.change_source(server, settings, database, source)
     assert server.executed[:2] == ["STOP SLAVE", "SET GLOBAL gtid_slave_pos = 7-1-6,92-2-5"]

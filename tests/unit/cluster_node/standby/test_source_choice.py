@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from cluster_node.base.replica_status import ReplicaStatus
-from cluster_node.standby.source_choice import AVOID_SECONDS, SILENT_SECONDS, Experience, best_source
+from cluster_node.standby.source_choice import AVOID_SECONDS, SILENT_SECONDS, SourceHistory, best_source
 
 ADDRESSES = {"db1": "192.0.2.1", "db2": "192.0.2.2", "db3": "192.0.2.3"}
 REPLICA = {"fit": True, "primary": False, "clients": 3, "position": "7-1-9", "history": "7-1-9"}
@@ -55,16 +55,16 @@ BOTH = nodes(db1=PRIMARY, db2={})
 def test_a_healthy_replica_with_all_transactions_is_the_preferred_source(
     current: str, found: Any, avoided: str, best: str
 ) -> None:
-    experience = Experience(lambda: 100.0)
+    experience = SourceHistory(lambda: 100.0)
     if avoided:
         experience.avoid(ADDRESSES[avoided])
     source = best_source(replicates_from(current), found, "7-1-5", experience)
     assert (source.name if source else "") == best
 
 
-def test_a_silent_source_is_avoided_for_a_while() -> None:
+def test_an_unresponsive_source_is_avoided_for_a_while() -> None:
     clock = [0.0]
-    experience = Experience(lambda: clock[0])
+    experience = SourceHistory(lambda: clock[0])
     assert not experience.is_silent()
     clock[0] = SILENT_SECONDS + 1
     assert experience.is_silent()

@@ -1,4 +1,4 @@
-"""Prometheus gets the state of a copy."""
+"""The state of a standby copy is exported as Prometheus metrics."""
 
 from pathlib import Path
 

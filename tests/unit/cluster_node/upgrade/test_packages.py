@@ -1,4 +1,4 @@
-"""The program that installs updates understands apt, and reports its errors."""
+"""The program that installs updates parses apt's output, and reports apt's errors."""
 
 import json
 import subprocess
@@ -22,7 +22,7 @@ Conf libssl3 (3.0.17-1 Debian:12.12/oldstable [amd64])
 
 
 def test_updates_are_read_from_a_simulation() -> None:
-    assert packages.parsed(SIMULATION, ["nginx-light"]) == [
+    assert packages.parse_updates(SIMULATION, ["nginx-light"]) == [
         {"name": "libssl3", "old": "3.0.15-1", "new": "3.0.17-1", "security": True, "held": False},
         {"name": "nginx-light", "old": "1.22.1-9", "new": "1.22.1-10", "security": False, "held": True},
     ]
@@ -42,7 +42,7 @@ def test_an_error_of_apt_is_reported(
 
 
 class Apt:
-    """apt on a node whose new release would remove packages."""
+    """A fake apt. Upgrading to the new release would remove the packages in `removed`."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, *removed: str) -> None:
         self.removed = removed
@@ -58,10 +58,10 @@ def test_a_release_upgrade_that_would_remove_manually_installed_packages_is_refu
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     Apt(monkeypatch, "libold", "python3.11")
-    packages.refuse_removals()
+    packages.check_removals()
     Apt(monkeypatch, "libold", "shop")
     with pytest.raises(packages.UpgradeError, match="would remove shop;"):
-        packages.refuse_removals()
+        packages.check_removals()
 
 
 def test_the_versions_that_mirrors_offer_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -81,11 +81,11 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path]:
     """Return the package sources of a node, and the marker file of an unfinished release upgrade."""
     sources, mark = tmp_path / "sources.list", tmp_path / "known/release-upgrade"
     sources.write_text("deb http://mirror bookworm main")
-    monkeypatch.setattr(packages, "UNFINISHED", str(mark))
-    monkeypatch.setattr(packages, "SOURCES_BEFORE", f"{mark}-sources")
-    monkeypatch.setattr(packages, "sources", lambda: [str(sources)])
+    monkeypatch.setattr(packages, "UNFINISHED_MARKER", str(mark))
+    monkeypatch.setattr(packages, "SAVED_SOURCES", f"{mark}-sources")
+    monkeypatch.setattr(packages, "source_files", lambda: [str(sources)])
     monkeypatch.setattr(packages, "complete_interrupted", lambda: None)
-    monkeypatch.setattr(packages, "refuse_full_disk", lambda: None)
+    monkeypatch.setattr(packages, "check_disk_space", lambda: None)
     return sources, mark
 
 
@@ -113,7 +113,7 @@ def test_a_repeated_request_waits_for_the_first(tmp_path: Path, monkeypatch: pyt
     monkeypatch.setattr(packages, "LOCK", str(tmp_path / "lock"))
     monkeypatch.setattr(sys, "argv", ["-", "{}"])
     ended = Event()
-    monkeypatch.setattr(packages, "carry_out", lambda _: ended.set())
+    monkeypatch.setattr(packages, "handle_request", lambda _: ended.set())
     with (tmp_path / "lock").open("w") as first:
         flock(first, LOCK_EX)
         second = Thread(target=packages.main, daemon=True)
@@ -135,12 +135,12 @@ def test_a_node_records_an_unfinished_release_upgrade(
         packages.upgrade_release("bookworm", "trixie")
     assert ("bookworm" in sources.read_text(), mark.exists()) == (True, False)
     Apt(monkeypatch)
-    monkeypatch.setattr(packages, "in_unit", fail)
+    monkeypatch.setattr(packages, "run_in_unit", fail)
     with pytest.raises(packages.UpgradeError, match="dpkg failed"):
         packages.upgrade_release("bookworm", "trixie")
     assert ("trixie" in sources.read_text(), mark.read_text()) == (True, "trixie")
-    monkeypatch.setattr(packages, "in_unit", lambda _: None)
-    monkeypatch.setattr(packages, "release", lambda: "trixie")
+    monkeypatch.setattr(packages, "run_in_unit", lambda _: None)
+    monkeypatch.setattr(packages, "installed_release", lambda: "trixie")
     packages.upgrade_release("trixie", "trixie")
     assert not mark.exists()
 
@@ -148,7 +148,7 @@ def test_a_node_records_an_unfinished_release_upgrade(
 def test_an_upgrade_that_keeps_the_old_release_fails(files, monkeypatch: pytest.MonkeyPatch) -> None:
     files[0].write_text("deb http://mirror oldstable main")
     Apt(monkeypatch)
-    monkeypatch.setattr(packages, "in_unit", lambda _: None)
-    monkeypatch.setattr(packages, "release", lambda: "bookworm")
+    monkeypatch.setattr(packages, "run_in_unit", lambda _: None)
+    monkeypatch.setattr(packages, "installed_release", lambda: "bookworm")
     with pytest.raises(packages.UpgradeError, match="still runs bookworm"):
         packages.upgrade_release("bookworm", "trixie")

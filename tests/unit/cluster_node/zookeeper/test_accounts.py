@@ -1,46 +1,46 @@
-"""ZooKeeper accounts: each owns the keys that the topology names."""
+"""Each ZooKeeper account owns the keys that the topology names."""
 
 import json
 from collections.abc import Sequence
 from typing import Any
 
-from cluster_node.zookeeper.accounts import RECORD, changes
+from cluster_node.zookeeper.accounts import MANAGED_KEYS_PATH, plan_changes
 from cluster_node.zookeeper.client import NO_KEY, ZooKeeperError
-from cluster_node.zookeeper.messages import EVERYONE_READS, Right, identity
+from cluster_node.zookeeper.messages import EVERYONE_READS, AclEntry, identity
 
 
 class Cluster:
-    """Keys with their values and rights."""
+    """A fake ensemble that stores keys with their values and ACLs."""
 
     def __init__(self) -> None:
-        self.keys: dict[str, tuple[bytes, set[Right]]] = {"/": (b"", {Right(31, "world", "anyone")})}
+        self.keys: dict[str, tuple[bytes, set[AclEntry]]] = {"/": (b"", {AclEntry(31, "world", "anyone")})}
 
     def get(self, key: str) -> tuple[bytes, int]:
         if key not in self.keys:
             raise ZooKeeperError("no such key", NO_KEY)
         return self.keys[key][0], 0
 
-    def rights(self, key: str) -> set[Right]:
+    def rights(self, key: str) -> set[AclEntry]:
         return self.keys[key][1]
 
-    def create(self, key: str, value: bytes, rights: Sequence[Right]) -> None:
+    def create(self, key: str, value: bytes, rights: Sequence[AclEntry]) -> None:
         self.keys[key] = (value, set(rights))
 
     def write(self, key: str, value: bytes) -> None:
         self.keys[key] = (value, self.keys[key][1])
 
-    def set_rights(self, key: str, rights: Sequence[Right]) -> None:
+    def set_rights(self, key: str, rights: Sequence[AclEntry]) -> None:
         self.keys[key] = (self.keys[key][0], set(rights))
 
 
 def apply(cluster: Cluster, *accounts: tuple[str, str]) -> list[str]:
     """Apply these accounts, each with a key, and return the changes."""
     rows: list[dict[str, Any]] = [{"name": name, "password": "p", "prefixes": [key]} for name, key in accounts]
-    done = []
-    for text, make in changes(cluster, {"password": "r", "accounts": rows}):  # type: ignore[arg-type]
-        make()
-        done.append(text)
-    return done
+    applied = []
+    for description, action in plan_changes(cluster, {"password": "r", "accounts": rows}):  # type: ignore[arg-type]
+        action()
+        applied.append(description)
+    return applied
 
 
 def test_an_account_owns_its_keys_until_it_is_removed() -> None:
@@ -51,14 +51,14 @@ def test_an_account_owns_its_keys_until_it_is_removed() -> None:
     assert cluster.rights("/") == cluster.rights("/work") == {EVERYONE_READS}
     assert apply(cluster, ("shop", "/shop/"), ("jobs", "/work/jobs/"), ("report", "/shop/")) == []
     assert apply(cluster, ("shop", "/shop/")) == [
-        "set the rights on /shop",
-        "set the rights on /work/jobs",
-        f"update {RECORD}",
+        "set the ACL of /shop",
+        "set the ACL of /work/jobs",
+        f"update {MANAGED_KEYS_PATH}",
     ]
     assert {right.account for right in cluster.rights("/work/jobs")} == {identity("root", "r")}
-    assert json.loads(cluster.get(RECORD)[0]) == ["/", "/shop"]
+    assert json.loads(cluster.get(MANAGED_KEYS_PATH)[0]) == ["/", "/shop"]
 
 
 def test_a_password_is_hashed_as_zookeeper_does() -> None:
-    """The example of ZooKeeper's DigestAuthenticationProvider."""
+    """This is the example from ZooKeeper's DigestAuthenticationProvider."""
     assert identity("super", "test") == "super:D/InIHSb7yEEbrWz8b9l71RjZJU="

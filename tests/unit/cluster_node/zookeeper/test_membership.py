@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from cluster_node.zookeeper import ensemble, membership, server
-from cluster_node.zookeeper.client import NO_RIGHT, NOT_READY, ZooKeeperError
+from cluster_node.zookeeper.client import NO_PERMISSION, NOT_READY, ZooKeeperError
 
 SETTINGS = {"node": "n4", "addresses": {"n2": "10.0.0.2", "n3": "10.0.0.3", "n4": "10.0.0.4"}, "password": "p"}
 
@@ -31,18 +31,18 @@ class Cluster:
 
 @pytest.fixture
 def cluster(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Cluster:
-    found = Cluster(1, 2, 3)
+    fake = Cluster(1, 2, 3)
     monkeypatch.setattr(server, "settings_of_node", lambda: SETTINGS)
     monkeypatch.setattr(server, "set_aside", lambda: "")
     monkeypatch.setattr(server, "wait_for_majority", lambda *_: None)
     monkeypatch.setattr(server, "FIRST_START", tmp_path / "first-start")
     monkeypatch.setattr(server, "start_first", lambda *_: server.FIRST_START.touch())
-    monkeypatch.setattr(membership, "log_in", lambda _: found)
+    monkeypatch.setattr(membership, "log_in", lambda _: fake)
     monkeypatch.setattr(membership, "PERIOD", 0)
-    monkeypatch.setattr(membership, "accepts_members", lambda _: True)
-    monkeypatch.setattr(ensemble, "read", lambda each: each.members)
-    monkeypatch.setattr(ensemble, "replace", lambda each, members: each.replace(members))
-    return found
+    monkeypatch.setattr(membership, "is_election_port_open", lambda _: True)
+    monkeypatch.setattr(ensemble, "read", lambda client: client.members)
+    monkeypatch.setattr(ensemble, "replace", lambda client, members: client.replace(members))
+    return fake
 
 
 def test_a_new_node_replaces_a_former_member(cluster: Cluster) -> None:
@@ -62,7 +62,7 @@ def test_an_unreachable_former_member_leaves_before_the_new_one_starts(
         at_start.extend(cluster.members)
         server.FIRST_START.touch()
 
-    monkeypatch.setattr(membership, "accepts_members", lambda _: False)
+    monkeypatch.setattr(membership, "is_election_port_open", lambda _: False)
     monkeypatch.setattr(server, "start_first", start_first)
     membership.join()
     assert (at_start, list(cluster.members)) == ([2, 3], [2, 3, 4])
@@ -76,21 +76,21 @@ def test_a_node_that_lost_its_data_gets_another_number(cluster: Cluster) -> None
 
 def test_former_members_are_removed_together(cluster: Cluster) -> None:
     cluster.members = {number: f"10.0.0.{number}" for number in range(1, 6)}
-    assert membership.trim() == {"removed": ["10.0.0.1", "10.0.0.5"]}
+    assert membership.remove_former_members() == {"removed": ["10.0.0.1", "10.0.0.5"]}
     assert list(cluster.members) == [2, 3, 4]
 
 
 def test_a_change_that_lacks_permission_is_not_retried(cluster: Cluster) -> None:
-    cluster.refusals = [NO_RIGHT]
+    cluster.refusals = [NO_PERMISSION]
     with pytest.raises(ZooKeeperError, match="refused"):
-        membership.trim()
+        membership.remove_former_members()
 
 
-def test_members_are_written_as_they_are_read() -> None:
+def test_the_member_list_survives_a_round_trip() -> None:
     members = {2: "10.0.0.2", 11: "10.0.0.3"}
-    assert ensemble.parsed(f"{ensemble.text_of(members)}version=100000008") == members
+    assert ensemble.parse_members(f"{ensemble.format_members(members)}version=100000008") == members
     assert ensemble.new_number(members) == 12
-    assert ensemble.new_number({1: "a", ensemble.MOST: "b"}) == 2
+    assert ensemble.new_number({1: "a", ensemble.MAX_NUMBER: "b"}) == 2
 
 
 def test_a_removed_member_stops(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -98,8 +98,8 @@ def test_a_removed_member_stops(monkeypatch: pytest.MonkeyPatch, tmp_path: Path)
     monkeypatch.setattr(server, "retire", lambda: stopped.append(True))
     for name in ("FIRST_START", "NUMBER", "CONFIGURATION"):
         monkeypatch.setattr(server, name, tmp_path / name)
-    server.retire_if_removed()  # has no data
-    (tmp_path / "members").write_text(ensemble.text_of({2: "10.0.0.2", 3: "10.0.0.3"}))
+    server.retire_if_removed()  # the node has no data
+    (tmp_path / "members").write_text(ensemble.format_members({2: "10.0.0.2", 3: "10.0.0.3"}))
     server.CONFIGURATION.write_text(f"tickTime=1000\ndynamicConfigFile={tmp_path}/members\n")
     server.NUMBER.write_text("3\n")
     server.retire_if_removed()
@@ -114,9 +114,9 @@ def test_a_removed_member_stops(monkeypatch: pytest.MonkeyPatch, tmp_path: Path)
 
 @pytest.fixture
 def running(cluster: Cluster, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Cluster:
-    """An ensemble that lists the address of this node, which has data and runs, under the number 4."""
+    """Return an ensemble in which this node is member 4. The node has data and is running."""
     cluster.members[4] = "10.0.0.4"
-    monkeypatch.setattr(membership, "working_node", lambda _: "n4")
+    monkeypatch.setattr(membership, "find_healthy_node", lambda _: "n4")
     monkeypatch.setattr(membership, "Client", lambda *_: cluster)
     monkeypatch.setattr(membership.data_unit, "start", lambda _: None)
     monkeypatch.setattr(server, "has_data", lambda: True)
@@ -127,17 +127,17 @@ def running(cluster: Cluster, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -
 
 
 @pytest.mark.usefixtures("running")
-def test_a_node_whose_join_was_interrupted_is_no_member() -> None:
-    assert membership.look()["votes"]
+def test_a_node_whose_join_was_interrupted_is_not_a_member() -> None:
+    assert membership.node_state()["votes"]
     server.NUMBER.write_text("5\n")
-    assert not membership.look()["holds"]
-    assert not membership.look()["votes"]
+    assert not membership.node_state()["holds"]
+    assert not membership.node_state()["votes"]
 
 
 @pytest.mark.usefixtures("running")
 def test_data_is_no_longer_disposable_once_the_ensemble_works(monkeypatch: pytest.MonkeyPatch) -> None:
     server.INCOMPLETE.touch()
-    assert not membership.look()["votes"]
+    assert not membership.node_state()["votes"]
     membership.start()
-    monkeypatch.setattr(membership, "working_node", lambda _: "")
-    assert membership.look()["holds"]
+    monkeypatch.setattr(membership, "find_healthy_node", lambda _: "")
+    assert membership.node_state()["holds"]

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from cluster_node.zookeeper import snapshots
-from cluster_node.zookeeper.reporter import text
+from cluster_node.zookeeper.reporter import format_metrics
 
 
 def test_the_last_two_snapshots_and_their_logs_are_needed() -> None:
@@ -19,8 +19,14 @@ def test_the_last_two_snapshots_and_their_logs_are_needed() -> None:
         "snapshot.9f",
         "snapshot.200000005",
     ]
-    assert snapshots.needed(names) == ["snapshot.9f", "snapshot.200000005", "log.1", "log.a0", "log.300000001"]
-    assert snapshots.needed(["snapshot.0", "log.100000001"]) == ["snapshot.0", "log.100000001"]
+    assert snapshots.required_files(names) == [
+        "snapshot.9f",
+        "snapshot.200000005",
+        "log.1",
+        "log.a0",
+        "log.300000001",
+    ]
+    assert snapshots.required_files(["snapshot.0", "log.100000001"]) == ["snapshot.0", "log.100000001"]
 
 
 @pytest.mark.parametrize(("stored", "now"), [(3, 7), (7, 3)])
@@ -37,16 +43,16 @@ def test_a_restored_member_gets_an_epoch_above_all_known_ones(
     monkeypatch.setattr(
         snapshots, "settings_of_node", lambda: {"node": "b", "addresses": {"a": "::1", "b": "::2"}}
     )
-    snapshots.put(str(folder), str(tmp_path / "target"))
+    snapshots.install_snapshot(str(folder), str(tmp_path / "target"))
     restored = Path(f"{tmp_path}/target{data}")
     assert (restored / "myid").read_text() == "2\n"
     assert (restored / "version-2/snapshot.0").exists()
-    assert {(restored / "version-2" / name).read_text() for name in snapshots.EPOCHS} == {"17"}
+    assert {(restored / "version-2" / name).read_text() for name in snapshots.EPOCH_FILES} == {"17"}
 
 
 def test_metrics_show_leadership_memory_use_and_majority() -> None:
-    found = {"zk_server_state": "leader", "zk_znode_count": "10", "zk_approximate_data_size": str(63 * 2**20)}
-    lines = text("flags", 256, found).splitlines()
+    stats = {"zk_server_state": "leader", "zk_znode_count": "10", "zk_approximate_data_size": str(63 * 2**20)}
+    lines = format_metrics("flags", 256, stats).splitlines()
     assert 'cluster_zookeeper_leader{service="flags"} 1' in lines
     assert 'cluster_zookeeper_memory_share{service="flags"} 0.4922' in lines
-    assert text("flags", 256, {}).splitlines()[0] == 'cluster_zookeeper_majority{service="flags"} 0'
+    assert format_metrics("flags", 256, {}).splitlines()[0] == 'cluster_zookeeper_majority{service="flags"} 0'

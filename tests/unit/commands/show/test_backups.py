@@ -1,4 +1,4 @@
-"""The tables of `cluster backups` on a terminal of 80 columns."""
+"""The tables of `cluster backups` on an 80-column terminal."""
 
 import io
 
@@ -18,14 +18,14 @@ BACKUP = {
 RESTORE = {"kind": "restored", "time": "2026-11-28T09:00:00+00:00", "position": "put back to 199982237-1-42"}
 
 
-def lines(table: RenderableType) -> list[str]:
+def render_lines(table: RenderableType) -> list[str]:
     screen = io.StringIO()
     Console(file=screen, width=80).print(table)
     return screen.getvalue().splitlines()
 
 
 def test_a_restore_does_not_widen_the_first_column() -> None:
-    assert lines(database_table([BACKUP, {"kind": "binlogs"}, RESTORE])) == [
+    assert render_lines(database_table([BACKUP, {"kind": "binlogs"}, RESTORE])) == [
         "id (time in UTC)                     node  size  stored  duration  tested",
         "20261127T140327Z-incremental-3f9c1a  db3   1 GB  61 MB   112.3 s   yes",
         "2026-11-28T09:00:00  put back to 199982237-1-42",
@@ -33,6 +33,6 @@ def test_a_restore_does_not_widen_the_first_column() -> None:
 
 
 def test_files_have_no_column_for_restore_tests() -> None:
-    header, row = lines(files_table([{**BACKUP, "proven": False}]))
+    header, row = render_lines(files_table([{**BACKUP, "proven": False}]))
     assert header.endswith("duration")
     assert row.endswith("112.3 s")

@@ -1,10 +1,10 @@
-"""The text of `cluster certs list`."""
+"""The output of `cluster certs list`."""
 
 import io
 
 from rich.console import Console
 
-from cluster_cli.commands.show.certs import table
+from cluster_cli.commands.show.certs import certificates_table
 
 GOOD = {
     "names": ["db1", "db1.shop.internal", "edge-vip1", "www.example.com"],
@@ -14,16 +14,16 @@ GOOD = {
     "days_left": 90.0,
     "warning": "",
 }
-GONE = GOOD | {"expires": None, "warning": "it is missing; next: cluster up"}
+MISSING = GOOD | {"expires": None, "warning": "it is missing; next: cluster up"}
 
 
 def test_a_good_certificate_is_one_line() -> None:
     """Names do not repeat their domain, and a missing certificate is reported."""
-    document = {"nodes": {"db1": {"main": GOOD}, "db2": {"main": GONE}}, "unreachable": [], "warning": ""}
+    document = {"nodes": {"db1": {"main": GOOD}, "db2": {"main": MISSING}}, "unreachable": [], "warning": ""}
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)
-    console.print(table(document))
+    console.print(certificates_table(document))
     assert console.file.getvalue().splitlines() == [  # type: ignore[attr-defined]
-        "node  certificate  expires     days left  for",
+        "node  certificate  expires     days left  names",
         "db1   main         2027-03-18         90  db1, edge-vip1, www.example.com",
         "db2   main                                missing",
         "issued by: shop issuing authority",

@@ -1,4 +1,4 @@
-"""The text of `cluster plan`."""
+"""The output of `cluster plan`."""
 
 import io
 from pathlib import Path
@@ -11,7 +11,7 @@ from cluster_cli.operations.plan import CREATE, REMOVE, Change
 
 DIFF = "--- /etc/hosts\n+++ /etc/hosts\n@@ -1 +1 @@\n-old\n+new"
 NODES = ("lb1", "lb2", "db1", "db2", "db3")
-ADDED = [
+CHANGES = [
     Change("web4", "lab", "create the node", action=CREATE),
     Change("web9", "lab", "remove the node", action=REMOVE),
     *(Change(node, "base", "Make the names of all nodes known", DIFF) for node in NODES),
@@ -23,7 +23,7 @@ ADDED = [
 def test_the_summary_groups_changes_by_effect() -> None:
     """The plan for a new node fits on one screen of 80 columns. Services are listed before files."""
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)
-    console.print(summary(ADDED))
+    console.print(summary(CHANGES))
     assert console.file.getvalue().splitlines() == [  # type: ignore[attr-defined]
         "9 changes on 5 nodes, and 1 new node with all its services, and 1 node to remove",
         "  remove  web9                     node",
@@ -36,8 +36,8 @@ def test_the_summary_groups_changes_by_effect() -> None:
 
 
 def test_without_a_terminal_all_diffs_are_shown(capsys: pytest.CaptureFixture[str]) -> None:
-    """Every difference follows the summary if no terminal limits the length."""
-    show_plan(ADDED * 20, Path("shop"), diff=False)
+    """If the output is not a terminal, all diffs are printed after the summary."""
+    show_plan(CHANGES * 20, Path("shop"), diff=False)
     out, err = capsys.readouterr()
     assert out.count("+new") == 140
     assert err == "next: cluster up shop\n"

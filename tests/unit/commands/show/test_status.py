@@ -1,4 +1,4 @@
-"""The text of `cluster status` on a terminal of 80 columns."""
+"""The output of `cluster status` on an 80-column terminal."""
 
 import io
 from typing import Any
@@ -8,8 +8,8 @@ from rich.console import Console
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.commands.show.columns import Columns
-from cluster_cli.commands.show.status import table
-from cluster_cli.operations.status.answers import system
+from cluster_cli.commands.show.status import status_screen
+from cluster_cli.operations.status.answers import parse_system
 
 NAMES = ("lb1", "lb2", "web1", "web2", "db1", "db2", "db3")
 GUARANTEE = "every acknowledged write is on 3 nodes; 1 node can fail"
@@ -71,16 +71,16 @@ def document(*problems: str, **nodes: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def shown(found: dict[str, Any]) -> list[str]:
-    """Return the lines on a terminal of 80 columns."""
+def render_lines(status: dict[str, Any]) -> list[str]:
+    """Render the status on an 80-column terminal, and return the lines."""
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)
-    console.print(table(found))
+    console.print(status_screen(status))
     return console.file.getvalue().splitlines()  # type: ignore[attr-defined, no-any-return]
 
 
 def test_a_healthy_node_is_one_line_of_at_most_80_columns() -> None:
-    """A stack with all tiers needs one line per node, and no text is cut."""
-    lines = shown(document())
+    """A stack with all tiers needs one line per node, and no text is truncated."""
+    lines = render_lines(document())
     assert [line.split()[:3] for line in lines[3:10]] == [
         [name, f"10.89.44.{11 + i}", "ok"] for i, name in enumerate(NAMES)
     ]
@@ -91,29 +91,29 @@ def test_a_healthy_node_is_one_line_of_at_most_80_columns() -> None:
 
 
 def test_problems_follow_the_summary() -> None:
-    """Problems follow the summary, in full length, and mark their nodes."""
-    why = "ssh: connect to host 10.89.44.14 port 22: Connection timed out during banner exchange"
-    silent = f"web2 does not answer ({why})"
-    lines = shown(document("lb1: haproxy is failed", silent, web2={"reachable": False}))
+    """Problems are printed in full after the summary, and the affected nodes are marked."""
+    reason = "ssh: connect to host 10.89.44.14 port 22: Connection timed out during banner exchange"
+    unreachable = f"web2 does not answer ({reason})"
+    lines = render_lines(document("lb1: haproxy is failed", unreachable, web2={"reachable": False}))
     assert lines[:2] == ["shop is not healthy  10:00:01 UTC", "  lb1: haproxy is failed"]
-    assert " ".join(line.strip() for line in lines[2:4]) == silent
+    assert " ".join(line.strip() for line in lines[2:4]) == unreachable
     assert next(line for line in lines if line.startswith("lb1 ")).split()[2] == "problem"
     assert next(line for line in lines if line.startswith("web2 ")).endswith("no answer")
 
 
 def test_pending_reboots_are_shown_but_do_not_make_the_cluster_unhealthy() -> None:
-    assert system(Outcome(0, "0.5\n99.1\n 12%\n", ""))["needs_reboot"] is False
-    answer = system(Outcome(0, "0.5\n99.1\n 12%\nreboot\n", ""))
-    lines = shown(document(web1=answer, web2=answer))
+    assert parse_system(Outcome(0, "0.5\n99.1\n 12%\n", ""))["needs_reboot"] is False
+    facts = parse_system(Outcome(0, "0.5\n99.1\n 12%\nreboot\n", ""))
+    lines = render_lines(document(web1=facts, web2=facts))
     assert lines[0].startswith("shop is healthy")
     assert "reboot web1, web2" in lines[1]
 
 
-def test_the_next_command_of_several_problems_is_shown_once() -> None:
-    fenced = "database main is fenced: it takes no writes until `cluster db unfence main`"
-    found = document("db1: is cut off", "db2: is cut off", "lb1: haproxy is failed", fenced)
+def test_a_command_suggested_for_several_problems_is_shown_once() -> None:
+    fenced = "database main is fenced and accepts no writes; run `cluster db unfence main`"
+    status = document("db1: is cut off", "db2: is cut off", "lb1: haproxy is failed", fenced)
     commands = ["cluster recover", "cluster recover", "cluster logs -n lb1", "cluster db unfence main"]
-    assert shown(found | {"next": commands})[1:8] == [
+    assert render_lines(status | {"next": commands})[1:8] == [
         "  db1: is cut off",
         "  db2: is cut off",
         "    next: cluster recover",
@@ -125,20 +125,20 @@ def test_the_next_command_of_several_problems_is_shown_once() -> None:
 
 
 def test_the_addresses_of_a_database_mention_tls() -> None:
-    """The addresses include the need for TLS."""
-    (line,) = (line for line in shown(document()) if "write at" in line)
+    """The line with the addresses states that TLS is required."""
+    (line,) = (line for line in render_lines(document()) if "write at" in line)
     assert line.split(maxsplit=2) == ["over", "TLS", "write at 10.89.44.100:3306, read at 10.89.44.100:3307"]
 
 
 def test_an_unreachable_server_is_not_in_reserve() -> None:
     """Only servers that could take over are in reserve."""
-    (line,) = (line for line in shown(document(db3={"reachable": False})) if "main-write" in line)
+    (line,) = (line for line in render_lines(document(db3={"reachable": False})) if "main-write" in line)
     assert line.split(maxsplit=2)[2] == "db1, in reserve: db2, DOWN: db3"
 
 
 @pytest.mark.parametrize("width", [20, 40, 80])
 def test_columns_wrap_and_lose_no_word(width: int) -> None:
-    """Text is never cut, at any width. If the last column does not fit, it starts on the next line."""
+    """Text is never truncated, at any width. If the last column does not fit, it starts on the next line."""
     console = Console(file=io.StringIO(), width=width, force_terminal=True, color_system=None)
     console.print(Columns([("virtual IP 10.89.44.100", GUARANTEE)]))
     text = console.file.getvalue()  # type: ignore[attr-defined]

@@ -1,29 +1,29 @@
-"""A node gets an incremental transfer if the cache of another one has all missing transactions."""
+"""A node gets an incremental transfer if the cache of another node has all missing transactions."""
 
 import re
 
 import pytest
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.databases.galera.incremental_transfer import Cache, parse_cache, refusal, required_seqno
+from cluster_cli.databases.galera.incremental_transfer import Cache, parse_cache, refusal_reason, required_seqno
 from cluster_cli.databases.restored_position import RestoredPosition
 
 GROUP, OTHER = "11111111-2222-3333-4444-555555555555", "99999999-2222-3333-4444-555555555555"
-SAID = "wsrep_cluster_state_uuid\t{}\nwsrep_last_committed\t{}\nwsrep_local_cached_downto\t{}\n"
+STATUS_OUTPUT = "wsrep_cluster_state_uuid\t{}\nwsrep_last_committed\t{}\nwsrep_local_cached_downto\t{}\n"
 
 
-def cache(first: int, last: int, **more: object) -> Cache:
-    return Cache(GROUP, first, last, **more)  # type: ignore[arg-type]
+def cache(first: int, last: int, **fields: object) -> Cache:
+    return Cache(GROUP, first, last, **fields)  # type: ignore[arg-type]
 
 
 def test_the_cache_of_a_node_is_parsed() -> None:
-    expected = SAID.format(GROUP, 900, 4) + "fragments\t0\nhistory\t1-7-12\n"
+    expected = STATUS_OUTPUT.format(GROUP, 900, 4) + "fragments\t0\nhistory\t1-7-12\n"
     assert parse_cache(Outcome(0, expected, "")) == cache(4, 900, history="1-7-12")
     assert parse_cache(Outcome(0, expected.replace("fragments\t0", "fragments\t100"), "")) == cache(
         4, 900, fragments=True, history="1-7-12"
     )
-    nothing = parse_cache(Outcome(0, SAID.format(GROUP, 900, 18446744073709551615), ""))
-    assert nothing == cache(0, 900)
+    empty = parse_cache(Outcome(0, STATUS_OUTPUT.format(GROUP, 900, 18446744073709551615), ""))
+    assert empty == cache(0, 900)
     assert parse_cache(Outcome(1, "", "cannot connect")) is None
     assert parse_cache(None) is None
 
@@ -44,9 +44,9 @@ def test_a_part_of_the_cache_is_reserved() -> None:
         (
             RestoredPosition("1-7-9", GROUP, 1999),
             [cache(1000, 65000)],
-            "at 1999, .* have only changes after 2000",
+            "at change 1999, .* have only changes after 2000",
         ),
-        (RestoredPosition("1-7-9", "", 0), [cache(1000, 65000)], ""),  # known after the restore
+        (RestoredPosition("1-7-9", "", 0), [cache(1000, 65000)], ""),  # position still unknown
         (RestoredPosition("1-7-9", OTHER, 2000), [cache(1000, 65000)], f"from group {OTHER}"),
         (
             RestoredPosition("1-7-9", GROUP, 65001),
@@ -67,5 +67,5 @@ def test_a_part_of_the_cache_is_reserved() -> None:
 def test_a_node_is_refused_if_no_cache_can_supply_its_next_transactions(
     restored: RestoredPosition, caches: list[Cache], expected: str
 ) -> None:
-    found = refusal(restored, {f"db{number}": each for number, each in enumerate(caches, 1)})
-    assert re.search(expected, found) if expected else not found
+    reason = refusal_reason(restored, {f"db{number}": node_cache for number, node_cache in enumerate(caches, 1)})
+    assert re.search(expected, reason) if expected else not reason

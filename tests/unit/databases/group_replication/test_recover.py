@@ -1,4 +1,4 @@
-"""The state of a MySQL group and the decisions of commands, both derived from the nodes' answers."""
+"""The state of a MySQL group and the decisions of commands, both derived from the nodes' replies."""
 
 from dataclasses import dataclass, field
 from types import SimpleNamespace
@@ -10,10 +10,10 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.databases import fence, recover, rejoin, switchover
 from cluster_cli.databases.group_replication import recover as group_recovery
-from cluster_cli.databases.live import Live
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.load import parse
-from cluster_cli.services.database.status import described, problems
+from cluster_cli.services.database.status import describe_database, problems
 from cluster_cli.topology.databases import Database
 from tests.paths import ROOT
 
@@ -23,71 +23,80 @@ UUIDS = {name: f"{GROUP[:-1]}{number}" for number, name in enumerate(("db1", "db
 ALL = dict.fromkeys(UUIDS, True)
 
 
-def answer_of(node: str, states: dict[str, str], has: str = f"{GROUP}:1-9", **more: Any) -> str:
-    """Return the answer of a node that sees each member in `states`, given as STATE or STATE/ROLE."""
-    rows = [("uuid", UUIDS[node]), ("read_only", more.get("read_only", 0)), ("offline", more.get("offline", 0))]
+def reply_of(node: str, states: dict[str, str], gtids: str = f"{GROUP}:1-9", **overrides: Any) -> str:
+    """Return the reply of a node that sees each member in `states`, given as STATE or STATE/ROLE."""
+    rows = [
+        ("uuid", UUIDS[node]),
+        ("read_only", overrides.get("read_only", 0)),
+        ("offline", overrides.get("offline", 0)),
+    ]
     for name, state in states.items():
-        word, _, role = state.partition("/")
-        rows.append(("member", f"{UUIDS[name]} {word} {role or 'SECONDARY'} 192.0.2.1"))
-    rows += [("has", has), ("has", ""), ("waiting", more.get("waiting", 0)), ("lag", more.get("lag", "0.0000"))]
+        member_state, _, role = state.partition("/")
+        rows.append(("member", f"{UUIDS[name]} {member_state} {role or 'SECONDARY'} 192.0.2.1"))
+    rows += [
+        ("has", gtids),
+        ("has", ""),
+        ("waiting", overrides.get("waiting", 0)),
+        ("lag", overrides.get("lag", "0.0000")),
+    ]
     return "".join(f"{name}\t{value}\n" for name, value in rows)
 
 
 GOOD = {"db1": "ONLINE/PRIMARY", "db2": "ONLINE", "db3": "ONLINE"}
 
 
-def offline(node: str, has: str = f"{GROUP}:1-9") -> str:
-    """Return the answer of a node that is not in a group."""
-    return answer_of(node, {node: "OFFLINE/-"}, has, read_only=1)
+def offline(node: str, gtids: str = f"{GROUP}:1-9") -> str:
+    """Return the reply of a node that is not in a group."""
+    return reply_of(node, {node: "OFFLINE/-"}, gtids, read_only=1)
 
 
 def healthy_group() -> dict[str, str]:
-    """Return a healthy group of three nodes."""
-    return {node: answer_of(node, GOOD, read_only=int(node != "db1")) for node in UUIDS}
+    """Return the replies of a healthy group of three nodes."""
+    return {node: reply_of(node, GOOD, read_only=int(node != "db1")) for node in UUIDS}
 
 
-def status_of(answers: dict[str, str]) -> dict[str, Any]:
-    """Return the database as in the status document."""
-    return described(TOPOLOGY, "main", {node: Outcome(0, text, "") for node, text in answers.items()})
+def status_of(replies: dict[str, str]) -> dict[str, Any]:
+    """Return the database's entry in the status document."""
+    return describe_database(TOPOLOGY, "main", {node: Outcome(0, text, "") for node, text in replies.items()})
 
 
 def test_a_group_of_three_nodes_tolerates_one_failure() -> None:
-    found = status_of(healthy_group())
-    assert (found["primary"], found["writable"], found["may_fail"]) == ("db1", True, 1)
-    assert found["replicas"]["db2"] == {"running": True, "lag_seconds": 0.0, "behind": 0}
-    assert found["guarantee"].endswith("1 node can fail")
-    assert list(problems(TOPOLOGY, {"main": found}, ALL)) == []
+    status = status_of(healthy_group())
+    assert (status["primary"], status["writable"], status["may_fail"]) == ("db1", True, 1)
+    assert status["replicas"]["db2"] == {"running": True, "lag_seconds": 0.0, "behind": 0}
+    assert status["guarantee"].endswith("1 node can fail")
+    assert list(problems(TOPOLOGY, {"main": status}, ALL)) == []
 
 
 def test_a_group_of_two_nodes_tolerates_no_failure() -> None:
     two = {"db1": "ONLINE/PRIMARY", "db2": "ONLINE"}
-    found = status_of(
-        {"db1": answer_of("db1", two), "db2": answer_of("db2", two, read_only=1), "db3": offline("db3")}
+    status = status_of(
+        {"db1": reply_of("db1", two), "db2": reply_of("db2", two, read_only=1), "db3": offline("db3")}
     )
-    assert (found["writable"], found["may_fail"], found["quorum"]["present"]) == (True, 0, 2)
-    assert list(problems(TOPOLOGY, {"main": found}, ALL)) == [
+    assert (status["writable"], status["may_fail"], status["quorum"]["present"]) == (True, 0, 2)
+    assert list(problems(TOPOLOGY, {"main": status}, ALL)) == [
         ("db3: is not in the group (OFFLINE) in database main", "cluster rejoin db3")
     ]
 
 
-def test_a_primary_without_a_majority_takes_no_writes() -> None:
+def test_a_primary_without_a_majority_accepts_no_writes() -> None:
     cut = {"db1": "ONLINE/PRIMARY", "db2": "UNREACHABLE", "db3": "UNREACHABLE"}
-    found = status_of({"db1": answer_of("db1", cut)})
-    assert (found["primary"], found["writable"], found["quorum"]["has"]) == (None, False, False)
-    assert found["guarantee"].startswith("no node takes writes")
+    status = status_of({"db1": reply_of("db1", cut)})
+    assert (status["primary"], status["writable"], status["quorum"]["has"]) == (None, False, False)
+    assert status["guarantee"].startswith("no node accepts writes")
 
 
 def test_the_lag_of_a_replica_is_shown() -> None:
-    answers = healthy_group() | {"db2": answer_of("db2", GOOD, f"{GROUP}:1-4", read_only=1, lag="3.5000")}
+    answers = healthy_group() | {"db2": reply_of("db2", GOOD, f"{GROUP}:1-4", read_only=1, lag="3.5000")}
     assert status_of(answers)["replicas"]["db2"] == {"running": True, "lag_seconds": 3.5, "behind": 5}
 
 
 @dataclass
 class FakeDatabase:
-    """A database with prepared answers.
+    """A database with canned replies.
 
     Attributes:
-        answers: The answer of each node, or None if it does not answer.
+        answers: The reply of each node, or None if the node is unreachable.
         stat: The statistics of the load balancers.
     """
 
@@ -98,28 +107,28 @@ class FakeDatabase:
     nodes: tuple[str, ...] = tuple(UUIDS)
     workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
 
-    def run(self, node: str, _command: str, **_: Any) -> Answer:
+    def run(self, node: str, _command: str, **_: Any) -> CommandResult:
         text = self.answers[node]
-        return Answer(node, 0 if text is not None else 255, text or "", "")
+        return CommandResult(node, 0 if text is not None else 255, text or "", "")
 
     def on_all(self, nodes: list[str], work: Any) -> dict[str, Any]:
         return {node: work(node) for node in nodes}
 
-    def ask_balancers(self, *_: str) -> dict[str, str]:
+    def send_to_balancers(self, *_: str) -> dict[str, str]:
         return {"lb1": self.stat}
 
 
-def live(answers: dict[str, str | None], stat: str = "") -> Live:
-    return cast("Live", FakeDatabase(answers, stat))
+def live(answers: dict[str, str | None], stat: str = "") -> LiveDatabase:
+    return cast("LiveDatabase", FakeDatabase(answers, stat))
 
 
 def test_a_switchover_selects_the_node_with_the_shortest_queue() -> None:
-    plan = switchover.make_plan(live(healthy_group() | {"db2": answer_of("db2", GOOD, waiting=40)}), None)
+    plan = switchover.make_plan(live(healthy_group() | {"db2": reply_of("db2", GOOD, waiting=40)}), None)
     assert (plan.node, plan.details) == ("db3", {"from": "db1"})
 
 
 @pytest.mark.parametrize(
-    ("to", "why"), [("db1", "already"), ("db9", "is not a node"), ("db3", "cannot take writes")]
+    ("to", "why"), [("db1", "already"), ("db9", "is not a node"), ("db3", "cannot accept writes")]
 )
 def test_a_switchover_to_an_unsuitable_node_is_refused(to: str, why: str) -> None:
     with pytest.raises(ClusterError, match=why):
@@ -165,20 +174,24 @@ def test_the_operator_chooses_between_diverged_nodes() -> None:
 
 @pytest.mark.parametrize(
     "later",
-    [offline("db3", f"{GROUP}:1-10"), answer_of("db3", {"db3": "ONLINE/PRIMARY"}), None],
+    [offline("db3", f"{GROUP}:1-10"), reply_of("db3", {"db3": "ONLINE/PRIMARY"}), None],
     ids=["took a write", "still runs", "does not answer"],
 )
 def test_no_group_starts_if_a_node_has_changed_since_the_plan(
     later: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     nodes = FakeDatabase({node: offline(node) for node in UUIDS})
-    plan, steps = recover.make_plan(cast("Live", nodes), ()), []
+    plan, steps = recover.make_plan(cast("LiveDatabase", nodes), ()), []
     nodes.answers["db3"] = later
-    for step in ("keep_out", "stop_replication", "let_join", "bootstrap"):
+    for step in ("disable_auto_join", "stop_replication", "enable_auto_join", "bootstrap"):
         monkeypatch.setattr(group_recovery, step, lambda _, node, step=step: steps.append((step, node)))
     with pytest.raises(ClusterError, match="the group was not started"):
-        recover.carry_out(cast("Live", nodes), plan)
-    assert [step for step, node in steps if node == "db1"] == ["keep_out", "stop_replication", "let_join"]
+        recover.carry_out(cast("LiveDatabase", nodes), plan)
+    assert [step for step, node in steps if node == "db1"] == [
+        "disable_auto_join",
+        "stop_replication",
+        "enable_auto_join",
+    ]
 
 
 def test_a_running_group_is_not_recovered() -> None:
@@ -207,14 +220,14 @@ def test_a_fence_needs_all_nodes() -> None:
 
 def test_a_dead_member_has_no_vote() -> None:
     """The group still reports a dead member as ONLINE for a few seconds."""
-    found = status_of({node: text for node, text in healthy_group().items() if node != "db3"})
-    assert (found["quorum"]["present"], found["may_fail"]) == (2, 0)
+    status = status_of({node: text for node, text in healthy_group().items() if node != "db3"})
+    assert (status["quorum"]["present"], status["may_fail"]) == (2, 0)
 
 
 @pytest.mark.parametrize(("received", "is_cleared"), [("3-9", True), ("3-10", False)])
 def test_a_relay_log_is_only_cleared_if_the_first_node_applied_it(received: str, is_cleared: bool) -> None:
     answers = {"db1": [[f"{OTHER}:1,"], [f"{GROUP}:1-9"]], "db2": [[f"{GROUP}:{received}"]]}
-    asked: list[str] = []
-    nodes: Any = SimpleNamespace(ask=lambda node, sql, *_: asked.append(f"{node} {sql}") or answers[node])
+    queries: list[str] = []
+    nodes: Any = SimpleNamespace(query=lambda node, sql, *_: queries.append(f"{node} {sql}") or answers[node])
     group_recovery.clear_relay_log(nodes, "db2", "db1")
-    assert asked[-1].startswith("db2 RESET REPLICA") == is_cleared
+    assert queries[-1].startswith("db2 RESET REPLICA") == is_cleared

@@ -6,8 +6,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases.group_replication import rejoin
-from cluster_cli.databases.live import Live
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.nodes.ssh import CommandResult
 
 GROUP = "11111111-2222-3333-4444-555555555555"
 ROW = {"state": "ONLINE", "has": f"{GROUP}:1-9", "members": 3, "unreachable": 0, "offline": False}
@@ -25,25 +25,25 @@ class FakeLive:
     def address(self, _node: str) -> str:
         return "10.0.0.2"
 
-    def ask(self, *_: Any) -> list[list[str]]:
+    def query(self, *_: Any) -> list[list[str]]:
         return []
 
-    def tell(self, *_: str) -> None:
+    def report(self, *_: str) -> None:
         pass
 
-    def run(self, node: str, command: str, **_: Any) -> Answer:
+    def run(self, node: str, command: str, **_: Any) -> CommandResult:
         if command.startswith("stat "):
-            return Answer(node, 0, "17\n", "")
-        if command == rejoin.replaced("17"):
-            return Answer(node, 0 if self.copied else 1, "", "")
-        return Answer(node, 1, "", "ERROR 3862 (HY000): Clone Donor Error: 1045 : Access denied")
+            return CommandResult(node, 0, "17\n", "")
+        if command == rejoin.clone_wait_command("17"):
+            return CommandResult(node, 0 if self.copied else 1, "", "")
+        return CommandResult(node, 1, "", "ERROR 3862 (HY000): Clone Donor Error: 1045 : Access denied")
 
 
 def test_a_failed_copy_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     """Damaged data has the same GTIDs as a copy, so GTIDs do not show whether the data was replaced."""
-    monkeypatch.setattr(rejoin, "wait_answers", lambda *_: None)
-    monkeypatch.setattr(rejoin, "members", lambda _: NODES)
-    rejoin.copy(cast("Live", FakeLive(copied=True)), "db3", "db2", "/old")
+    monkeypatch.setattr(rejoin, "wait_for_server", lambda *_: None)
+    monkeypatch.setattr(rejoin, "member_states", lambda _: NODES)
+    rejoin.clone_donor(cast("LiveDatabase", FakeLive(copied=True)), "db3", "db2", "/old")
     with pytest.raises(ClusterError, match="copying to db3 failed") as caught:
-        rejoin.copy(cast("Live", FakeLive(copied=False)), "db3", "db2", "/old")
+        rejoin.clone_donor(cast("LiveDatabase", FakeLive(copied=False)), "db3", "db2", "/old")
     assert "Access denied" in caught.value.why

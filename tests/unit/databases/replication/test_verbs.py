@@ -12,10 +12,10 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.databases import failover, hold, operation, rejoin, release, switchover, unfence
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.mode import Operation
 from cluster_cli.databases.replication.failover import latest_position
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.load import parse
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.replication_node import DIVERGED
@@ -29,37 +29,44 @@ STOPPED: dict[str, Any] = {"running": False, "why": "no server"}
 BLANK: dict[str, Any] = {"running": True, "blank": True}
 
 
-def primary(sequence: int = 9, **more: Any) -> dict[str, Any]:
-    here = f"7-1-{sequence}"
-    row = {"running": True, "read_only": False, "master": True, "clients": 2, "position": here, "history": here}
-    return row | more
+def primary(sequence: int = 9, **overrides: Any) -> dict[str, Any]:
+    position = f"7-1-{sequence}"
+    row = {
+        "running": True,
+        "read_only": False,
+        "master": True,
+        "clients": 2,
+        "position": position,
+        "history": position,
+    }
+    return row | overrides
 
 
-def replica(sequence: int = 9, received: int = 0, **more: Any) -> dict[str, Any]:
-    here = f"7-1-{sequence}"
+def replica(sequence: int = 9, received: int = 0, **overrides: Any) -> dict[str, Any]:
+    position = f"7-1-{sequence}"
     row = {
         "running": True,
         "follows": "db1",
         "io": "Yes",
         "sql": "Yes",
-        "position": here,
-        "history": here,
+        "position": position,
+        "history": position,
         "lag": 0,
     }
-    return row | {"received": f"7-1-{received or sequence}"} | more
+    return row | {"received": f"7-1-{received or sequence}"} | overrides
 
 
-def orphan(sequence: int = 9, **more: Any) -> dict[str, Any]:
+def orphan(sequence: int = 9, **overrides: Any) -> dict[str, Any]:
     """Return a replica without a primary."""
-    return replica(sequence, **{"io": "Connecting"} | more)
+    return replica(sequence, **{"io": "Connecting"} | overrides)
 
 
 @dataclass
 class FakeDatabase:
-    """A database with prepared answers.
+    """A database with canned replies.
 
     Attributes:
-        answers: The answer of each node.
+        answers: The reply of each node.
         did: The steps that the nodes have run.
         note: The record of an unfinished restore.
     """
@@ -75,40 +82,40 @@ class FakeDatabase:
         default_factory=lambda: SimpleNamespace(topology=TOPOLOGY, paths=SimpleNamespace(topology=TOPOLOGY_FILE))
     )
 
-    def run(self, node: str, command: str, **_: Any) -> Answer:
-        shown = self.answers[node]
-        if shown is None:
-            return Answer(node, 255, "", "no route")
-        if command == notes.QUESTION:
-            return Answer(node, 0, self.note, "")
+    def run(self, node: str, command: str, **_: Any) -> CommandResult:
+        reply = self.answers[node]
+        if reply is None:
+            return CommandResult(node, 255, "", "no route")
+        if command == notes.READ_COMMAND:
+            return CommandResult(node, 0, self.note, "")
         step = command.split("replication ")[1]
         if step != "look":
             self.did.append(f"{node}: {step}")
         if step == "stop_receiving":
-            shown = {"received": shown.get("received", ""), "position": shown["position"]}
-        return Answer(node, 0, json.dumps(shown) + "\n", "")
+            reply = {"received": reply.get("received", ""), "position": reply["position"]}
+        return CommandResult(node, 0, json.dumps(reply) + "\n", "")
 
     def on_all(self, nodes: list[str], work: Any) -> dict[str, Any]:
         return {node: work(node) for node in nodes}
 
-    def tell(self, _node: str, _text: str) -> None:
+    def report(self, _node: str, _text: str) -> None:
         """Ignore progress."""
 
     def balancers(self) -> tuple[str, ...]:
         return ()
 
-    def ask_balancers(self, *_: str) -> dict[str, str]:
+    def send_to_balancers(self, *_: str) -> dict[str, str]:
         return {"lb1": self.stat} if self.stat else {}
 
 
-def live(db1: Any, db2: Any, db3: Any, **more: Any) -> Live:
-    return cast("Live", FakeDatabase({"db1": db1, "db2": db2, "db3": db3}, **more))
+def live(db1: Any, db2: Any, db3: Any, **overrides: Any) -> LiveDatabase:
+    return cast("LiveDatabase", FakeDatabase({"db1": db1, "db2": db2, "db3": db3}, **overrides))
 
 
-def refusal(decide: Any, *words: Any) -> str:
+def refusal(function: Any, *args: Any) -> str:
     """Return the error of a refused command."""
     with pytest.raises(ClusterError) as caught:
-        decide(*words)
+        function(*args)
     return str(caught.value)
 
 
@@ -120,7 +127,7 @@ def test_a_switchover_selects_the_most_advanced_replica() -> None:
 
 def test_a_switchover_to_an_unsuitable_node_is_refused() -> None:
     broken = replica(io="No", error="broken")
-    assert "db2 cannot take writes" in refusal(switchover.make_plan, live(primary(), broken, replica()), "db2")
+    assert "db2 cannot accept writes" in refusal(switchover.make_plan, live(primary(), broken, replica()), "db2")
     assert "already" in refusal(switchover.make_plan, live(primary(), replica(), replica()), "db1")
     assert "not a node of database" in refusal(switchover.make_plan, live(primary(), replica(), replica()), "db9")
 
@@ -137,18 +144,18 @@ def test_a_failover_promotes_the_replica_that_received_most() -> None:
     assert "cluster rejoin db1" in plan.stake
 
 
-def test_a_tie_between_replicas_goes_to_the_one_with_least_to_apply() -> None:
+def test_a_tie_is_won_by_the_replica_with_the_fewest_unapplied_transactions() -> None:
     assert (
         failover.make_plan(live(DOWN, orphan(5, received=12), orphan(10, received=12)), None, False).node == "db3"
     )
 
 
 def test_a_failover_needs_consent_if_a_replica_is_unavailable() -> None:
-    for silent in (DOWN, STOPPED, BLANK):
-        assert "db3 might have" in refusal(failover.make_plan, live(DOWN, orphan(), silent), None, False)
-        plan = failover.make_plan(live(DOWN, orphan(), silent), None, True)
+    for unavailable in (DOWN, STOPPED, BLANK):
+        assert "db3 might have" in refusal(failover.make_plan, live(DOWN, orphan(), unavailable), None, False)
+        plan = failover.make_plan(live(DOWN, orphan(), unavailable), None, True)
         assert plan.node == "db2"
-        assert "writes that only db3 received are lost" in plan.stake
+        assert "writes that only db3 received will be lost" in plan.stake
 
 
 def test_a_failover_to_an_unsuitable_node_is_refused() -> None:
@@ -167,8 +174,8 @@ def test_a_failover_of_a_primary_without_replicas_is_possible() -> None:
 
 
 def test_a_failover_of_a_primary_with_stuck_writes_is_possible() -> None:
-    deaf = live(primary(stalled=3, stalled_seconds=5), replica(), replica())
-    assert failover.make_plan(deaf, None, False).details["from"] == "db1"
+    stuck = live(primary(stalled=3, stalled_seconds=5), replica(), replica())
+    assert failover.make_plan(stuck, None, False).details["from"] == "db1"
     busy = live(primary(stalled=3, stalled_seconds=1), replica(), replica())
     assert "cluster switchover" in refusal(failover.make_plan, busy, None, True)
 
@@ -179,7 +186,7 @@ def test_an_interrupted_failover_is_not_repeated() -> None:
 
 
 def test_a_former_primary_that_lacks_later_writes_is_not_promoted() -> None:
-    """MariaDB reuses the sequence numbers of lost transactions, so the highest number proves nothing."""
+    """MariaDB reuses the sequence numbers of lost transactions, so the highest number may not be the latest."""
     former = {"running": True, "position": "7-1-12", "history": "7-1-12"}
     later = orphan(follows="db2") | {"position": "7-2-11", "history": "7-1-10,7-2-11", "received": "7-2-11"}
     database = live(former, DOWN, later)
@@ -212,8 +219,8 @@ def test_a_node_that_is_merely_behind_rejoins_without_a_copy() -> None:
 
 def test_changes_that_a_copy_replaces_are_shown() -> None:
     own = {"follows": "", "position": "7-1-8", "history": "7-2-6,7-1-8"}
-    now = primary(position="7-2-9", history="7-1-5,7-2-9")
-    plan = rejoin.make_plan(live(replica(**own), now, replica(follows="db2")), "db1", False)
+    current_primary = primary(position="7-2-9", history="7-1-5,7-2-9")
+    plan = rejoin.make_plan(live(replica(**own), current_primary, replica(follows="db2")), "db1", False)
     assert (plan.details["copy"], plan.details["donor"]) == (True, "db3")
     assert "7-1-7 to 7-1-8" in plan.stake
     assert "moved aside" in plan.stake
@@ -230,18 +237,18 @@ def test_a_node_rejected_by_its_source_gets_a_copy() -> None:
 def test_a_stopped_server_starts_only_under_the_lock(monkeypatch: pytest.MonkeyPatch, dry: bool) -> None:
     """A dry run starts no server, because starting a former MySQL primary commits unacknowledged writes."""
     database = live(STOPPED, primary(), replica(follows="db2"))
-    did, answers = cast("FakeDatabase", database).did, cast("FakeDatabase", database).answers
+    executed, answers = cast("FakeDatabase", database).did, cast("FakeDatabase", database).answers
 
     @contextmanager
-    def locked(held: Live, *_: object) -> Iterator[Live]:
-        assert did == []
+    def locked(held: LiveDatabase, *_: object) -> Iterator[LiveDatabase]:
+        assert executed == []
         yield held
         answers["db1"] = replica(7, follows="")
 
-    monkeypatch.setattr(operation, "locked", locked)
+    monkeypatch.setattr(operation, "locked_run", locked)
     request = operation.Request("rejoin", "main", {"node": "db1", "clone": False}, dry=dry)
-    plan = operation.prepared_plan(database, cast("Operation", rejoin), request)
-    assert did == ([] if dry else ["db1: start"])
+    plan = operation.prepare_plan(database, cast("Operation", rejoin), request)
+    assert executed == ([] if dry else ["db1: start"])
     assert plan.will.startswith("start the server of db1" if dry else "let db1 follow db2")
     assert plan.stake == ""
 
@@ -252,22 +259,22 @@ def test_an_empty_node_gets_a_copy_without_confirmation() -> None:
 
 
 def test_a_rejoin_needs_exactly_one_primary() -> None:
-    assert "no node takes writes" in refusal(rejoin.make_plan, live(DOWN, orphan(), orphan()), "db2", False)
-    assert "takes the writes" in refusal(rejoin.make_plan, live(primary(), replica(), replica()), "db1", False)
+    assert "no node accepts writes" in refusal(rejoin.make_plan, live(DOWN, orphan(), orphan()), "db2", False)
+    assert "is the primary" in refusal(rejoin.make_plan, live(primary(), replica(), replica()), "db1", False)
     assert "already" in refusal(rejoin.make_plan, live(primary(), replica(), replica()), "db2", False)
 
 
 def test_one_of_two_writers_can_rejoin() -> None:
-    two = live(primary(9), primary(8), replica(9))
-    assert rejoin.make_plan(two, "db2", False).details["primary"] == "db1"
+    database = live(primary(9), primary(8), replica(9))
+    assert rejoin.make_plan(database, "db2", False).details["primary"] == "db1"
 
 
 def test_one_of_two_fenced_writers_can_rejoin() -> None:
     fenced = {"read_only": True, "fenced": True}
     other = {"position": "7-2-9", "history": "7-1-8,7-2-9"}
-    two = live(primary(9, **fenced), primary(**fenced, **other), replica(9, fenced=True))
-    assert "cluster rejoin NODE" in refusal(unfence.make_plan, two)
-    plan = rejoin.make_plan(two, "db2", False)
+    database = live(primary(9, **fenced), primary(**fenced, **other), replica(9, fenced=True))
+    assert "cluster rejoin NODE" in refusal(unfence.make_plan, database)
+    plan = rejoin.make_plan(database, "db2", False)
     assert (plan.details["primary"], plan.details["copy"]) == ("db1", True)
 
 
@@ -278,20 +285,24 @@ def test_a_fence_is_removed_from_the_primary() -> None:
     assert "no node is known" in refusal(unfence.make_plan, live(closed, replica(8, received=12), replica()))
 
 
-@pytest.mark.parametrize("phase", notes.SHUT)
+@pytest.mark.parametrize("phase", notes.NO_WRITE_PHASES)
 def test_a_fence_remains_during_a_restore(phase: str) -> None:
     closed = live(primary(read_only=True, fenced=True), replica(), replica())
-    cast(FakeDatabase, closed).note = f"restore {notes.Note('main', phase, 'db1', 'bak1', '1-1-42').text()}"
+    cast(FakeDatabase, closed).note = f"restore {notes.Note('main', phase, 'db1', 'bak1', '1-1-42').to_json()}"
     assert "cannot be unfenced now" in refusal(unfence.make_plan, closed)
 
 
 UUID = "0b5ca31a-ea9f-11f1-b574-ba34a887460d"
 
 
-def mysql_replica(applied: str, received: str = "", **more: Any) -> dict[str, Any]:
+def mysql_replica(applied: str, received: str = "", **overrides: Any) -> dict[str, Any]:
     """Return a MySQL replica without a primary."""
-    here = f"{UUID}:{applied}"
-    return orphan() | {"position": here, "history": here, "received": f"{UUID}:{received or applied}"} | more
+    position = f"{UUID}:{applied}"
+    return (
+        orphan()
+        | {"position": position, "history": position, "received": f"{UUID}:{received or applied}"}
+        | overrides
+    )
 
 
 def test_a_failover_compares_gtid_sets() -> None:
@@ -302,30 +313,34 @@ def test_a_failover_compares_gtid_sets() -> None:
 
 def test_a_failover_between_diverged_replicas_needs_a_choice() -> None:
     nodes = live(DOWN, mysql_replica("1-9"), mysql_replica("1-8:10"))
-    why = refusal(failover.make_plan, nodes, None, True)
-    assert f"db2 lacks {UUID}:10; db3 lacks {UUID}:9" in why
-    assert "--to NODE --accept-loss" in why
+    message = refusal(failover.make_plan, nodes, None, True)
+    assert f"db2 lacks {UUID}:10; db3 lacks {UUID}:9" in message
+    assert "--to NODE --accept-loss" in message
     assert "diverged" in refusal(failover.make_plan, nodes, "db2", False)
     plan = failover.make_plan(nodes, "db2", True)
-    assert f"db2 lacks {UUID}:10, which is lost" in plan.stake
+    assert f"db2 lacks {UUID}:10, which will be lost" in plan.stake
     latest_position(nodes, {"db2": f"{UUID}:1-9", "db3": f"{UUID}:1-8"})
     assert "diverged" in refusal(latest_position, nodes, {"db2": f"{UUID}:1-9", "db3": f"{UUID}:1-8:10"})
 
 
 def test_transactions_of_a_former_mysql_primary_are_reported() -> None:
     head = {"running": True, "position": f"{UUID}:1-12", "history": f"{UUID}:1-12"}
-    now = primary(position=f"{UUID}:1-11", history=f"{UUID}:1-11,{UUID[:-1]}e:1-4")
-    plan = rejoin.make_plan(live(head, now, mysql_replica("1-11", follows="db2", io="Yes")), "db1", False)
+    current_primary = primary(position=f"{UUID}:1-11", history=f"{UUID}:1-11,{UUID[:-1]}e:1-4")
+    plan = rejoin.make_plan(
+        live(head, current_primary, mysql_replica("1-11", follows="db2", io="Yes")), "db1", False
+    )
     assert plan.details["copy"]
-    assert f"changes that only db1 has are lost: {UUID}:12" in plan.stake
+    assert f"changes that only db1 has will be lost: {UUID}:12" in plan.stake
 
 
 def test_an_old_mysql_primary_with_unacknowledged_writes_gets_a_copy() -> None:
-    here = {"position": f"{UUID}:1-9", "history": f"{UUID}:1-9"}
-    left = live(
-        primary(clients=0, stalled=3, **here), primary(**here), mysql_replica("1-9", follows="db2", io="Yes")
+    position = {"position": f"{UUID}:1-9", "history": f"{UUID}:1-9"}
+    database = live(
+        primary(clients=0, stalled=3, **position),
+        primary(**position),
+        mysql_replica("1-9", follows="db2", io="Yes"),
     )
-    plan = rejoin.make_plan(left, "db1", False)
+    plan = rejoin.make_plan(database, "db1", False)
     assert plan.details["copy"]
     assert "unacknowledged writes of 3 clients" in plan.stake
     assert not rejoin.make_plan(
@@ -338,9 +353,9 @@ DELAYED = Database.model_validate(
 )
 
 
-def delayed_replica(received: int = 9, **more: Any) -> dict[str, Any]:
+def delayed_replica(received: int = 9, **overrides: Any) -> dict[str, Any]:
     """Return a replica with a delay of an hour."""
-    return orphan(2, received=received, delay=3600, **more)
+    return orphan(2, received=received, delay=3600, **overrides)
 
 
 def test_a_switchover_selects_no_delayed_replica() -> None:
@@ -353,13 +368,13 @@ def test_a_switchover_selects_no_delayed_replica() -> None:
         assert "db3 is delayed" in refusal(switchover.make_plan, database, to)
 
 
-def steps_of_failover(database: Live, to: str | None = None, accept_loss: bool = False) -> list[str]:
+def steps_of_failover(database: LiveDatabase, to: str | None = None, accept_loss: bool = False) -> list[str]:
     """Return the steps of a failover that change something."""
-    did = cast("FakeDatabase", database).did
+    executed = cast("FakeDatabase", database).did
     plan = failover.make_plan(database, to, accept_loss)
     failover.carry_out(database, plan)
-    return sorted(step for step in did if "halt" in step) + [
-        step for step in did if "halt" not in step and "stop_receiving" not in step
+    return sorted(step for step in executed if "halt" in step) + [
+        step for step in executed if "halt" not in step and "stop_receiving" not in step
     ]
 
 
@@ -379,7 +394,7 @@ def test_the_last_replica_is_promoted_even_if_it_is_delayed() -> None:
     database = live(DOWN, DOWN, delayed_replica(9), database=DELAYED)
     plan = failover.make_plan(database, None, True)
     assert plan.node == "db3"
-    assert "it is delayed, and applies 7 transactions first" in plan.will
+    assert "db3 is delayed, and will apply 7 transactions first" in plan.will
     assert steps_of_failover(database, accept_loss=True)[0] == "db3: promote 7-1-9"
 
 
@@ -422,7 +437,7 @@ def test_a_failover_continues_after_one_replica_was_pointed_at_the_other(to: str
 def test_a_held_replica_that_restarted_may_have_more_writes() -> None:
     database = live(DOWN, orphan(9), orphan(5, held=True, io="No", sql="No") | {"received": ""})
     assert "cluster db release db3" in refusal(failover.make_plan, database, None, False)
-    assert "writes that only db3 received are lost" in failover.make_plan(database, None, True).stake
+    assert "writes that only db3 received will be lost" in failover.make_plan(database, None, True).stake
 
 
 def test_rejoin_fails_if_the_replica_cannot_apply_changes() -> None:

@@ -13,17 +13,17 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.lock import lease, program
-from cluster_cli.nodes.lock.current_run import at_work
+from cluster_cli.nodes.lock.current_run import active_run
 from cluster_cli.nodes.lock.lease import LEASE_FILE, LEASE_SECONDS, Lease, refuse_expired
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 
 OWNER = {"who": "ann", "host": "laptop", "pid": 7, "verb": "up"}
-Ask = Callable[..., dict[str, Any]]
+SendRequest = Callable[..., dict[str, Any]]
 
 
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
-    """Replace the clock of node and control machine, and return the time since boot."""
+    """Fake the clock of the node and the control machine. Its attribute `now` is the time since boot."""
     clock = SimpleNamespace(now=1000.0)
     monkeypatch.setattr(program.time, "clock_gettime", lambda _: clock.now)
     monkeypatch.setattr(lease, "clock_gettime", lambda _: clock.now)
@@ -31,24 +31,24 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 
 
 @pytest.fixture
-def ask(tmp_path: Path) -> Ask:
-    """Return a function that sends a request to the node and returns its answer."""
+def ask(tmp_path: Path) -> SendRequest:
+    """Return a function that sends a request to the node and returns its reply."""
 
-    def asked(action: str, run: str, control: str, **more: Any) -> dict[str, Any]:
+    def send(action: str, run: str, control: str, **fields: Any) -> dict[str, Any]:
         request = {
             "action": action,
             "run": run,
             "control": control,
             "owner": OWNER,
             "seconds": LEASE_SECONDS,
-            **more,
+            **fields,
         }
-        return program.answer(request, str(tmp_path / "node.json"))
+        return program.handle_request(request, str(tmp_path / "node.json"))
 
-    return asked
+    return send
 
 
-def test_a_second_machine_is_refused_until_the_lease_ends(ask: Ask, clock: SimpleNamespace) -> None:
+def test_a_second_machine_is_refused_until_the_lease_ends(ask: SendRequest, clock: SimpleNamespace) -> None:
     """The error names the owner. The lock of a killed run expires."""
     assert ask("take", "one", "a")["state"] == "held"
     clock.now += 30
@@ -62,21 +62,21 @@ def test_a_second_machine_is_refused_until_the_lease_ends(ask: Ask, clock: Simpl
     assert ask("renew", "one", "a", again=False)["state"] == "taken"
 
 
-def test_the_same_machine_takes_over_at_once(ask: Ask, clock: SimpleNamespace) -> None:  # noqa: ARG001
-    """A killed run does not block the same user on the same machine: the local lock shows that it has ended."""
+def test_the_same_machine_takes_over_at_once(ask: SendRequest, clock: SimpleNamespace) -> None:  # noqa: ARG001
+    """A killed run does not block the same user on the same machine, as the local lock shows that it exited."""
     ask("take", "one", "a")
     assert ask("take", "two", "a") == {"state": "held", "interrupted": "one", "remaining": []}
 
 
-def test_status_finds_the_run_at_work(ask: Ask, tmp_path: Path, clock: SimpleNamespace) -> None:
+def test_status_finds_the_active_run(ask: SendRequest, tmp_path: Path, clock: SimpleNamespace) -> None:
     """`cluster status` reads the lock file and the uptime, and ignores an expired lease."""
     ask("take", "one", "a")
     text = (tmp_path / "node.json").read_text()
-    assert at_work(["", "1.5\n", f"{clock.now + 40}\n{text}"]) == {**OWNER, "seconds": 40}
-    assert at_work([f"{clock.now + LEASE_SECONDS + 1}\n{text}"]) is None
+    assert active_run(["", "1.5\n", f"{clock.now + 40}\n{text}"]) == {**OWNER, "seconds": 40}
+    assert active_run([f"{clock.now + LEASE_SECONDS + 1}\n{text}"]) is None
 
 
-def test_nothing_is_left_on_the_node(ask: Ask, tmp_path: Path) -> None:
+def test_nothing_is_left_on_the_node(ask: SendRequest, tmp_path: Path) -> None:
     """A released lock has no file. A run releases only its own lock."""
     ask("take", "one", "a")
     ask("release", "two", "b")
@@ -86,18 +86,18 @@ def test_nothing_is_left_on_the_node(ask: Ask, tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_vanished_lock_is_taken_again_only_before_the_lease_expires(ask: Ask) -> None:
+def test_a_vanished_lock_is_taken_again_only_before_the_lease_expires(ask: SendRequest) -> None:
     """A reboot removes the lock. But once the lease has expired, another run might have used the node."""
     assert ask("renew", "one", "a", again=False)["state"] == "absent"
     assert ask("renew", "one", "a", again=True)["state"] == "held"
 
 
-def test_remaining_processes_of_a_killed_run_are_named_and_ended(ask: Ask) -> None:
+def test_remaining_processes_of_a_killed_run_are_reported_and_terminated(ask: SendRequest) -> None:
     """The run's processes are recognised by their environment. Other processes continue."""
     ask("take", "one", "a")
-    words = ["sleep", "300"]
-    own = subprocess.Popen(words, env={program.MARK: "one"})
-    other = subprocess.Popen(words, env={program.MARK: "one-more"})
+    args = ["sleep", "300"]
+    own = subprocess.Popen(args, env={program.RUN_VARIABLE: "one"})
+    other = subprocess.Popen(args, env={program.RUN_VARIABLE: "one-more"})
     try:
         assert ask("take", "two", "a")["remaining"] == ["sleep 300"]
         ask("end", "one", "a", seconds=0)
@@ -110,14 +110,16 @@ def test_remaining_processes_of_a_killed_run_are_named_and_ended(ask: Ask) -> No
 
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[str], Lease]]:
-    """Return a function that begins a run on a named control machine. Local Python stands in for the node."""
+    """Return a function that starts a run on a named control machine. Local Python stands in for the node."""
 
-    def run(host: Host, _command: str, *, stdin: str, **_: object) -> Answer:
+    def run(host: Host, _command: str, *, stdin: str, **_: object) -> CommandResult:
         text = stdin.replace(program.LOCK_FILE, str(tmp_path / "node.json"))
-        done = subprocess.run([sys.executable, "-I", "-"], input=text, capture_output=True, text=True, check=False)
-        return Answer(host.name, done.returncode, done.stdout, done.stderr)
+        result = subprocess.run(
+            [sys.executable, "-I", "-"], input=text, capture_output=True, text=True, check=False
+        )
+        return CommandResult(host.name, result.returncode, result.stdout, result.stderr)
 
-    def begun(name: str) -> Lease:
+    def start_run(name: str) -> Lease:
         folder = tmp_path / name
         folder.mkdir()
         runs.append(Lease(f"run-{name}", name, OWNER, folder / LEASE_FILE))
@@ -125,30 +127,30 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callabl
 
     runs: list[Lease] = []
     monkeypatch.setattr(ssh, "run", run)
-    yield begun
-    for each in runs:
-        each.stop.set()
+    yield start_run
+    for started in runs:
+        started.stop_event.set()
 
 
-def take(each: Lease) -> None:
+def take_lock(run: Lease) -> None:
     """Lock the only node."""
     hosts = [Host("n1", "10.0.0.1", (), {})]
-    each.accept(hosts, each.ask(hosts, "take"), lease.now())
+    run.accept(hosts, run.send(hosts, "take"), lease.boot_seconds())
 
 
 def test_a_run_without_its_lock_stops(machine: Callable[[str], Lease], tmp_path: Path) -> None:
-    """A machine that was suspended for too long finds another run, and stops with exit code 75."""
+    """A machine that was suspended for too long finds that another run has the lock, and exits with code 75."""
     first, second = machine("a"), machine("b")
-    take(first)
+    take_lock(first)
     refuse_expired(first.file.parent)
     with pytest.raises(ClusterError, match="another run") as refused:
-        take(second)
+        take_lock(second)
     assert refused.value.code == Exit.LOCKED
     assert "ann@laptop, process 7, `cluster up`" in refused.value.where
     assert "kill -INT 7" in refused.value.hint
     (tmp_path / "node.json").unlink()  # as if its lease had expired
-    take(second)
-    first.until = 0
+    take_lock(second)
+    first.expires_at = 0
     for check in (first.check, lambda: refuse_expired(first.file.parent)):
         with pytest.raises(ClusterError, match="lost its lock") as lost:
             check()
@@ -159,13 +161,13 @@ def test_a_run_without_its_lock_stops(machine: Callable[[str], Lease], tmp_path:
     assert not (tmp_path / "node.json").exists()
 
 
-def test_a_renewal_does_not_yield_to_the_work_of_a_busy_node(
+def test_a_renewal_does_not_run_with_a_lowered_priority(
     machine: Callable[[str], Lease], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run, commands = machine("a"), []
-    take(run)
+    take_lock(run)
     monkeypatch.setattr(
-        ssh, "run", lambda host, words, **_: commands.append(words) or Answer(host.name, 0, "", "")
+        ssh, "run", lambda host, command, **_: commands.append(command) or CommandResult(host.name, 0, "", "")
     )
     run.renew()
     assert commands == ["exec python3 -I -"]

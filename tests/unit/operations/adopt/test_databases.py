@@ -1,8 +1,8 @@
-"""Databases in use: what the comment in the topology says, and which ports stay open."""
+"""`cluster adopt` describes existing databases in a comment in the topology and keeps their ports open."""
 
 from typing import Any
 
-from cluster_cli.operations.adopt.databases import described, joining_ports, not_managed
+from cluster_cli.operations.adopt.databases import databases_comment, state_transfer_rules, unmanaged_notes
 from cluster_cli.operations.adopt.machines import Machine
 
 NODES = {"10.0.0.1": "db1"}
@@ -10,21 +10,21 @@ NODES = {"10.0.0.1": "db1"}
 
 def machine(name: str, schemas: dict[str, int] | None = None, **replication: Any) -> Machine:
     """Return a machine with a database server."""
-    found = {"version": "11.8.2-MariaDB-1", "sources": [], "cluster": ""} | replication
-    return Machine(name, {}, {"name": name}, {}, {"schemas": schemas or {}}, found)
+    server = {"version": "11.8.2-MariaDB-1", "sources": [], "cluster": ""} | replication
+    return Machine(name, {}, {"name": name}, {}, {"schemas": schemas or {}}, server)
 
 
 def test_a_primary_and_its_replica_get_a_suggested_entry() -> None:
-    text = described([machine("db1", {"shop": 1}), machine("db2", sources=["10.0.0.1"])], NODES)
-    assert "#   db1: MariaDB 11.8.2, takes writes; schemas: shop\n" in text
+    text = databases_comment([machine("db1", {"shop": 1}), machine("db2", sources=["10.0.0.1"])], NODES)
+    assert "#   db1: MariaDB 11.8.2, accepts writes; schemas: shop\n" in text
     assert "#   db2: MariaDB 11.8.2, replica of db1\n" in text
     assert text.endswith("# databases:\n#   db1: {engine: mariadb, mode: replication, nodes: [db1, db2]}\n")
 
 
 def test_servers_without_a_single_primary_get_no_entry() -> None:
-    both = [machine("db1", sources=["db2"]), machine("db2", sources=["10.0.0.1"]), machine("alone")]
-    assert "# databases:" not in described(both, NODES)
-    assert [row.source.node for row in not_managed([*both, machine("web1", version="")])] == [
+    machines = [machine("db1", sources=["db2"]), machine("db2", sources=["10.0.0.1"]), machine("alone")]
+    assert "# databases:" not in databases_comment(machines, NODES)
+    assert [row.source.node for row in unmanaged_notes([*machines, machine("web1", version="")])] == [
         "db1",
         "db2",
         "alone",
@@ -33,12 +33,12 @@ def test_servers_without_a_single_primary_get_no_entry() -> None:
 
 def test_a_galera_cluster_is_described_and_its_transfer_ports_stay_open() -> None:
     machines = [machine(f"db{number}", cluster="1-2-3") for number in (1, 2, 3)]
-    assert "#   db1, db2, db3: MariaDB 11.8.2 with Galera\n" in described(machines, NODES)
-    ports = joining_ports(machines, "10.0.0.0/24")
-    assert [(each["port"], each["nodes"]) for each in ports] == [(4444, ["db1", "db2", "db3"])] + [
+    assert "#   db1, db2, db3: MariaDB 11.8.2 with Galera\n" in databases_comment(machines, NODES)
+    ports = state_transfer_rules(machines, "10.0.0.0/24")
+    assert [(rule["port"], rule["nodes"]) for rule in ports] == [(4444, ["db1", "db2", "db3"])] + [
         (4568, ["db1", "db2", "db3"])
     ]
 
 
 def test_a_machine_without_a_database_server_gets_no_comment() -> None:
-    assert described([machine("web1", version="")], NODES) == ""
+    assert databases_comment([machine("web1", version="")], NODES) == ""

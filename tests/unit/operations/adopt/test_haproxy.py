@@ -7,7 +7,7 @@ import pytest
 from cluster_cli.operations.adopt.balancer import Balancer
 from cluster_cli.operations.adopt.haproxy.balancer import haproxy_balancer
 from cluster_cli.operations.adopt.listening import Addresses
-from cluster_cli.operations.adopt.source import plain
+from cluster_cli.operations.adopt.source import strip_sources
 
 FILE = "/etc/haproxy/haproxy.cfg"
 NODES = {"10.0.0.21": "app1"}
@@ -15,25 +15,25 @@ DEFAULTS = "defaults\n  mode http\n  timeout client 30s\n"
 BACKEND = "backend app\n  server app1 10.0.0.21:3000\n"
 
 
-def found(
+def parse_balancer(
     *texts: str, statuses: dict[str, int] | None = None, shared: tuple[str, ...] = ("10.0.0.100",)
 ) -> Balancer:
-    """Return the load balancer of files with these texts."""
+    """Return the load balancer that is derived from configuration files with these contents."""
     files = {f"/etc/haproxy/{number}.cfg" if number else FILE: text for number, text in enumerate(texts)}
     balancer = haproxy_balancer(files, Addresses("lb1", NODES, shared), statuses or {})
     assert balancer
     return balancer
 
 
-def frontends(text: str) -> dict[str, Any]:
-    """Return the frontends of a file, which also has a backend."""
-    return dict(plain(found(DEFAULTS + text + BACKEND).frontends))
+def parse_frontends(text: str) -> dict[str, Any]:
+    """Return the frontends that are derived from `text`, after adding defaults and a backend to it."""
+    return dict(strip_sources(parse_balancer(DEFAULTS + text + BACKEND).frontends))
 
 
-def backend(text: str, **statuses: int) -> dict[str, Any]:
-    """Return a backend with these lines."""
+def parse_backend(text: str, **statuses: int) -> dict[str, Any]:
+    """Return the backend that is derived from these configuration lines."""
     web = "frontend web\n  bind :80\n  default_backend app\nbackend app\n"
-    settings = plain(found(DEFAULTS + web + text, statuses=statuses).settings)
+    settings = strip_sources(parse_balancer(DEFAULTS + web + text, statuses=statuses).settings)
     return dict(settings["backends"]["app"])
 
 
@@ -42,11 +42,11 @@ def test_comments_tabs_and_several_files_are_read() -> None:
     second = (
         "frontend Web_Site\n\tbind\t*:80\n\tdefault_backend App_1\nbackend App_1\n\tserver a 10.0.0.21:80 check\n"
     )
-    balancer = found(first, second)
-    assert plain(balancer.frontends) == {"web-site": {"bind": 80, "backend": "app-1"}}
-    assert plain(balancer.settings["max_connections"]) == 5000
+    balancer = parse_balancer(first, second)
+    assert strip_sources(balancer.frontends) == {"web-site": {"bind": 80, "backend": "app-1"}}
+    assert strip_sources(balancer.settings["max_connections"]) == 5000
     assert str(balancer.frontends["web-site"]["bind"].source) == "lb1:/etc/haproxy/1.cfg:2"
-    assert balancer.left == []
+    assert balancer.notes == []
 
 
 def test_each_port_becomes_a_frontend_and_http_redirects_to_https() -> None:
@@ -55,7 +55,7 @@ def test_each_port_becomes_a_frontend_and_http_redirects_to_https() -> None:
         "  http-request redirect scheme https code 301 unless { ssl_fc }\n  default_backend app\n"
     )
     pem = "certificates/shop.pem"
-    assert frontends(text) == {
+    assert parse_frontends(text) == {
         "web": {"bind": 80, "address": "10.0.0.100", "redirect": "web-443"},
         "web-443": {
             "bind": 443,
@@ -73,7 +73,7 @@ def test_host_names_become_routes() -> None:
         "  use_backend app if api or old\n  default_backend app\n"
     )
     routes = [{"hosts": ["api.example.com", "old.example.com"], "backend": "app"}]
-    assert frontends(text)["web"] == {"bind": 80, "backend": "app", "routes": routes}
+    assert parse_frontends(text)["web"] == {"bind": 80, "backend": "app", "routes": routes}
 
 
 @pytest.mark.parametrize("condition", ["api !admin", "api admin", "admin"])
@@ -82,9 +82,9 @@ def test_other_conditions_are_copied_as_lines(condition: str) -> None:
         "frontend web\n  bind :80\n  acl api hdr(host) api.example.com\n  acl admin path_beg /admin\n"
         f"  use_backend app if {condition}\n  default_backend app\n"
     )
-    front = frontends(text)["web"]
-    assert "routes" not in front
-    assert front["config"].splitlines()[-1] == f"use_backend app if {condition}"
+    frontend = parse_frontends(text)["web"]
+    assert "routes" not in frontend
+    assert frontend["config"].splitlines()[-1] == f"use_backend app if {condition}"
 
 
 def test_servers_keep_their_parameters() -> None:
@@ -92,7 +92,7 @@ def test_servers_keep_their_parameters() -> None:
         "  default-server inter 1s fall 2\n  server one 10.0.0.21:3000 check weight 5 maxconn 9\n"
         "  server two app.example.net:3001 check backup\n"
     )
-    assert backend(text) == {
+    assert parse_backend(text) == {
         "port": 3000,
         "servers": {
             "one": {"node": "app1", "weight": 5, "options": "maxconn 9"},
@@ -105,27 +105,27 @@ def test_servers_keep_their_parameters() -> None:
 
 def test_a_health_check_accepts_the_status_that_servers_return_now() -> None:
     lines = "  option httpchk GET /ready\n  server one 10.0.0.21:3000 check\n"
-    times = {"interval": "2s", "timeout": "2s", "fall": 3}
-    assert backend(lines, app=302)["check"] == {"type": "http", "path": "/ready", "expect": 302, **times}
-    unknown = backend(lines)
-    assert unknown["check"] == {"type": "tcp", **times}
-    assert unknown["config"] == "option httpchk GET /ready"
+    timing = {"interval": "2s", "timeout": "2s", "fall": 3}
+    assert parse_backend(lines, app=302)["check"] == {"type": "http", "path": "/ready", "expect": 302, **timing}
+    without_status = parse_backend(lines)
+    assert without_status["check"] == {"type": "tcp", **timing}
+    assert without_status["config"] == "option httpchk GET /ready"
 
 
 def test_passwords_are_never_copied() -> None:
     text = f"{DEFAULTS}frontend web\n  bind :80\n  default_backend app\n{BACKEND}"
     lines = "userlist people\n  user anna insecure-password geheim\nlisten stats\n  bind :8404\n  stats enable\n"
-    balancer = found(text + lines + "  stats auth admin:geheim\n")
-    assert "geheim" not in str(plain(balancer.settings)) + str(balancer.left)
-    assert plain(balancer.settings["stats"]) == {"port": 8404}
-    assert sorted(row.source.line for row in balancer.left) == [10, 14]
+    balancer = parse_balancer(text + lines + "  stats auth admin:geheim\n")
+    assert "geheim" not in str(strip_sources(balancer.settings)) + str(balancer.notes)
+    assert strip_sources(balancer.settings["stats"]) == {"port": 8404}
+    assert sorted(row.source.line for row in balancer.notes) == [10, 14]
 
 
 def test_a_section_without_a_backend_is_copied_and_its_port_opened() -> None:
     text = f"{DEFAULTS}frontend web\n  bind :80\n  default_backend app\n{BACKEND}"
-    balancer = found(text + "frontend ping\n  bind :81\n  http-request return status 200\n")
+    balancer = parse_balancer(text + "frontend ping\n  bind :81\n  http-request return status 200\n")
     copy = (
         "defaults\n  mode http\n  timeout client 30s\nfrontend ping\n  bind :81\n  http-request return status 200"
     )
-    assert plain(balancer.settings["config"]) == copy
+    assert strip_sources(balancer.settings["config"]) == copy
     assert list(balancer.ports) == [81]

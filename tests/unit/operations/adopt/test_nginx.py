@@ -4,22 +4,22 @@ from typing import Any
 
 from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.balancer import nginx_balancer
-from cluster_cli.operations.adopt.source import plain
+from cluster_cli.operations.adopt.source import strip_sources
 
 MAIN = "http {\n\tsendfile on;\n\tinclude conf.d/*.conf;\n  include /etc/nginx/sites-enabled/*;\n}\n"
 UPSTREAM = "upstream shop {\n  least_conn; server 10.0.0.21:3000 weight=2;\n  server 10.0.0.22:3000; # new\n}\n"
 
 
-def settings(site: str) -> dict[str, Any] | None:
-    """Return the load balancer of a configuration in three files."""
+def balancer_settings(site: str) -> dict[str, Any] | None:
+    """Return the load balancer settings that are derived from three files, of which `site` is the last."""
     files = {"nginx.conf": MAIN, "conf.d/shop.conf": UPSTREAM, "sites-enabled/shop": site}
     paths = {f"/etc/nginx/{name}": text for name, text in files.items()}
     balancer = nginx_balancer(paths, Addresses("lb1", {"10.0.0.21": "app1"}, []))
-    return dict(plain(balancer.settings)) if balancer else None
+    return dict(strip_sources(balancer.settings)) if balancer else None
 
 
 def test_sites_become_frontends_with_routes() -> None:
-    found = settings(
+    result = balancer_settings(
         "server { listen 80 default_server; listen [::]:80 default_server;\n"
         "  location / { proxy_pass http://shop; }\n}\n"
         "server {\n  listen 80; server_name api.example.com;\n  location / {\n"
@@ -27,7 +27,7 @@ def test_sites_become_frontends_with_routes() -> None:
         "    proxy_set_header Host $host;\n    proxy_read_timeout 90;\n  }\n}\n"
     )
     route = {"hosts": ["api.example.com"], "backend": "backend-10-0-0-22"}
-    assert found == {
+    assert result == {
         "engine": "nginx",
         "frontends": {"port-80": {"bind": 80, "backend": "shop", "routes": [route]}},
         "backends": {
@@ -45,14 +45,14 @@ def test_sites_become_frontends_with_routes() -> None:
     }
 
 
-def test_a_site_with_files_is_copied() -> None:
-    found = settings(
+def test_a_site_that_serves_static_files_is_copied() -> None:
+    result = balancer_settings(
         "server { listen 80; location / { proxy_pass http://shop; } }\nserver { listen 81; root /srv/www; }\n"
     )
-    assert found
-    assert found["config"] == "server {\n  listen 81;\n  root /srv/www;\n}"
+    assert result
+    assert result["config"] == "server {\n  listen 81;\n  root /srv/www;\n}"
 
 
-def test_a_web_server_is_no_load_balancer() -> None:
-    assert settings("server { listen 80; root /srv/www; }") is None
-    assert settings("server { listen 80; location / { proxy_pass http://127.0.0.1:3000; } }") is None
+def test_a_web_server_is_not_a_load_balancer() -> None:
+    assert balancer_settings("server { listen 80; root /srv/www; }") is None
+    assert balancer_settings("server { listen 80; location / { proxy_pass http://127.0.0.1:3000; } }") is None

@@ -1,8 +1,8 @@
-"""No nginx directive is lost: each is in the topology, is set by the cluster anyway, or is listed for the user."""
+"""No nginx directive is lost. Each is in the topology, is set by `cluster` anyway, or is listed for the user."""
 
 import pytest
 
-from tests.unit.operations.adopt.test_adopt import adopted, machine
+from tests.unit.operations.adopt.test_adopt import adopt_machines, machine
 
 MAIN = "{main}\nhttp {{\n{http}\nupstream app {{ server 10.0.0.21:3000; }}\n{servers}\n}}\n"
 SITE = (
@@ -14,36 +14,38 @@ COPIED = "it is copied as it is: "
 
 
 def site(name: str = "one.example.com", lines: str = "", inner: str = "") -> str:
-    """Return a server that passes all requests to the application."""
+    """Return a server block that passes all requests to the application."""
     return SITE.format(name=name, lines=lines, inner=inner)
 
 
-def result(
+def adopt_servers(
     monkeypatch: pytest.MonkeyPatch, *servers: str, http: str = "", main: str = ""
 ) -> tuple[str, list[str]]:
-    """Adopt these servers. Return the topology and the directives listed for the user."""
+    """Adopt these server blocks. Return the topology and the directives listed for the user."""
     text = MAIN.format(main=main, http=http, servers="\n".join(servers or [site()]))
-    found = adopted(monkeypatch, machine(11, nginx=text), machine(12, nginx=text))
-    assert found.problems == ()
-    return found.text, [f"{row.text}: {row.why}" for row in found.left if row.source.node == "lb11"]
+    adoption = adopt_machines(monkeypatch, machine(11, nginx=text), machine(12, nginx=text))
+    assert adoption.problems == ()
+    return adoption.text, [f"{row.text}: {row.why}" for row in adoption.notes if row.source.node == "lb11"]
 
 
 @pytest.mark.parametrize(
     "line",
     ["auth_basic intern;", "deny 10.0.0.9;", "client_max_body_size 1m;", "new_directive of_the_next release;"],
 )
-def test_lines_of_one_of_several_sites_stay(monkeypatch: pytest.MonkeyPatch, line: str) -> None:
-    text, left = result(monkeypatch, site(), site("two.example.com", line))
+def test_lines_of_one_of_several_sites_are_kept(monkeypatch: pytest.MonkeyPatch, line: str) -> None:
+    text, listed = adopt_servers(monkeypatch, site(), site("two.example.com", line))
     assert line in text
-    assert any(COPIED in row for row in left)
-    text, left = result(monkeypatch, site(lines=line))
-    assert (f'config: "{line}"' in text, left) == (True, [])
-    text, left = result(monkeypatch, site(), http=line)
+    assert any(COPIED in row for row in listed)
+    text, listed = adopt_servers(monkeypatch, site(lines=line))
+    assert (f'config: "{line}"' in text, listed) == (True, [])
+    text, listed = adopt_servers(monkeypatch, site(), http=line)
     assert line in text
 
 
 def test_each_site_keeps_its_certificate(monkeypatch: pytest.MonkeyPatch) -> None:
-    text, _ = result(monkeypatch, *(site(f"{name}.example.com", TLS.format(name)) for name in ("one", "two")))
+    text, _ = adopt_servers(
+        monkeypatch, *(site(f"{name}.example.com", TLS.format(name)) for name in ("one", "two"))
+    )
     assert "certificate: certificates/one/fullchain.pem" in text
     assert "names: [two.example.com]" in text
     assert "certificate: certificates/two/fullchain.pem" in text
@@ -58,23 +60,23 @@ def test_each_site_keeps_its_certificate(monkeypatch: pytest.MonkeyPatch) -> Non
     ],
 )
 def test_a_redirect_with_exceptions_is_copied(monkeypatch: pytest.MonkeyPatch, lines: str) -> None:
-    secure = site(lines=TLS.format("one")).replace("listen 80;", "")
-    text, _ = result(monkeypatch, secure, f"server {{ listen 80; {lines} }}")
+    tls_site = site(lines=TLS.format("one")).replace("listen 80;", "")
+    text, _ = adopt_servers(monkeypatch, tls_site, f"server {{ listen 80; {lines} }}")
     assert "redirect: " not in text
     assert "\n        return 301 https://" in text or "\n          return 301 https://" in text
 
 
-def test_a_plain_redirect_becomes_the_field_redirect(monkeypatch: pytest.MonkeyPatch) -> None:
-    secure = site(lines=TLS.format("one")).replace("listen 80;", "")
-    text, _ = result(monkeypatch, secure, "server { listen 80; return 301 https://$host$request_uri; }")
+def test_a_plain_redirect_becomes_the_redirect_field(monkeypatch: pytest.MonkeyPatch) -> None:
+    tls_site = site(lines=TLS.format("one")).replace("listen 80;", "")
+    text, _ = adopt_servers(monkeypatch, tls_site, "server { listen 80; return 301 https://$host$request_uri; }")
     assert "redirect: port-443" in text
 
 
 @pytest.mark.parametrize("listen", ["127.0.0.1:81", "81 proxy_protocol", "10.0.0.100:81; listen 10.0.0.9:81"])
 def test_other_addresses_are_not_opened(monkeypatch: pytest.MonkeyPatch, listen: str) -> None:
-    text, left = result(monkeypatch, site(), site().replace("listen 80", f"listen {listen}"))
+    text, listed = adopt_servers(monkeypatch, site(), site().replace("listen 80", f"listen {listen}"))
     assert "bind: 81 " not in text or "address: 10.0.0.100" in text
-    assert any("81" in row for row in left)
+    assert any("81" in row for row in listed)
 
 
 @pytest.mark.parametrize(
@@ -86,22 +88,22 @@ def test_other_addresses_are_not_opened(monkeypatch: pytest.MonkeyPatch, listen:
         ("proxy_read_timeout 600s;", "server_timeout: 600s"),
     ],
 )
-def test_lines_of_locations_stay(monkeypatch: pytest.MonkeyPatch, inner: str, expected: str) -> None:
-    assert expected in result(monkeypatch, site(inner=inner))[0]
-    assert expected in result(monkeypatch, http=inner)[0]
+def test_location_lines_are_kept(monkeypatch: pytest.MonkeyPatch, inner: str, expected: str) -> None:
+    assert expected in adopt_servers(monkeypatch, site(inner=inner))[0]
+    assert expected in adopt_servers(monkeypatch, http=inner)[0]
 
 
 def test_rules_of_a_location_still_apply_to_the_same_paths(monkeypatch: pytest.MonkeyPatch) -> None:
     admin = "location /admin { deny all; proxy_pass http://app; }"
-    text, left = result(monkeypatch, site(lines=admin))
+    text, listed = adopt_servers(monkeypatch, site(lines=admin))
     assert "location /admin {" in text
-    assert any("/admin.php" in row for row in left)
+    assert any("/admin.php" in row for row in listed)
 
 
 def test_lines_outside_of_http_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     main = "load_module modules/x.so;\nuser www-data;\nevents { worker_connections 20000; }\nmail { auth_http x; }"
-    _, left = result(monkeypatch, main=main)
-    assert [row.partition(":")[0] for row in left] == [
+    _, listed = adopt_servers(monkeypatch, main=main)
+    assert [row.partition(":")[0] for row in listed] == [
         "load_module modules/x.so",
         "worker_connections 20000",
         "mail",
@@ -110,19 +112,21 @@ def test_lines_outside_of_http_are_listed(monkeypatch: pytest.MonkeyPatch) -> No
 
 def test_an_upstream_with_another_algorithm_is_copied(monkeypatch: pytest.MonkeyPatch) -> None:
     upstream = "upstream other { hash $request_uri; server 10.0.0.21:3001; }"
-    text, _ = result(monkeypatch, site(inner="").replace("//app", "//other"), http=upstream)
+    text, _ = adopt_servers(monkeypatch, site(inner="").replace("//app", "//other"), http=upstream)
     assert "hash $request_uri;" in text
 
 
 def test_upstreams_selected_by_a_map_are_copied(monkeypatch: pytest.MonkeyPatch) -> None:
     choice = "map $host $target { default shop; }\nupstream shop { server 10.0.0.22:80; }"
-    text, _ = result(monkeypatch, site().replace("//app", "//$target"), http=choice)
+    text, _ = adopt_servers(monkeypatch, site().replace("//app", "//$target"), http=choice)
     assert "upstream shop {" in text
 
 
 @pytest.mark.parametrize(("value", "expected"), [("1h30m", "5400s"), ("'1m 30'", "90s"), ("1w", "1d")])
 def test_timeouts_keep_their_meaning(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
-    assert f"server_timeout: {expected} " in result(monkeypatch, site(inner=f"proxy_read_timeout {value};"))[0]
+    assert (
+        f"server_timeout: {expected} " in adopt_servers(monkeypatch, site(inner=f"proxy_read_timeout {value};"))[0]
+    )
 
 
 @pytest.mark.parametrize(
@@ -139,8 +143,8 @@ def test_timeouts_keep_their_meaning(monkeypatch: pytest.MonkeyPatch, value: str
 def test_lines_that_write_outside_the_sandbox_are_listed(
     monkeypatch: pytest.MonkeyPatch, line: str, setting: str
 ) -> None:
-    _, left = result(monkeypatch, http=line)
-    (warning,) = [row for row in left if "sandbox" in row]
+    _, listed = adopt_servers(monkeypatch, http=line)
+    (warning,) = [row for row in listed if "sandbox" in row]
     assert setting in warning
 
 
@@ -151,8 +155,8 @@ def test_lines_that_write_outside_the_sandbox_are_listed(
         "server { listen 81; access_log /var/log/nginx/shop.log; error_log stderr; }",
         "server { listen 81; access_log off; error_log syslog:server=unix:/dev/log; }",
         "server { listen 81; error_log /dev/null; }",
-        "access_log /srv/shop.log;",  # it is not copied
+        "access_log /srv/shop.log;",  # this line is not copied
     ],
 )
 def test_lines_that_work_in_the_sandbox_get_no_warning(monkeypatch: pytest.MonkeyPatch, line: str) -> None:
-    assert not any("sandbox" in row for row in result(monkeypatch, http=line)[1])
+    assert not any("sandbox" in row for row in adopt_servers(monkeypatch, http=line)[1])

@@ -1,4 +1,4 @@
-"""Topologies as text: every value is read as it was written, and its comment stays on its line."""
+"""When a topology is written as YAML, every value reads back unchanged and keeps its comment on the same line."""
 
 from io import StringIO
 from typing import Any
@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 from ruamel.yaml import YAML
 
-from cluster_cli.operations.adopt.source import From, SourceLine, plain
-from cluster_cli.operations.adopt.yaml_text import text
+from cluster_cli.operations.adopt.source import Sourced, SourceLine, strip_sources
+from cluster_cli.operations.adopt.yaml_text import to_yaml
 
 LINE = SourceLine("lb1", "/etc/x.conf", 7)
 
@@ -33,13 +33,13 @@ LINE = SourceLine("lb1", "/etc/x.conf", 7)
             "~/x",
         ),
         *(5, True, None, [], {}, ["a", "b c"], {"a": [1, {"b": "y"}]}, "one\ntwo", "  one\n two"),
-        [{"a": From("x", LINE), "b": {"c": From(1, LINE)}}, {"d": From("x\ny", LINE)}],
+        [{"a": Sourced("x", LINE), "b": {"c": Sourced(1, LINE)}}, {"d": Sourced("x\ny", LINE)}],
     ],
 )
-def test_values_are_read_as_they_were(value: Any) -> None:
-    document = {"one": value, "two": {"three": From(value, LINE)}}
-    assert YAML(typ="safe", pure=True).load(StringIO(text(document))) == plain(document)
+def test_values_survive_a_round_trip(value: Any) -> None:
+    document = {"one": value, "two": {"three": Sourced(value, LINE)}}
+    assert YAML(typ="safe", pure=True).load(StringIO(to_yaml(document))) == strip_sources(document)
 
 
-def test_comments_name_the_line() -> None:
-    assert text({"bind": From(80, LINE)}) == "bind: 80 # lb1:/etc/x.conf:7\n"
+def test_a_comment_names_the_source_line() -> None:
+    assert to_yaml({"bind": Sourced(80, LINE)}) == "bind: 80 # lb1:/etc/x.conf:7\n"

@@ -7,11 +7,11 @@ from typing import Any, Protocol, TypeVar
 from cluster_cli.services.database.restore_note import Note
 
 OLD, NEW = "old", "new"
-UNLIMITED = 10**6  # more than the number of all events
+UNLIMITED = 10**6  # more than the total number of events
 
 
 class KilledError(BaseException):
-    """The process of the control machine is killed."""
+    """Raised to simulate that the process on the control machine is killed."""
 
 
 @dataclass
@@ -29,7 +29,7 @@ class KillableProcess:
 
 @dataclass
 class Node:
-    """The state of a node."""
+    """The state of a node. Each method simulates the restore step of the same name."""
 
     data: str | None = OLD
     running: bool = True
@@ -74,21 +74,21 @@ class Node:
 
 @dataclass
 class SingleNode(Node, KillableProcess):
-    """Node db3, which is restored alone. `step` calls its methods by the names of the steps."""
+    """Node db3, which is restored alone. `step` calls the method that has the name of the step."""
 
-    def step(self, _live: Any, name: str, *words: str, stdin: str = "", **_more: Any) -> dict[str, Any]:
-        """Run a step like cluster_node/backup_source/exchange/steps.py."""
+    def step(self, _live: Any, name: str, *args: str, stdin: str = "", **_kwargs: Any) -> dict[str, Any]:
+        """Simulate a step of cluster_node/backup_source/exchange/steps.py."""
         assert name == "db3", "a step was run on another node"
         self.count_event()
-        answer: dict[str, Any] = getattr(self, words[0])(*([stdin] if stdin else [])) or {}
+        reply: dict[str, Any] = getattr(self, args[0])(*([stdin] if stdin else [])) or {}
         self.count_event()
-        return answer
+        return reply
 
-    def keep_note(self, _live: Any, what: Note) -> Note:
+    def store_note(self, _live: Any, note: Note) -> Note:
         self.count_event()
-        self.note = what
+        self.note = note
         self.count_event()
-        return what
+        return note
 
     def stream(self, *_: Any) -> None:
         self.count_event()
@@ -103,14 +103,14 @@ class Killable(Protocol):
 Model = TypeVar("Model", bound=Killable)
 
 
-def killed_at_every_point(make: Callable[[], Model], done: Callable[[Model], object]) -> Iterator[Model]:
+def killed_at_every_point(make_model: Callable[[], Model], action: Callable[[Model], object]) -> Iterator[Model]:
     """Yield models in which the process was killed, each one event later than the previous one."""
     point = 0
     while True:
-        model = make()
+        model = make_model()
         model.events_left = point
         try:
-            done(model)
+            action(model)
         except KilledError:
             model.events_left = UNLIMITED
             yield model

@@ -1,4 +1,4 @@
-"""Copies of the cluster's own files on nodes without a backup repository."""
+"""Nodes without a backup repository store encrypted copies of the cluster's configuration files."""
 
 import json
 from pathlib import Path
@@ -7,34 +7,34 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.backups import copies, copies_program, new_control_machine, recovery_sheet
-from cluster_cli.operations.backups.bundle import Bundle, compressed, digest
+from cluster_cli.operations.backups.bundle import Bundle, compress_archive, digest
 from cluster_cli.security.secrets.vault import encrypt
 
-SEALED = "$ANSIBLE_VAULT;1.1;AES256\n00\n"
+ENCRYPTED = "$ANSIBLE_VAULT;1.1;AES256\n00\n"
 KEY = "recovery-key"
 
 
 @pytest.fixture
 def ask(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Any:
-    def answer(action: str, **more: str) -> dict[str, str]:
-        copies_program.main({"action": action, **more}, tmp_path / "own")
+    def request(action: str, **fields: str) -> dict[str, str]:
+        copies_program.main({"action": action, **fields}, tmp_path / "own")
         return dict(json.loads(capsys.readouterr().out))
 
-    return answer
+    return request
 
 
-def test_a_node_keeps_the_last_versions(ask: Any, tmp_path: Path) -> None:
+def test_a_node_keeps_the_latest_versions(ask: Any, tmp_path: Path) -> None:
     assert ask("last") == {"id": "", "digest": ""}
-    ids = [ask("store", digest=f"d{i}", sealed=f"{SEALED}{i}")["id"] for i in range(7)]
+    ids = [ask("store", digest=f"d{i}", sealed=f"{ENCRYPTED}{i}")["id"] for i in range(7)]
     assert ask("last") == {"id": ids[-1], "digest": "d6"}
-    assert ask("give")["sealed"] == f"{SEALED}6"
+    assert ask("give")["sealed"] == f"{ENCRYPTED}6"
     assert ask("give", chosen=ids[3])["digest"] == "d3"
     with pytest.raises(SystemExit, match="no such copy"):
         ask("give", chosen=ids[0])
     files = list((tmp_path / "own").iterdir())
-    assert len(files) == copies_program.KEPT
+    assert len(files) == copies_program.MAX_COPIES
     assert {path.stat().st_mode & 0o777 for path in files} == {0o600}
     assert ask("remove")["id"] == ""
 
@@ -44,8 +44,8 @@ def test_plain_text_is_refused(ask: Any) -> None:
         ask("store", digest="d", sealed="password: x")
 
 
-def test_the_program_for_nodes_is_valid_with_any_text() -> None:
-    compile(copies.program("store", digest="d", sealed="'\"\\\n"), "program", "exec")
+def test_the_node_program_compiles_with_special_characters() -> None:
+    compile(copies.request_program("store", digest="d", sealed="'\"\\\n"), "program", "exec")
 
 
 @pytest.fixture
@@ -55,13 +55,19 @@ def node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
         monkeypatch.setenv(name, str(tmp_path / name))
     topology = b"name: far\nnetwork: {subnet: 10.0.0.0/24}\nnodes: {n1: {address: 10.0.0.11}}\n"
     bundle = Bundle("far", "topology.yml", {"topology.yml": topology}, b"a: b\n", b"10.0.0.11 ssh-ed25519 AAAA\n")
-    packed = bundle.packed()
-    reply = {"id": "c-1", "digest": digest(packed), "sealed": encrypt(compressed(packed), KEY.encode()).decode()}
-    monkeypatch.setattr(new_control_machine, "ask", lambda *_: Answer("n1", 0, json.dumps(reply), ""))
+    packed = bundle.to_tar()
+    reply = {
+        "id": "c-1",
+        "digest": digest(packed),
+        "sealed": encrypt(compress_archive(packed), KEY.encode()).decode(),
+    }
+    monkeypatch.setattr(
+        new_control_machine, "fetch_own_files", lambda *_: CommandResult("n1", 0, json.dumps(reply), "")
+    )
     return tmp_path / "new"
 
 
-def test_a_new_control_machine_gets_everything(node: Path) -> None:
+def test_a_new_control_machine_gets_topology_secrets_and_host_keys(node: Path) -> None:
     workspace = new_control_machine.restore_from_node(node, "admin@10.0.0.11", KEY, None)
     assert workspace.topology.name == "far"
     assert workspace.paths.known_hosts.read_text() == "10.0.0.11 ssh-ed25519 AAAA\n"
@@ -78,11 +84,11 @@ def test_a_wrong_key_restores_nothing(node: Path) -> None:
 
 def test_a_destination_cannot_be_an_ssh_option() -> None:
     with pytest.raises(ClusterError, match="is not a node"):
-        new_control_machine.ask("-oProxyCommand=true", None)
+        new_control_machine.fetch_own_files("-oProxyCommand=true", None)
 
 
 def test_a_sheet_without_repositories_has_the_recovery_key() -> None:
-    text = f"  recovery key   {recovery_sheet.with_check(KEY)}\n"
+    text = f"  recovery key   {recovery_sheet.with_check_value(KEY)}\n"
     assert recovery_sheet.sheet_recovery_key(text, "sheet") == KEY
     with pytest.raises(ClusterError, match="no recovery key"):
         recovery_sheet.sheet_recovery_key("", "sheet")

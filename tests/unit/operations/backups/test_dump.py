@@ -1,4 +1,4 @@
-"""Dumps: their options, source node and command. The dump file appears only after success."""
+"""Tests for the options, source node and command of a dump. The file appears only if the dump succeeds."""
 
 import io
 import os
@@ -16,24 +16,24 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Event
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.operations.backups.dump import (
     DumpResult,
     dump_command,
+    list_tables,
     load_command,
-    new_file,
+    new_dump_path,
     node_to_dump,
     progress_reporter,
-    schemas_on,
     selected_tables,
     suitable_nodes,
 )
-from cluster_cli.operations.backups.dump_stream import TRAILER, Received, atomic_file, dump_program, receive
+from cluster_cli.operations.backups.dump_stream import TRAILER, ReceivedDump, atomic_file, dump_program, receive
 from cluster_cli.runs.run import Run
 from tests.unit.databases.test_operation import TOPOLOGY, FakeDatabase, synced
 
 TABLES = {"shop": ["orders", "items"], "books": ["orders"], "empty": []}
-LOCAL = [sys.executable, "-I", "-"]  # instead of SSH
+LOCAL_PYTHON = [sys.executable, "-I", "-"]  # instead of SSH
 SQL = b"-- SET GLOBAL gtid_slave_pos='7-1-42,8-2-9';\nINSERT INTO t VALUES (1);\n" + TRAILER + b" on 2026-05-04\n"
 
 
@@ -42,24 +42,24 @@ class DatabaseWithTopology(FakeDatabase):
     """A database with its topology.
 
     Attributes:
-        clients: The number of application connections of each server. Unlisted servers do not answer.
+        clients: The number of application connections of each server. Unlisted servers do not respond.
     """
 
     workspace: Any = field(default_factory=lambda: SimpleNamespace(topology=TOPOLOGY))
     clients: dict[str, int] = field(default_factory=dict)
 
-    def ask(self, node: str, _sql: str) -> list[list[str]]:
+    def query(self, node: str, _sql: str) -> list[list[str]]:
         if node not in self.clients:
             raise ClusterError("it does not answer")
         return [[str(self.clients[node])]]
 
 
-def row(writer: str | None, **follow: dict[str, Any]) -> dict[str, Any]:
-    """Return a database as in the status document."""
+def database_status(primary: str | None, **replicas: dict[str, Any]) -> dict[str, Any]:
+    """Return a database's entry in the status document."""
     nodes = {name: {"state": "Synced"} for name in ("db1", "db2", "db3", "db4")} | {"db4": {"state": None}}
     return {
-        "primary": writer,
-        "replicas": {name: {"running": True, **each} for name, each in follow.items()},
+        "primary": primary,
+        "replicas": {name: {"running": True, **replica} for name, replica in replicas.items()},
         "nodes": nodes,
     }
 
@@ -67,12 +67,12 @@ def row(writer: str | None, **follow: dict[str, Any]) -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("status", "nodes"),
     [
-        (row("db1", db2={"lag_seconds": 9}, db3={"lag_seconds": 1}), ["db3", "db2"]),
-        (row("db1", db2={"lag_seconds": 99}, db3={"lag_seconds": None}), ["db3"]),
-        (row("db1", db2={"lag_seconds": 99}, db3={"lag_seconds": 55}), ["db3"]),
-        (row("db1", db2={"delay_seconds": 3600, "lag_seconds": 0}, db3={"lag_seconds": 7}), ["db3"]),
-        (row("db1", db2={"running": False}, db3={"delay_seconds": 3600}), ["db1"]),
-        (row(None, db2={"running": False}), []),
+        (database_status("db1", db2={"lag_seconds": 9}, db3={"lag_seconds": 1}), ["db3", "db2"]),
+        (database_status("db1", db2={"lag_seconds": 99}, db3={"lag_seconds": None}), ["db3"]),
+        (database_status("db1", db2={"lag_seconds": 99}, db3={"lag_seconds": 55}), ["db3"]),
+        (database_status("db1", db2={"delay_seconds": 3600, "lag_seconds": 0}, db3={"lag_seconds": 7}), ["db3"]),
+        (database_status("db1", db2={"running": False}, db3={"delay_seconds": 3600}), ["db1"]),
+        (database_status(None, db2={"running": False}), []),
     ],
 )
 def test_dumps_come_from_replicas_or_else_from_the_primary(status: dict[str, Any], nodes: list[str]) -> None:
@@ -80,30 +80,32 @@ def test_dumps_come_from_replicas_or_else_from_the_primary(status: dict[str, Any
 
 
 def test_a_selected_node_only_needs_a_running_server() -> None:
-    status = row("db1", db2={"running": False, "delay_seconds": 3600})
+    status = database_status("db1", db2={"running": False, "delay_seconds": 3600})
     assert [suitable_nodes(status, name) for name in ("db1", "db2", "db4")] == [["db1"], ["db2"], []]
 
 
 def test_a_node_that_cannot_be_dumped_is_refused_with_the_reason() -> None:
-    known = cast(
-        "Live",
+    healthy = cast(
+        "LiveDatabase",
         DatabaseWithTopology({"db1": synced(), "db2": synced(3), "db3": synced()}, clients={"db2": 7, "db3": 0}),
     )
-    assert node_to_dump(known, None) == "db3"
+    assert node_to_dump(healthy, None) == "db3"
     assert (
-        node_to_dump(cast("Live", DatabaseWithTopology({"db1": synced(), "db2": synced(3), "db3": None})), None)
+        node_to_dump(
+            cast("LiveDatabase", DatabaseWithTopology({"db1": synced(), "db2": synced(3), "db3": None})), None
+        )
         == "db2"
     )
-    lost = cast("Live", DatabaseWithTopology({"db1": synced(), "db2": None, "db3": None}))
-    assert node_to_dump(lost, None) == "db1"
+    degraded = cast("LiveDatabase", DatabaseWithTopology({"db1": synced(), "db2": None, "db3": None}))
+    assert node_to_dump(degraded, None) == "db1"
     with pytest.raises(ClusterError, match="db3 cannot be dumped") as raised:
-        node_to_dump(lost, "db3")
+        node_to_dump(degraded, "db3")
     assert "db3: the server does not answer" in raised.value.why
     with pytest.raises(ClusterError, match="db9 is not a node of database main") as raised:
-        node_to_dump(lost, "db9")
+        node_to_dump(degraded, "db9")
     assert raised.value.code == Exit.USAGE
     with pytest.raises(ClusterError, match="no node can be dumped"):
-        node_to_dump(cast("Live", DatabaseWithTopology(dict.fromkeys(("db1", "db2", "db3")))), None)
+        node_to_dump(cast("LiveDatabase", DatabaseWithTopology(dict.fromkeys(("db1", "db2", "db3")))), None)
 
 
 @pytest.mark.parametrize(
@@ -128,7 +130,7 @@ def test_the_options_select_schemas_and_tables(
         ((), ("shop.order",), 'there is no table "shop.order"', 'did you mean "shop.orders"?'),
         ((), ("orders",), 'there is no table "orders"', "shop.orders"),
         ((), ("shop.orders", "books.orders"), "in the same schema", "--schema books --schema shop"),
-        (("shop",), ("shop.orders",), "cannot be combined", "another one of the tables"),
+        (("shop",), ("shop.orders",), "cannot be combined", "separate dumps for the schemas and for the tables"),
     ],
 )
 def test_missing_and_inconsistent_tables_are_refused(
@@ -146,14 +148,14 @@ def test_a_server_without_schemas_has_nothing_to_dump() -> None:
 
 
 def test_empty_schemas_are_listed() -> None:
-    class Asked:
-        def ask(self, _node: str, _sql: str, seconds: float) -> list[list[str]]:
+    class FakeLive:
+        def query(self, _node: str, _sql: str, seconds: float) -> list[list[str]]:
             assert seconds > 10
             return [["empty", ""], ["shop", ""], ["shop", "orders"], ["shop", "a.b"]]
 
-    found = schemas_on(cast("Live", Asked()), "db1")
-    assert found == {"empty": [], "shop": ["orders", "a.b"]}
-    assert selected_tables(found, (), ("shop.a.b",)) == (("shop",), ("shop.a.b",))
+    schemas = list_tables(cast("LiveDatabase", FakeLive()), "db1")
+    assert schemas == {"empty": [], "shop": ["orders", "a.b"]}
+    assert selected_tables(schemas, (), ("shop.a.b",)) == (("shop",), ("shop.a.b",))
     assert dump_command("mariadb", ["shop"], ["shop.a.b"])[-2:] == ["shop", "a.b"]
 
 
@@ -172,34 +174,36 @@ def test_the_dump_command_is_consistent_and_has_no_password() -> None:
 def test_the_suggested_load_command_pipes_the_dump_into_db_shell() -> None:
     file = Path("/d/my dump.sql.gz")
     assert load_command(file, "main", (), "shop") == "zcat '/d/my dump.sql.gz' | cluster db shell main -C shop"
-    words = load_command(Path("/d/t.sql.gz"), "main", ("shop",), "")
-    assert words == "(echo 'USE `shop`;'; zcat /d/t.sql.gz) | cluster db shell main -C ."
+    command = load_command(Path("/d/t.sql.gz"), "main", ("shop",), "")
+    assert command == "(echo 'USE `shop`;'; zcat /d/t.sql.gz) | cluster db shell main -C ."
 
 
 def test_the_path_of_the_dump_is_checked(
     tmp_path: Path,
 ) -> None:
-    name = new_file(tmp_path, "main").name
+    name = new_dump_path(tmp_path, "main").name
     assert name.startswith("main-20")
     assert name.endswith("Z.sql.gz")
-    assert new_file(tmp_path / "x.sql.gz", "main") == tmp_path / "x.sql.gz"
+    assert new_dump_path(tmp_path / "x.sql.gz", "main") == tmp_path / "x.sql.gz"
     (tmp_path / "old.sql.gz").touch()
-    for wrong, what in (
+    for invalid, message in (
         ("x.sql", "does not end in .gz"),
         ("no/x.sql.gz", "no directory"),
         ("old.sql.gz", "already exists"),
     ):
-        with pytest.raises(ClusterError, match=what) as raised:
-            new_file(tmp_path / wrong, "main")
+        with pytest.raises(ClusterError, match=message) as raised:
+            new_dump_path(tmp_path / invalid, "main")
         assert raised.value.code == Exit.USAGE
 
 
 def test_the_result_has_all_details() -> None:
-    done = DumpResult(
+    result = DumpResult(
         "main", "db2", "7-1-42", ("shop",), ("shop.orders",), "/d/x.sql.gz", 1200, 5_000_000, 2.5, "load"
     )
-    assert str(done) == ("shop.orders of main, from db2 at 7-1-42: 5 MB of SQL in 2.5 s, 1 kB in /d/x.sql.gz")
-    assert '"sql_bytes": 5000000' in done.as_json()
+    assert str(result) == (
+        "dumped shop.orders of main from db2 at 7-1-42: 5 MB of SQL in 2.5 s, compressed to 1 kB in /d/x.sql.gz"
+    )
+    assert '"sql_bytes": 5000000' in result.as_json()
 
 
 @pytest.mark.parametrize(
@@ -215,38 +219,38 @@ def test_the_result_has_all_details() -> None:
     ],
 )
 def test_the_gtid_position_is_read_from_the_dump(head: bytes, position: str) -> None:
-    assert Received(head=head).position == position
-    assert Received(head=b"-- MariaDB dump\n", tail=b"(2);\n" + head).position == position
+    assert ReceivedDump(head=head).position == position
+    assert ReceivedDump(head=b"-- MariaDB dump\n", tail=b"(2);\n" + head).position == position
     assert (
-        Received(tail=b"INSERT INTO t VALUES ('SET GLOBAL gtid_slave_pos=\\'7-7-7\\'');\n" + head).position
+        ReceivedDump(tail=b"INSERT INTO t VALUES ('SET GLOBAL gtid_slave_pos=\\'7-7-7\\'');\n" + head).position
         == position
     )
 
 
-def dumped(script: str, rate: float | None = None, argv: list[str] | None = None) -> tuple[bytes, Received]:
+def run_dump(script: str, rate: float | None = None, argv: list[str] | None = None) -> tuple[bytes, ReceivedDump]:
     """Run a shell command in place of the engine's dump program, and return the result."""
-    file, words = io.BytesIO(), ["sh", "-c", script]
-    seen = receive(argv or LOCAL, dump_program(words, rate), file, lambda _sql, _packed: None)
-    return zlib.decompress(file.getvalue(), 31), seen
+    file, command = io.BytesIO(), ["sh", "-c", script]
+    received = receive(argv or LOCAL_PYTHON, dump_program(command, rate), file, lambda _sql, _packed: None)
+    return zlib.decompress(file.getvalue(), 31), received
 
 
-def written(tmp_path: Path, text: bytes) -> str:
+def cat_command(tmp_path: Path, text: bytes) -> str:
     (tmp_path / "sql").write_bytes(text)
     return f"cat '{tmp_path / 'sql'}'"
 
 
 def test_a_dump_arrives_complete(tmp_path: Path) -> None:
     text = SQL.replace(b"(1)", b"(1),(" + os.urandom(300_000).hex().encode() + b")")
-    found, seen = dumped(written(tmp_path, text))
-    assert found == text
-    assert (seen.size, seen.position, seen.is_complete) == (len(text), "7-1-42,8-2-9", True)
-    assert 0 < seen.packed < len(text)
+    content, received = run_dump(cat_command(tmp_path, text))
+    assert content == text
+    assert (received.size, received.position, received.is_complete) == (len(text), "7-1-42,8-2-9", True)
+    assert 0 < received.compressed_size < len(text)
 
 
 def test_a_loaded_dump_is_replicated(tmp_path: Path) -> None:
     line = b"SET @@SESSION.SQL_LOG_BIN= 0;\n"
-    found, _ = dumped(written(tmp_path, b"-- MySQL dump\n" + line + SQL))
-    assert found == b"-- MySQL dump\n-- " + line + SQL
+    content, _ = run_dump(cat_command(tmp_path, b"-- MySQL dump\n" + line + SQL))
+    assert content == b"-- MySQL dump\n-- " + line + SQL
 
 
 @pytest.mark.parametrize(
@@ -259,7 +263,7 @@ def test_a_loaded_dump_is_replicated(tmp_path: Path) -> None:
 )
 def test_an_incomplete_dump_is_an_error(tmp_path: Path, after: str, why: str) -> None:
     with pytest.raises(ClusterError, match="the dump is incomplete") as raised:
-        dumped(written(tmp_path, SQL) + after)
+        run_dump(cat_command(tmp_path, SQL) + after)
     assert why in raised.value.why
 
 
@@ -273,7 +277,7 @@ def test_an_incomplete_dump_is_an_error(tmp_path: Path, after: str, why: str) ->
 )
 def test_an_invalid_stream_is_an_error(script: str, why: str, code: Exit) -> None:
     with pytest.raises(ClusterError, match="the dump is incomplete") as raised:
-        dumped("true", argv=["sh", "-c", script])
+        run_dump("true", argv=["sh", "-c", script])
     assert why in raised.value.why
     assert raised.value.code == code
 
@@ -284,9 +288,9 @@ def test_a_missing_program_is_not_reported_as_a_write_error(tmp_path: Path) -> N
 
 
 def test_the_rate_is_limited(tmp_path: Path) -> None:
-    began = time.monotonic()
-    dumped(written(tmp_path, SQL), rate=len(SQL) / 0.5)
-    assert time.monotonic() - began > 0.45
+    start = time.monotonic()
+    run_dump(cat_command(tmp_path, SQL), rate=len(SQL) / 0.5)
+    assert time.monotonic() - start > 0.45
 
 
 def test_a_complete_file_gets_its_name_and_private_permissions(tmp_path: Path) -> None:
@@ -304,54 +308,54 @@ def test_a_complete_file_gets_its_name_and_private_permissions(tmp_path: Path) -
 
 @pytest.mark.parametrize("error", [KeyboardInterrupt, ClusterError("the dump broke off")])
 def test_an_interrupted_dump_leaves_no_file(tmp_path: Path, error: Any) -> None:
-    def interrupted() -> None:
+    def write_and_fail() -> None:
         with atomic_file(tmp_path / "x.sql.gz") as file:
             file.write(b"half")
             raise error
 
     with pytest.raises((KeyboardInterrupt, ClusterError)):
-        interrupted()
+        write_and_fail()
     assert list(tmp_path.iterdir()) == []
 
 
 def test_a_file_created_in_the_meantime_is_kept(tmp_path: Path) -> None:
     target = tmp_path / "x.sql.gz"
 
-    def meanwhile() -> None:
+    def create_concurrently() -> None:
         with atomic_file(target):
             target.write_bytes(b"another's")
 
     with pytest.raises(ClusterError, match="already exists"):
-        meanwhile()
+        create_concurrently()
     assert [(path, path.read_bytes()) for path in tmp_path.iterdir()] == [(target, b"another's")]
 
 
 def test_a_full_disk_is_reported(tmp_path: Path) -> None:
-    def full() -> None:
+    def fill_disk() -> None:
         with atomic_file(tmp_path / "x.sql.gz"):
             raise OSError(28, "No space left on device")
 
     with pytest.raises(ClusterError, match="cannot be written") as raised:
-        full()
+        fill_disk()
     assert "No space left" in raised.value.why
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_dump_whose_reader_is_killed_ends_on_the_node(tmp_path: Path) -> None:
-    note = tmp_path / "pid"
-    script = dump_program(["sh", "-c", f"echo $$ > {note}.new; mv {note}.new {note}; exec yes"], None)
+def test_the_dump_program_exits_if_its_reader_is_killed(tmp_path: Path) -> None:
+    pid_file = tmp_path / "pid"
+    script = dump_program(["sh", "-c", f"echo $$ > {pid_file}.new; mv {pid_file}.new {pid_file}; exec yes"], None)
     with subprocess.Popen(
-        LOCAL, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
+        LOCAL_PYTHON, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
     ) as process:
         assert process.stdin
         assert process.stdout
         process.stdin.write(script.encode())
         process.stdin.close()
-        while not note.exists():
+        while not pid_file.exists():
             process.stdout.read1(1 << 16)  # type: ignore[attr-defined]
         process.stdout.close()
         assert process.wait(30) != 0
-    pid = int(note.read_text())
+    pid = int(pid_file.read_text())
     deadline = time.monotonic() + 10
     while Path(f"/proc/{pid}").exists():
         assert time.monotonic() < deadline
@@ -361,12 +365,12 @@ def test_a_dump_whose_reader_is_killed_ends_on_the_node(tmp_path: Path) -> None:
 def test_progress_is_reported_at_intervals() -> None:
     events: list[Event] = []
 
-    class Under:
+    class FakeRun:
         emit = staticmethod(events.append)
 
     times = iter([0.0, 0.5, 1.2, 1.9, 500.0, 505.0, 511.0])
-    report = progress_reporter(cast("Run", Under()), "db2", lambda: next(times))
+    report = progress_reporter(cast("Run", FakeRun()), "db2", lambda: next(times))
     for _ in range(6):
         report(3_000_000, 1_000_000)
-    assert [cast("Any", each).text.split(",")[0] for each in events] == ["3 MB of SQL"] * 3
+    assert [cast("Any", event).text.split(",")[0] for event in events] == ["3 MB of SQL"] * 3
     assert cast("Any", events[0]).text.endswith("2 MB/s")

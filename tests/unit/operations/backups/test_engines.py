@@ -40,7 +40,7 @@ def workspace() -> Any:
     return SimpleNamespace(topology=topology, inventory=inventory)
 
 
-def test_each_engine_has_backup_nodes_of_its_own(workspace: Any) -> None:
+def test_each_engine_has_its_own_backup_nodes(workspace: Any) -> None:
     topology = workspace.topology
     assert backup_nodes_of(topology, "main") == ("bak1", "bak2")
     assert list(databases_backed_up_by(topology, "bak3")) == ["books"]
@@ -59,7 +59,7 @@ def test_single_nodes_of_both_engines_can_be_restored(workspace: Any) -> None:
     for name in ("books", "main"):
         node = topology.databases[name].nodes[-1]
         for database in (name, None):
-            live, found = one_node.selected_node(workspace, RestoreRequest(database, target=node))
-            assert (live.name, found) == (name, node)
+            live, selected = one_node.selected_node(workspace, RestoreRequest(database, target=node))
+            assert (live.name, selected) == (name, node)
     with pytest.raises(ClusterError, match="not a node of database main"):
         one_node.selected_node(workspace, RestoreRequest("main", target=topology.databases["books"].nodes[0]))

@@ -15,8 +15,8 @@ PIPE = subprocess.PIPE
 
 def transfer(monkeypatch, sender, receiver):
     """Stream the output of one shell command to another one."""
-    start = subprocess.Popen(["sh", "-c", sender], stdout=PIPE, stderr=PIPE)
-    monkeypatch.setattr(filesets, "pipe", lambda *_, **__: start)
+    sender_process = subprocess.Popen(["sh", "-c", sender], stdout=PIPE, stderr=PIPE)
+    monkeypatch.setattr(filesets, "start_piped", lambda *_, **__: sender_process)
     filesets.stream_backup(
         BACKUP_NODE, "web", "copy1", subprocess.Popen(["sh", "-c", receiver], stdin=PIPE, stderr=PIPE)
     )
@@ -28,12 +28,12 @@ def test_all_data_arrives(monkeypatch, tmp_path):
 
 
 @pytest.mark.parametrize("sender", ["exec sleep 30", "exec cat /dev/zero"])
-def test_a_refusal_ends_the_transfer_whatever_the_sender_does(monkeypatch, sender):
-    began = time.monotonic()
+def test_the_transfer_stops_when_the_receiver_fails(monkeypatch, sender):
+    start = time.monotonic()
     with pytest.raises(ClusterError) as caught:
         transfer(monkeypatch, sender, "echo it is in use >&2; exit 1")
     assert caught.value.why == "it is in use"
-    assert time.monotonic() - began < 20
+    assert time.monotonic() - start < 20
 
 
 def test_the_error_of_the_sender_is_reported(monkeypatch):

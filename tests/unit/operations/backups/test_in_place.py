@@ -1,4 +1,4 @@
-"""The note in which nodes record an unfinished or unconfirmed restore."""
+"""Tests for the restore note, in which nodes record an unfinished or unconfirmed restore."""
 
 import re
 import time
@@ -9,7 +9,7 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.backups import in_place
 from cluster_cli.operations.backups.restoring import RestoreRequest
-from cluster_cli.operations.backups.stages import release
+from cluster_cli.operations.backups.stages import release_series
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
 
@@ -17,11 +17,11 @@ NOTE = Note("main", notes.RESTORING, "db1", "bak1", "1-1-42", at="1-1-42", began
 
 
 def test_a_note_is_read_among_other_lines() -> None:
-    output = f"wsrep_local_state\t4\nrestore {NOTE.text()}\nfenced\n"
-    assert notes.parse_answer(output) == NOTE
-    assert notes.parse_answer("fenced\n") is None
-    assert notes.parse_answer("restore {half") is None
-    assert notes.read({**NOTE.__dict__, "newer": 1}) == NOTE
+    output = f"wsrep_local_state\t4\nrestore {NOTE.to_json()}\nfenced\n"
+    assert notes.parse_output(output) == NOTE
+    assert notes.parse_output("fenced\n") is None
+    assert notes.parse_output("restore {half") is None
+    assert notes.from_document({**NOTE.__dict__, "newer": 1}) == NOTE
 
 
 @pytest.mark.parametrize(
@@ -32,13 +32,13 @@ def test_a_note_is_read_among_other_lines() -> None:
             "interrupted restore .* to continue: cluster restore main --to cluster; to go back: .* --undo",
         ),
         (notes.UNDOING, "main has an interrupted undo of a restore"),
-        (notes.RESTORED, "main was restored to 1-1-42; the old data is kept: .*--delete-previous, or --undo"),
-        (notes.UNDONE, "the restored data is kept: cluster restore main --delete-previous"),
+        (notes.RESTORED, "main was restored to 1-1-42; the old data is kept; .*--delete-previous; .* --undo"),
+        (notes.UNDONE, "the restored data is kept; to delete it: cluster restore main --delete-previous"),
     ],
 )
 def test_the_next_step_depends_on_the_phase(phase: str, expected: str) -> None:
 
-    assert re.search(expected, notes.sentence(replace(NOTE, phase=phase)))
+    assert re.search(expected, notes.describe(replace(NOTE, phase=phase)))
 
 
 def test_only_the_unfinished_restore_can_continue() -> None:
@@ -54,14 +54,14 @@ def test_only_the_unfinished_restore_can_continue() -> None:
 def test_a_restore_continues_to_the_same_moment_in_any_time_zone(
     zone: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The note has the time as it was typed in Berlin."""
+    """The note records the time as an operator in Berlin typed it."""
     note = replace(NOTE, at="2026-11-27T14:03:27", to="2026-11-27 13:03:27 UTC")
     with monkeypatch.context() as patch:
         patch.setenv("TZ", zone)
         time.tzset()
         try:
-            same = RestoreRequest("main", at="2026-11-27T15:03:27+02:00")
-            for request in (RestoreRequest("main"), same):
+            same_moment = RestoreRequest("main", at="2026-11-27T15:03:27+02:00")
+            for request in (RestoreRequest("main"), same_moment):
                 assert in_place.resumed_request(note, request)["at"] == "2026-11-27 13:03:27"
             if zone != "Europe/Berlin":
                 with pytest.raises(ClusterError, match="another restore of main is in progress"):
@@ -74,10 +74,10 @@ def test_a_restore_continues_to_the_same_moment_in_any_time_zone(
 @pytest.mark.parametrize("phase", [notes.FILLING, notes.RESTORED])
 def test_an_undo_needs_the_previous_data_of_every_node(phase: str) -> None:
     """A node was replaced since the restore, or a deletion of the previous data was interrupted."""
-    note, kept, gone = replace(NOTE, phase=phase), {"before": True}, {"before": False}
+    note, kept, missing = replace(NOTE, phase=phase), {"before": True}, {"before": False}
     in_place.refuse_missing_data(note, {"db1": kept, "db2": kept})
     with pytest.raises(ClusterError, match="cannot return to its previous data") as caught:
-        in_place.refuse_missing_data(note, {"db1": kept, "db2": gone})
+        in_place.refuse_missing_data(note, {"db1": kept, "db2": missing})
     assert "db2" in caught.value.why
 
 
@@ -87,5 +87,5 @@ def test_an_interrupted_exchange_can_be_undone(phase: str) -> None:
 
 
 def test_releases_are_compared_as_numbers() -> None:
-    assert release("10.11.19-MariaDB-0+deb12u1") < release("11.8.6-MariaDB")
-    assert release("9.7.4-1") == release("9.7.10")
+    assert release_series("10.11.19-MariaDB-0+deb12u1") < release_series("11.8.6-MariaDB")
+    assert release_series("9.7.4-1") == release_series("9.7.10")

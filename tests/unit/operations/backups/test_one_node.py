@@ -1,6 +1,6 @@
 """One node is restored while the others keep running. The tests kill the restore before and after every event.
 
-The node is a model. tests/e2e/test_backup.py uses real ones.
+The node is a model. tests/e2e/test_backup.py uses real nodes.
 """
 
 import re
@@ -13,8 +13,8 @@ import click
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.restore import chosen_nodes
-from cluster_cli.databases.fence_file import refuse_half_restored
+from cluster_cli.commands.restore import target_and_source
+from cluster_cli.databases.fence_file import refuse_during_restore
 from cluster_cli.databases.restored_position import RestoredPosition
 from cluster_cli.operations.backups import one_node, one_node_stages
 from cluster_cli.operations.backups.restoring import RestoreRequest
@@ -22,7 +22,7 @@ from cluster_cli.operations.backups.stages import Job, Stage
 from cluster_cli.render.load import parse
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
-from cluster_cli.services.database.status import restore
+from cluster_cli.services.database.status import describe_restore
 from tests.unit.operations.backups.exchange_model import NEW, OLD, SingleNode, killed_at_every_point
 
 NOTE = Note("main", notes.RESTORING, "db3", "bak1", "1-1-42", began="2026-11-27T14:03:27+00:00", node="db3")
@@ -39,7 +39,7 @@ backup: {nodes: [bak1]}
 
 @dataclass
 class RestoredNode(SingleNode):
-    """The restored node, and the answers of the other nodes."""
+    """The restored node, and the replies of the other nodes."""
 
     position: RestoredPosition | None = None
     is_member: bool = True
@@ -47,7 +47,7 @@ class RestoredNode(SingleNode):
     takes_writes: bool = False
 
     def stop(self) -> None:
-        assert self.incoming or self.before or self.undone, "stopped before anything came"
+        assert self.incoming or self.before or self.undone, "the server was stopped before any data arrived"
         self.is_member = False
         super().stop()
 
@@ -68,7 +68,7 @@ class RestoredNode(SingleNode):
         """Return a stand-in for the mode in cluster_cli/databases/galera/mode.py."""
         readmission = SimpleNamespace(
             remaining_changes=self.remaining_changes, carry_out=self.carry_out,
-            history=lambda *_: ["1-1-44"], start_again=self.start_again,
+            gtid_history=lambda *_: ["1-1-44"], start_node=self.start_again,
         )  # fmt: skip
         return SimpleNamespace(readmission=readmission)
 
@@ -95,18 +95,18 @@ class RestoredNode(SingleNode):
 
 @pytest.fixture
 def use_model(monkeypatch: pytest.MonkeyPatch) -> Any:
-    """Return a function that replaces the nodes of the stages with a model."""
+    """Return a function that makes the stages use a model instead of nodes."""
 
-    def on(model: RestoredNode) -> RestoredNode:
-        for name, what in {
-            "step": model.step, "mode_of": lambda _: model.mode(), "refuse_older_server": lambda *_: None,
+    def patch(model: RestoredNode) -> RestoredNode:
+        for name, replacement in {
+            "run_step": model.step, "get_mode": lambda _: model.mode(), "refuse_older_server": lambda *_: None,
             "readmit": SimpleNamespace(make_plan=model.make_plan),
             "run_unit": lambda *_: {},
             "restore_to_scratch": lambda *_, **__: {"to": "1-1-44", "seat": POSITION},
         }.items():  # fmt: skip
-            monkeypatch.setattr(one_node_stages, name, what)
-        monkeypatch.setattr(one_node_stages.exchange, "store_note", model.keep_note)
-        monkeypatch.setattr(one_node_stages.exchange, "stream", model.stream)
+            monkeypatch.setattr(one_node_stages, name, replacement)
+        monkeypatch.setattr(one_node_stages.exchange, "store_note", model.store_note)
+        monkeypatch.setattr(one_node_stages.exchange, "stream_files", model.stream)
         monkeypatch.setattr(
             one_node_stages.exchange,
             "restored_size",
@@ -114,7 +114,7 @@ def use_model(monkeypatch: pytest.MonkeyPatch) -> Any:
         )
         return model
 
-    return on
+    return patch
 
 
 def run_stages(model: RestoredNode, stages: tuple[Stage, ...]) -> Job:
@@ -122,7 +122,7 @@ def run_stages(model: RestoredNode, stages: tuple[Stage, ...]) -> Job:
     live: Any = SimpleNamespace(
         name="main",
         nodes=("db1", "db2", "db3"),
-        tell=lambda *_: None,
+        report=lambda *_: None,
         database=SimpleNamespace(mode="galera", engine="mariadb"),
     )
     run: Any = None
@@ -133,9 +133,9 @@ def run_stages(model: RestoredNode, stages: tuple[Stage, ...]) -> Job:
     return job
 
 
-def killed(use_model: Any, stages: tuple[Stage, ...], make: Any) -> Iterator[RestoredNode]:
+def killed_models(use_model: Any, stages: tuple[Stage, ...], make_model: Any) -> Iterator[RestoredNode]:
     """Yield models in which the process was killed, each one event later than the previous one."""
-    return killed_at_every_point(lambda: use_model(make()), lambda model: run_stages(model, stages))
+    return killed_at_every_point(lambda: use_model(make_model()), lambda model: run_stages(model, stages))
 
 
 def assert_serves(model: RestoredNode, data: str | None) -> None:
@@ -146,20 +146,20 @@ def assert_serves(model: RestoredNode, data: str | None) -> None:
 
 
 def node_without_data() -> RestoredNode:
-    """Return a node with lost data."""
+    """Return a node that has lost its data."""
     return RestoredNode(data=None, running=False, is_member=False)
 
 
 @pytest.mark.parametrize("make", [RestoredNode, node_without_data])
 def test_a_restore_continues_after_a_kill_at_any_point(use_model: Any, make: Any) -> None:
-    points = 0
-    for model in killed(use_model, one_node_stages.RESTORE, make):
+    kill_points = 0
+    for model in killed_models(use_model, one_node_stages.RESTORE, make):
         if model.note is None or model.note.phase != notes.RESTORED:
             run_stages(model, one_node_stages.RESTORE)
         assert_serves(model, NEW)
         assert model.before == (make().data or "nothing")
-        points += 1
-    assert points > 20
+        kill_points += 1
+    assert kill_points > 20
 
 
 def test_the_previous_data_can_be_deleted(use_model: Any) -> None:
@@ -172,7 +172,7 @@ def test_the_previous_data_can_be_deleted(use_model: Any) -> None:
 
 
 def test_a_restore_can_be_undone_after_a_kill_at_any_point(use_model: Any) -> None:
-    for model in killed(use_model, one_node_stages.RESTORE, RestoredNode):
+    for model in killed_models(use_model, one_node_stages.RESTORE, RestoredNode):
         exchanged = bool(model.before)
         if model.note:  # without a note, the process was killed before the first change
             run_stages(model, one_node_stages.UNDO)
@@ -182,24 +182,24 @@ def test_a_restore_can_be_undone_after_a_kill_at_any_point(use_model: Any) -> No
 
 
 def test_an_undo_continues_after_a_kill_at_any_point(use_model: Any) -> None:
-    def restored() -> RestoredNode:
+    def restored_node() -> RestoredNode:
         return RestoredNode(data=NEW, before=OLD, note=replace(NOTE, phase=notes.RESTORED))
 
-    points = 0
-    for model in killed(use_model, one_node_stages.UNDO, restored):
+    kill_points = 0
+    for model in killed_models(use_model, one_node_stages.UNDO, restored_node):
         assert model.note
         if model.note.phase != notes.UNDONE or not model.running:
             run_stages(model, one_node_stages.UNDO)
         assert_serves(model, OLD)
-        points += 1
-    assert points > 10
+        kill_points += 1
+    assert kill_points > 10
 
 
 @pytest.mark.parametrize(("attribute", "value"), [("can_catch_up", False), ("takes_writes", True)])
 def test_a_node_is_not_stopped_if_it_would_be_unable_to_rejoin(
     use_model: Any, monkeypatch: pytest.MonkeyPatch, attribute: str, value: bool
 ) -> None:
-    """While data is copied, the node can lose the chance to catch up, or start to take writes."""
+    """While data is copied, the node may become unable to catch up, or may start to accept writes."""
     model = use_model(RestoredNode())
     stream = model.stream
 
@@ -207,7 +207,7 @@ def test_a_node_is_not_stopped_if_it_would_be_unable_to_rejoin(
         stream()
         setattr(model, attribute, value)
 
-    monkeypatch.setattr(one_node_stages.exchange, "stream", stream_and_change)
+    monkeypatch.setattr(one_node_stages.exchange, "stream_files", stream_and_change)
     with pytest.raises(ClusterError):
         run_stages(model, one_node_stages.RESTORE)
     assert_serves(model, OLD)
@@ -240,21 +240,21 @@ def test_the_backup_node_with_the_latest_data_is_used() -> None:
 
 def test_data_from_an_earlier_restore_is_not_overwritten() -> None:
     live: Any = SimpleNamespace(name="main")
-    look = {"before": False, "undone": False, "moving": False, "place": "/var/lib/mysql.before-restore"}
-    one_node.refuse_old_data(live, "db3", look)
+    state = {"before": False, "undone": False, "moving": False, "place": "/var/lib/mysql.before-restore"}
+    one_node.refuse_old_data(live, "db3", state)
     for name in ("before", "undone", "moving"):
         with pytest.raises(ClusterError, match="db3 already has data from before another restore"):
-            one_node.refuse_old_data(live, "db3", {**look, name: True})
+            one_node.refuse_old_data(live, "db3", {**state, name: True})
 
 
-def test_the_option_node_accepts_database_and_backup_nodes() -> None:
+def test_the_node_option_accepts_database_and_backup_nodes() -> None:
     workspace: Any = SimpleNamespace(topology=parse(TOPOLOGY))
-    assert chosen_nodes(workspace, "main", "db3", None) == ("db3", None)
-    assert chosen_nodes(workspace, None, "db3", "bak1") == ("db3", "bak1")
-    assert chosen_nodes(workspace, "main", "bak1", None) == (None, "bak1")
-    assert chosen_nodes(workspace, "main", None, "bak1") == (None, "bak1")
+    assert target_and_source(workspace, "main", "db3", None) == ("db3", None)
+    assert target_and_source(workspace, None, "db3", "bak1") == ("db3", "bak1")
+    assert target_and_source(workspace, "main", "bak1", None) == (None, "bak1")
+    assert target_and_source(workspace, "main", None, "bak1") == (None, "bak1")
     with pytest.raises(click.UsageError, match="bak1 is not a node of main"):
-        chosen_nodes(workspace, "main", "bak1", "bak1")
+        target_and_source(workspace, "main", "bak1", "bak1")
 
 
 @pytest.mark.parametrize(
@@ -266,24 +266,27 @@ def test_the_option_node_accepts_database_and_backup_nodes() -> None:
         ),
         (notes.JOINING, "interrupted restore of db3; to continue: cluster restore main --node db3;"),
         (notes.UNDOING, "to continue: cluster restore main --node db3 --undo"),
-        (notes.RESTORED, "the old data is kept: cluster restore main --node db3 --delete-previous, or --undo"),
-        (notes.UNDONE, "the restored data is kept: cluster restore main --node db3 --delete-previous"),
+        (notes.RESTORED, "the old data is kept; .*: cluster restore main --node db3 --delete-previous; .* --undo"),
+        (
+            notes.UNDONE,
+            "the restored data is kept; to delete it: cluster restore main --node db3 --delete-previous",
+        ),
     ],
 )
 def test_the_next_step_depends_on_the_phase(phase: str, expected: str) -> None:
-    outcome = SimpleNamespace(stdout=f"restore {replace(NOTE, phase=phase).text()}\n")
-    found = restore({"db1": SimpleNamespace(stdout=""), "db3": outcome})  # type: ignore[dict-item]
-    assert found
-    assert found["node"] == "db3"
-    assert re.search(expected, found["told"])
+    outcome = SimpleNamespace(stdout=f"restore {replace(NOTE, phase=phase).to_json()}\n")
+    status = describe_restore({"db1": SimpleNamespace(stdout=""), "db3": outcome})  # type: ignore[dict-item]
+    assert status
+    assert status["node"] == "db3"
+    assert re.search(expected, status["told"])
 
 
 def test_restores_of_the_whole_database_are_reported_first() -> None:
-    whole = replace(NOTE, node="", phase=notes.RESTORED)
-    ended = replace(NOTE, node="db2", phase=notes.RESTORED)
-    assert notes.told([ended, NOTE, whole]) == whole
-    assert notes.told([ended, NOTE]) == NOTE
-    assert notes.told([]) is None
+    all_nodes = replace(NOTE, node="", phase=notes.RESTORED)
+    finished = replace(NOTE, node="db2", phase=notes.RESTORED)
+    assert notes.most_important([finished, NOTE, all_nodes]) == all_nodes
+    assert notes.most_important([finished, NOTE]) == NOTE
+    assert notes.most_important([]) is None
 
 
 def test_a_database_is_available_while_one_node_is_restored() -> None:
@@ -291,10 +294,10 @@ def test_a_database_is_available_while_one_node_is_restored() -> None:
 
     def live(note: Note) -> Any:
         return SimpleNamespace(
-            name="main", nodes=("db3",), run=lambda *_: SimpleNamespace(out=f"restore {note.text()}\n"),
+            name="main", nodes=("db3",), run=lambda *_: SimpleNamespace(out=f"restore {note.to_json()}\n"),
             on_all=lambda nodes, work: {node: work(node) for node in nodes},
         )  # fmt: skip
 
-    refuse_half_restored(live(NOTE))
+    refuse_during_restore(live(NOTE))
     with pytest.raises(ClusterError, match="main cannot be unfenced now"):
-        refuse_half_restored(live(replace(NOTE, node="")))
+        refuse_during_restore(live(replace(NOTE, node="")))

@@ -1,6 +1,6 @@
 """A MySQL node is restored and rejoins. The tests kill the restore before and after every event.
 
-The node and its group are a model. tests/e2e/test_backup_mysql.py uses real ones.
+The node and its group are a model. tests/e2e/test_backup_mysql.py uses real nodes.
 """
 
 import json
@@ -23,7 +23,7 @@ from cluster_cli.operations.backups.stages import Job, Stage
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.replication_node import NodeState
 from cluster_cli.services.database.restore_note import Note
-from cluster_cli.services.database.sql import text
+from cluster_cli.services.database.sql import quote_literal
 from cluster_node.mysql.gtid_sets import GtidSet
 from tests.unit.operations.backups.exchange_model import NEW, OLD, SingleNode, killed_at_every_point
 
@@ -35,13 +35,13 @@ DATABASE = SimpleNamespace(mode="group_replication", engine="mysql")
 NO_COPY, CONFIGURED = "9223372036854775807", "1000000"
 
 
-def member(state: str | None, has: str, **more: Any) -> dict[str, Any]:
-    return {**MEMBER, "state": state, "has": has, **more}
+def member(state: str | None, has: str, **fields: Any) -> dict[str, Any]:
+    return {**MEMBER, "state": state, "has": has, **fields}
 
 
 @dataclass
 class RestoredNode(SingleNode):
-    """The restored node and its group. `joins` is whether the unit that joins the group is active."""
+    """The restored node and its group. `joins` is true if the systemd unit that joins the group is active."""
 
     joins: bool = True
     member: bool = True
@@ -83,14 +83,14 @@ class RestoredNode(SingleNode):
         self.threshold = sql.split(" = ")[1]
         self.count_event()
 
-    def teach(self, *_: Any) -> None:
+    def set_passwords(self, *_: Any) -> None:
         self.count_event()
         assert self.settled
         assert not self.member, "the password of a member must not be changed"
         self.has_current_password = True
         self.count_event()
 
-    def hold(self, *_: Any) -> None:
+    def keep_out(self, *_: Any) -> None:
         self.count_event()
         self.joins = False
         self.count_event()
@@ -107,35 +107,35 @@ class RestoredNode(SingleNode):
 
     def members(self, *_: Any) -> dict[str, Any]:
         state = "ONLINE" if self.member and self.running else "OFFLINE" if self.running else None
-        here = self.group if self.member else str(POSITION["gtid"])
+        executed = self.group if self.member else str(POSITION["gtid"])
         return {"db1": member("ONLINE", self.group, role="PRIMARY"), "db2": member("ONLINE", self.group),
-                "db3": member(state, here if state else "")}  # fmt: skip
+                "db3": member(state, executed if state else "")}  # fmt: skip
 
 
 @pytest.fixture
 def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[RestoredNode], RestoredNode]:
-    """Return a function that replaces the nodes of the stages, and the join of a member, with a model."""
+    """Return a function that makes the stages, and the code that joins a member, use a model instead of nodes."""
 
-    def on(model: RestoredNode) -> RestoredNode:
+    def patch(model: RestoredNode) -> RestoredNode:
         stages = {
-            "step": model.step, "refuse_older_server": lambda *_: None, "run_unit": lambda *_: {},
+            "run_step": model.step, "refuse_older_server": lambda *_: None, "run_unit": lambda *_: {},
             "restore_to_scratch": lambda *_, **__: {"to": POSITION["gtid"], "seat": POSITION},
         }  # fmt: skip
         mode = {
-            "step": model.step, "members": model.members, "run_checked": lambda *_: CONFIGURED,
-            "keep_out": model.hold, "let_join": model.let_join,
-            "purged": lambda *_: {"db1": GtidSet.parse(model.purged), "db2": GtidSet.parse(f"{GROUP}:1-50")},
+            "run_step": model.step, "member_states": model.members, "run_checked": lambda *_: CONFIGURED,
+            "disable_auto_join": model.keep_out, "enable_auto_join": model.let_join,
+            "purged_gtids": lambda *_: {"db1": GtidSet.parse(model.purged), "db2": GtidSet.parse(f"{GROUP}:1-50")},
         }  # fmt: skip
-        for where, names in ((one_node_stages, stages), (readmit, mode)):
-            for name, what in names.items():
-                monkeypatch.setattr(where, name, what)
-        monkeypatch.setattr(login, "set_passwords", model.teach)
-        monkeypatch.setattr(exchange, "store_note", model.keep_note)
-        monkeypatch.setattr(exchange, "stream", model.stream)
+        for module, replacements in ((one_node_stages, stages), (readmit, mode)):
+            for name, replacement in replacements.items():
+                monkeypatch.setattr(module, name, replacement)
+        monkeypatch.setattr(login, "set_passwords", model.set_passwords)
+        monkeypatch.setattr(exchange, "store_note", model.store_note)
+        monkeypatch.setattr(exchange, "stream_files", model.stream)
         monkeypatch.setattr(exchange, "restored_size", lambda *_: {"bytes": 1, "version": "9.7.4"})
         return model
 
-    return on
+    return patch
 
 
 def run_stages(
@@ -143,7 +143,7 @@ def run_stages(
 ) -> None:
     """Run these stages, starting from the note on the node."""
     live: Any = SimpleNamespace(
-        name="main", nodes=("db1", "db2", "db3"), database=DATABASE, tell=tell, ask=model.ask,
+        name="main", nodes=("db1", "db2", "db3"), database=DATABASE, report=tell, query=model.ask,
         run=lambda *_, **__: SimpleNamespace(out=""),
     )  # fmt: skip
     no_run: Any = None
@@ -152,11 +152,11 @@ def run_stages(
         stage(job)
 
 
-def killed(
-    use_model: Callable[[RestoredNode], RestoredNode], stages: tuple[Stage, ...], make: Any
+def killed_models(
+    use_model: Callable[[RestoredNode], RestoredNode], stages: tuple[Stage, ...], make_model: Any
 ) -> Iterator[RestoredNode]:
     """Yield models in which the process was killed, each one event later than the previous one."""
-    return killed_at_every_point(lambda: use_model(make()), lambda model: run_stages(model, stages))
+    return killed_at_every_point(lambda: use_model(make_model()), lambda model: run_stages(model, stages))
 
 
 def assert_serves(model: RestoredNode, data: str) -> None:
@@ -172,22 +172,22 @@ def assert_serves(model: RestoredNode, data: str) -> None:
 def test_a_restore_continues_after_a_kill_at_any_point(
     use_model: Callable[[RestoredNode], RestoredNode], make: Callable[[], RestoredNode]
 ) -> None:
-    points = 0
-    for model in killed(use_model, one_node_stages.RESTORE, make):
+    kill_points = 0
+    for model in killed_models(use_model, one_node_stages.RESTORE, make):
         if model.note is None or model.note.phase != notes.RESTORED:
             run_stages(model, one_node_stages.RESTORE)
         assert_serves(model, NEW)
         assert model.note
         assert model.note.to == POSITION["gtid"]
-        points += 1
-    assert points > 30
+        kill_points += 1
+    assert kill_points > 30
 
 
 def test_a_restore_continues_after_the_server_was_killed_too(
     use_model: Callable[[RestoredNode], RestoredNode],
 ) -> None:
     """After a reboot, runtime settings must be applied again, and the unit that joins the group has started."""
-    for model in killed(use_model, one_node_stages.RESTORE, RestoredNode):
+    for model in killed_models(use_model, one_node_stages.RESTORE, RestoredNode):
         if model.note and model.note.phase == notes.JOINING and not model.masked:
             model.running, model.threshold = True, CONFIGURED
             model.member = model.joins and model.has_current_password
@@ -199,7 +199,7 @@ def test_a_restore_continues_after_the_server_was_killed_too(
 def test_a_restore_can_be_undone_after_a_kill_at_any_point(
     use_model: Callable[[RestoredNode], RestoredNode],
 ) -> None:
-    for model in killed(use_model, one_node_stages.RESTORE, RestoredNode):
+    for model in killed_models(use_model, one_node_stages.RESTORE, RestoredNode):
         exchanged = bool(model.before)
         if model.note:  # without a note, the process was killed before the first change
             run_stages(model, one_node_stages.UNDO)
@@ -235,24 +235,28 @@ def test_an_unexpected_full_copy_is_reported(use_model: Callable[[RestoredNode],
     [
         (f"{GROUP}:1-40", {"db1": f"{GROUP}:1-40", "db2": f"{GROUP}:1-50"}, ""),
         (f"{GROUP}:1-40", {"db1": "", "db2": ""}, ""),
-        (f"{GROUP}:1-40", {"db1": f"{GROUP}:1-41", "db2": f"{GROUP}:1-50"}, f"removed: 1 on db1 ({GROUP}:41)"),
+        (
+            f"{GROUP}:1-40",
+            {"db1": f"{GROUP}:1-41", "db2": f"{GROUP}:1-50"},
+            f"purged transactions: 1 on db1 ({GROUP}:41)",
+        ),
         (f"{GROUP}:1-61", {"db1": "", "db2": ""}, f"that the group lacks: {GROUP}:61"),
         (f"{GROUP}:1-9,{OTHER}:3", {"db1": ""}, f"that the group lacks: {OTHER}:3"),
-        (f"{GROUP}:1-40", {}, "removed: unknown"),
+        (f"{GROUP}:1-40", {}, "purged transactions: unknown"),
     ],
 )
 def test_a_restore_needs_the_later_binary_logs(here: str, gone: dict[str, str], why: str) -> None:
-    removed = {name: GtidSet.parse(text) for name, text in gone.items()}
-    found = readmit.refusal(GtidSet.parse(here), GtidSet.parse(f"{GROUP}:1-60"), removed)
-    assert why in found
-    assert bool(found) == bool(why)
+    purged = {name: GtidSet.parse(text) for name, text in gone.items()}
+    reason = readmit.refusal_reason(GtidSet.parse(here), GtidSet.parse(f"{GROUP}:1-60"), purged)
+    assert why in reason
+    assert bool(reason) == bool(why)
 
 
 @pytest.mark.parametrize(
     ("others", "expected"),
     [
-        ({"db1": None, "db2": None}, "no other node than db3 is healthy"),
-        ({"db1": "ONLINE", "db2": None}, "db3 takes writes"),
+        ({"db1": None, "db2": None}, "no node other than db3 is healthy"),
+        ({"db1": "ONLINE", "db2": None}, "db3 accepts writes"),
     ],
 )
 def test_a_required_node_is_not_restored(
@@ -260,7 +264,7 @@ def test_a_required_node_is_not_restored(
 ) -> None:
     rows = {name: member(state, f"{GROUP}:1-9" if state else "") for name, state in others.items()}
     rows["db3"] = member("ONLINE", f"{GROUP}:1-9", role="PRIMARY")
-    monkeypatch.setattr(readmit, "members", lambda _: rows)
+    monkeypatch.setattr(readmit, "member_states", lambda _: rows)
     live: Any = SimpleNamespace(name="main", nodes=("db1", "db2", "db3"), database=DATABASE)
     with pytest.raises(ClusterError, match=expected):
         readmission.make_plan(live, "db3")
@@ -269,28 +273,28 @@ def test_a_required_node_is_not_restored(
 def test_a_node_with_missing_data_is_restored(monkeypatch: pytest.MonkeyPatch) -> None:
     rows = {"db1": member("ONLINE", f"{GROUP}:1-9", role="PRIMARY"), "db2": member("ONLINE", f"{GROUP}:1-9"),
             "db3": member(None, "")}  # fmt: skip
-    monkeypatch.setattr(readmit, "members", lambda _: rows)
-    monkeypatch.setattr(readmit, "purged", lambda *_: {"db1": GtidSet.parse(f"{GROUP}:1-3")})
+    monkeypatch.setattr(readmit, "member_states", lambda _: rows)
+    monkeypatch.setattr(readmit, "purged_gtids", lambda *_: {"db1": GtidSet.parse(f"{GROUP}:1-3")})
     live: Any = SimpleNamespace(name="main", nodes=("db1", "db2", "db3"), database=DATABASE)
-    assert "main runs on db1 and db2" in readmission.make_plan(live, "db3").stake
-    messages = readmit.remaining_changes(live, "db3", RestoredPosition(f"{GROUP}:1-7"))
-    assert "the 2 missing transactions" in messages
-    assert "no full copy is needed" in messages
+    assert "main will run on db1 and db2" in readmission.make_plan(live, "db3").stake
+    description = readmit.remaining_changes(live, "db3", RestoredPosition(f"{GROUP}:1-7"))
+    assert "the 2 missing transactions" in description
+    assert "no full copy is needed" in description
 
 
 @pytest.mark.parametrize("passwords", [("it's",), ("new", "old")])
 def test_the_current_password_is_set(passwords: tuple[str, ...]) -> None:
     """During a rotation, both passwords are valid. The first one is used, and neither is logged."""
-    messages = list(login.statements("cluster_replication", passwords))
-    assert messages[0] == "SET GLOBAL super_read_only = OFF"
-    assert messages[1] == "SET SESSION sql_log_bin = 0"
-    altered = [each for each in messages if " BY " in each]
-    assert [text(each) in line for each, line in zip(reversed(passwords), altered, strict=True)] == [True] * len(
-        passwords
-    )
+    statements = list(login.password_statements("cluster_replication", passwords))
+    assert statements[0] == "SET GLOBAL super_read_only = OFF"
+    assert statements[1] == "SET SESSION sql_log_bin = 0"
+    altered = [item for item in statements if " BY " in item]
+    assert [quote_literal(item) in line for item, line in zip(reversed(passwords), altered, strict=True)] == [
+        True
+    ] * len(passwords)
     assert [line.endswith("RETAIN CURRENT PASSWORD") for line in altered] == [False, True][: len(passwords)]
-    assert messages[-2] == "SET GLOBAL super_read_only = ON"
-    assert f"SOURCE_PASSWORD = {text(passwords[0])} FOR CHANNEL" in messages[-1]
+    assert statements[-2] == "SET GLOBAL super_read_only = ON"
+    assert f"SOURCE_PASSWORD = {quote_literal(passwords[0])} FOR CHANNEL" in statements[-1]
 
 
 def test_a_restore_begun_by_an_older_version_continues(use_model: Callable[[RestoredNode], RestoredNode]) -> None:
@@ -301,41 +305,41 @@ def test_a_restore_begun_by_an_older_version_continues(use_model: Callable[[Rest
     assert_serves(model, NEW)
 
 
-def replicas(shows: str, gone: str, did: list[str]) -> Any:
-    """Return a database with the primary db1 and the replica db2. db1 has executed `shows` and purged `gone`."""
-    answer = SimpleNamespace(rc=0, out=f"{gone}\n", err="")
+def replicated_database(executed: str, purged: str, steps: list[str]) -> Any:
+    """Return a database with primary db1 and replica db2. db1 has executed `executed` and purged `purged`."""
+    reply = SimpleNamespace(rc=0, out=f"{purged}\n", err="")
     database = SimpleNamespace(mode="replication", engine="mysql", delayed={})
     return SimpleNamespace(
-        name="main", nodes=("db1", "db2"), database=database, run=lambda *_, **__: answer,
-        tell=lambda _, text: did.append(text), shows=shows,
+        name="main", nodes=("db1", "db2"), database=database, run=lambda *_, **__: reply,
+        report=lambda _, text: steps.append(text), shows=executed,
     )  # fmt: skip
 
 
 @pytest.fixture
 def follower(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """Return the statements that a replica gets, in order."""
-    did: list[str] = []
+    """Return a list that records the steps that run on the replica, in order."""
+    steps: list[str] = []
 
-    def expected(_live: Any, node: str, *words: str, **_: Any) -> dict[str, Any]:
+    def record_step(_live: Any, node: str, *args: str, **_: Any) -> dict[str, Any]:
         assert node == "db2"
-        did.append(" ".join(words))
+        steps.append(" ".join(args))
         return {}
 
     def node_states(live: Any) -> dict[str, NodeState]:
-        leads = NodeState(running=True, read_only=False, master=True, position=live.shows, history=live.shows)
-        follows = NodeState(
+        primary = NodeState(running=True, read_only=False, master=True, position=live.shows, history=live.shows)
+        replica = NodeState(
             running=True, follows="db1", io="Yes", sql="Yes", position=live.shows, history=live.shows
         )
-        return {"db1": leads, "db2": follows}
+        return {"db1": primary, "db2": replica}
 
-    monkeypatch.setattr(replication, "exchange_step", expected)
-    monkeypatch.setattr(replication, "step", expected)
+    monkeypatch.setattr(replication, "exchange_step", record_step)
+    monkeypatch.setattr(replication, "run_step", record_step)
     monkeypatch.setattr(replication, "node_states", node_states)
-    return did
+    return steps
 
 
-def test_a_replica_gets_its_history_before_it_follows(follower: list[str]) -> None:
-    live = replicas(f"{OTHER}:1-60", "", follower)
+def test_a_replica_gets_its_gtid_history_before_it_replicates(follower: list[str]) -> None:
+    live = replicated_database(f"{OTHER}:1-60", "", follower)
     replication.carry_out(live, "db2", RestoredPosition(f"{OTHER}:1-40"))
     assert follower == ["settle", "release", "start", "follow db1", "db2 follows db1"]
 
@@ -352,7 +356,7 @@ def test_a_replica_gets_its_history_before_it_follows(follower: list[str]) -> No
 def test_a_replica_needs_the_binary_logs_of_its_primary(
     follower: list[str], here: str, gone: str, why: str
 ) -> None:
-    live = replicas(f"{OTHER}:1-60", gone, follower)
+    live = replicated_database(f"{OTHER}:1-60", gone, follower)
     if not why:
         assert "no full copy is needed" in replication.remaining_changes(live, "db2", RestoredPosition(here))
         return
@@ -362,26 +366,26 @@ def test_a_replica_needs_the_binary_logs_of_its_primary(
     assert "cluster rejoin db2 --clone" in str(raised.value.hint)
 
 
-@pytest.mark.parametrize("words", readmit.ONGOING)
+@pytest.mark.parametrize("words", readmit.ALREADY_JOINING)
 @pytest.mark.parametrize(("until", "joined", "asked"), [(3, False, 3), (9, True, 2)])
 def test_a_running_attempt_to_join_is_awaited(
     monkeypatch: pytest.MonkeyPatch, until: int, joined: bool, asked: int, words: str
 ) -> None:
     """The server refuses settings while a join started by a killed run continues, so the next run waits."""
-    messages: list[str] = []
+    statements: list[str] = []
 
     def ask(_node: str, sql: str) -> None:
-        messages.append(sql)
-        if len(messages) < until:
+        statements.append(sql)
+        if len(statements) < until:
             raise ClusterError("the statement failed on db3", why=f"ERROR: {words}.")
 
     states = iter(["OFFLINE", "RECOVERING" if joined else "OFFLINE"])
-    monkeypatch.setattr(readmit, "members", lambda _: {"db3": {"state": next(states)}})
+    monkeypatch.setattr(readmit, "member_states", lambda _: {"db3": {"state": next(states)}})
     monkeypatch.setattr(login, "set_passwords", lambda *_: None)
     monkeypatch.setattr(readmit.time, "sleep", lambda _: None)
-    live: Any = SimpleNamespace(ask=ask, tell=lambda *_: None)
-    readmit.prepare(live, "db3")
-    assert messages == [readmit.NO_COPY] * asked
+    live: Any = SimpleNamespace(query=ask, report=lambda *_: None)
+    readmit.prepare_join(live, "db3")
+    assert statements == [readmit.DISABLE_CLONE] * asked
 
 
 def test_other_errors_of_the_server_are_raised(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -389,6 +393,6 @@ def test_other_errors_of_the_server_are_raised(monkeypatch: pytest.MonkeyPatch) 
         raise ClusterError("the statement failed on db3", why="ERROR 1227: access denied")
 
     monkeypatch.setattr(login, "set_passwords", lambda *_: None)
-    live: Any = SimpleNamespace(ask=ask, tell=lambda *_: None)
+    live: Any = SimpleNamespace(query=ask, report=lambda *_: None)
     with pytest.raises(ClusterError, match="the statement failed"):
-        readmit.prepare(live, "db3")
+        readmit.prepare_join(live, "db3")

@@ -1,4 +1,4 @@
-"""A backup node runs the request that was just sent, not a leftover one or that of another command."""
+"""A backup node runs the request that was just sent, not a leftover request or one from another command."""
 
 import json
 from typing import Any
@@ -19,23 +19,23 @@ class BackupNode:
     def __init__(self, failures: int = 0, running: list[dict[str, str]] | None = None, full: bool = False) -> None:
         self.file, self.failures, self.running, self.full = json.dumps(OLD), failures, running or [], full
 
-    def run(self, _host: Any, _command: str, *, stdin: str = "", **_: Any) -> ssh.Answer:
+    def run(self, _host: Any, _command: str, *, stdin: str = "", **_: Any) -> ssh.CommandResult:
         """Store a request, and return what was stored."""
         if self.failures:
             self.failures -= 1
-            return ssh.Answer("bak1", 255, "", "Connection reset")
+            return ssh.CommandResult("bak1", 255, "", "Connection reset")
         if self.full:
-            return ssh.Answer("bak1", 1, "No space left on device", "")
+            return ssh.CommandResult("bak1", 1, "No space left on device", "")
         self.file = stdin
-        return ssh.Answer("bak1", 0, self.file, "")
+        return ssh.CommandResult("bak1", 0, self.file, "")
 
     def run_unit(self, *_: Any) -> dict[str, Any]:
-        """Wait for a job that already runs, or run one with the stored request."""
-        used = self.running.pop(0) if self.running else json.loads(self.file)
-        return {"ok": True, "why": "", "result": {"to": used["at"], "request": used}}
+        """Wait for a job that is already running, or start a job with the stored request."""
+        request = self.running.pop(0) if self.running else json.loads(self.file)
+        return {"ok": True, "why": "", "result": {"to": request["at"], "request": request}}
 
 
-def restored_to(node: BackupNode, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
+def run_restore(node: BackupNode, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     monkeypatch.setattr(ssh, "run", node.run)
     monkeypatch.setattr(nodes.time, "sleep", lambda _: None)
     monkeypatch.setattr(requests, "run_unit", node.run_unit)
@@ -44,16 +44,16 @@ def restored_to(node: BackupNode, monkeypatch: pytest.MonkeyPatch) -> dict[str, 
 
 @pytest.mark.parametrize("node", [BackupNode(), BackupNode(failures=2), BackupNode(running=[OLD])])
 def test_the_sent_request_is_used(node: BackupNode, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert restored_to(node, monkeypatch)["result"] == {"to": NEW["at"]}
+    assert run_restore(node, monkeypatch)["result"] == {"to": NEW["at"]}
 
 
 def test_a_request_that_cannot_be_stored_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ClusterError, match="did not accept") as caught:
-        restored_to(BackupNode(full=True), monkeypatch)
+        run_restore(BackupNode(full=True), monkeypatch)
     assert "No space left" in caught.value.why
 
 
 def test_the_result_of_another_request_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    answer = restored_to(BackupNode(running=[OLD, OLD]), monkeypatch)
-    assert not answer["ok"]
-    assert "another request" in answer["why"]
+    reply = run_restore(BackupNode(running=[OLD, OLD]), monkeypatch)
+    assert not reply["ok"]
+    assert "another request" in reply["why"]

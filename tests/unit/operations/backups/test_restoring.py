@@ -1,4 +1,4 @@
-"""Restoring to the moment before a statement, and naming a single restored table."""
+"""Tests for restoring to the moment before a statement, and for the name of a restored table."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -21,18 +21,18 @@ WORKSPACE: Any = None
 def found(monkeypatch: pytest.MonkeyPatch) -> list[dict[str, str]]:
     """Return the list of statements that the backup node finds. Each test fills it."""
     rows: list[dict[str, str]] = []
-    answer = {"statements": rows, "fetches": 3, "mute": 0, "from": "2026-11-27T04:31:14"}
-    monkeypatch.setattr(statement_search, "statements", lambda *_: answer)
+    reply = {"statements": rows, "fetches": 3, "mute": 0, "from": "2026-11-27T04:31:14"}
+    monkeypatch.setattr(statement_search, "search_statements", lambda *_: reply)
     monkeypatch.setattr(statement_search, "source_node", lambda *_: SimpleNamespace(name="bak1"))
     monkeypatch.setattr(statement_search, "selected_databases", lambda *_: ("main",))
     return rows
 
 
-def test_a_statement_gives_the_position_before_it(found: list[dict[str, str]]) -> None:
+def test_the_search_returns_the_position_before_the_statement(found: list[dict[str, str]]) -> None:
     found.append(ROW)
-    wish = statement_search.find_statement(WORKSPACE, RestoreRequest("main"), "delete", None)
-    assert isinstance(wish, RestoreRequest)
-    assert wish.at == "9-7-1749"
+    request = statement_search.find_statement(WORKSPACE, RestoreRequest("main"), "delete", None)
+    assert isinstance(request, RestoreRequest)
+    assert request.at == "9-7-1749"
 
 
 def test_several_matching_statements_are_shown(
@@ -93,5 +93,5 @@ def test_a_restored_table_gets_a_new_name() -> None:
     for name in ("orders", ".orders", "shop."):
         with pytest.raises(ClusterError, match="is not a table name"):
             one_table.split_name(name, [])
-    assert sql.text("a'b\\") == "'a''b\\\\'"
-    assert sql.quoted("a`b") == "`a``b`"
+    assert sql.quote_literal("a'b\\") == "'a''b\\\\'"
+    assert sql.quote_identifier("a`b") == "`a``b`"

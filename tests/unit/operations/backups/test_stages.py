@@ -1,6 +1,6 @@
 """A restore into a running database is killed before and after every event, and then finished or undone.
 
-The nodes are a model. tests/e2e/test_backup.py uses real ones.
+The nodes are a model. tests/e2e/test_backup.py uses real nodes.
 """
 
 import contextlib
@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.databases.modes import mode_of
+from cluster_cli.databases.modes import get_mode
 from cluster_cli.operations.backups import stages
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
@@ -59,7 +59,11 @@ class Node(exchange_model.Node):
 
 @dataclass
 class DatabaseModel(KillableProcess):
-    """A database of three nodes. `seen` maps each history to the data that servers ran with during it."""
+    """A database of three nodes.
+
+    Each restore or undo starts a new backup history. `seen` maps the number of each history to the data that
+    servers ran with during that history.
+    """
 
     engine: str = "mariadb"
     group: str = ""
@@ -68,59 +72,59 @@ class DatabaseModel(KillableProcess):
     marks: int = 0
     seen: dict[int, set[str]] = field(default_factory=lambda: {0: {OLD}})
 
-    def step(self, _live: Any, name: str, *words: str, **_more: Any) -> dict[str, Any]:
-        """Run a step like cluster_node/backup_source/exchange/steps.py."""
+    def step(self, _live: Any, name: str, *args: str, **kwargs: Any) -> dict[str, Any]:
+        """Simulate a step of cluster_node/backup_source/exchange/steps.py."""
         self.count_event()
-        if words[0] in ("begin", "spend") and self.engine == "mysql":
-            assert _more["stdin"] == (SPENT if words[0] == "begin" else UNSPENT)
+        if args[0] in ("begin", "spend") and self.engine == "mysql":
+            assert kwargs["stdin"] == (SPENT if args[0] == "begin" else UNSPENT)
         node = self.nodes[name]
-        handler: Callable[[Node], None] | None = getattr(self, words[0], None)
-        answer: dict[str, Any] = (handler(node) if handler else getattr(node, words[0])()) or {}
+        handler: Callable[[Node], None] | None = getattr(self, args[0], None)
+        reply: dict[str, Any] = (handler(node) if handler else getattr(node, args[0])()) or {}
         self.count_event()
-        return answer
+        return reply
 
     def begin(self, node: Node) -> None:
         assert node.data == NEW
         assert node.group == self.group
         node.masked = False
-        self.runs(node)
+        self.start_server(node)
         node.spent = {"mariadb": "", "mysql": SPENT}[self.engine]
 
     def spend(self, node: Node) -> None:
         assert self.engine == "mysql"
         assert node.data == OLD
         node.masked = False
-        self.runs(node)
+        self.start_server(node)
         node.spent = UNSPENT
 
     def seat(self, node: Node) -> None:
-        note = self.noted()
+        note = self.find_note()
         assert note
         assert note.seqno == 43
         assert node.incoming
         assert not node.running
         node.group = GROUP
 
-    def runs(self, node: Node) -> None:
-        """Start the server, and record that backups belong to this history."""
+    def start_server(self, node: Node) -> None:
+        """Start the server, and record its data under the current history."""
         assert not node.masked
         assert node.data
         node.running = True
         self.seen.setdefault(self.marks, set()).add(node.data)
 
     def join(self, _live: Any, names: Sequence[str]) -> None:
-        """Join the nodes like `up`: those without data get a copy. An empty node must not start a group."""
+        """Join the nodes as `up` does. A node without data gets a copy and must not start a group."""
         self.count_event()
-        begun = [node for node in self.nodes.values() if node.running]
+        running = [node for node in self.nodes.values() if node.running]
         for node in map(self.nodes.__getitem__, names):
-            assert node.data or begun, "an empty node would start a group"
+            assert node.data or running, "an empty node would start a group"
             if not node.data:
-                node.data, node.spent = begun[0].data, begun[0].spent
-            self.runs(node)
+                node.data, node.spent = running[0].data, running[0].spent
+            self.start_server(node)
             self.count_event()
-        taking_part = [node for node in self.nodes.values() if node.running]
-        assert len({node.data for node in taking_part}) == 1, "two groups"
-        assert len({node.spent for node in taking_part}) == 1, "a node lacks GTIDs of the others"
+        members = [node for node in self.nodes.values() if node.running]
+        assert len({node.data for node in members}) == 1, "the nodes form two groups with different data"
+        assert len({node.spent for node in members}) == 1, "a node lacks GTIDs of the others"
 
     def new_history(self, *_: Any) -> None:
         self.count_event()
@@ -128,20 +132,20 @@ class DatabaseModel(KillableProcess):
         self.marks += 1
         self.count_event()
 
-    def keep_note(self, _live: Any, what: Note) -> Note:
+    def store_note(self, _live: Any, note: Note) -> Note:
         for node in self.nodes.values():
             self.count_event()
-            node.note = what
+            node.note = note
         self.count_event()
-        return what
+        return note
 
     def stream(self, _source: Any, _live: Any, node: str, *_: Any) -> None:
         self.count_event()
         self.nodes[node].incoming = True
         self.count_event()
 
-    def restored(self, *asked: Any, **_: Any) -> dict[str, Any]:
-        assert asked[3].get("group", "") == self.group
+    def restore_to_scratch(self, *args: Any, **_: Any) -> dict[str, Any]:
+        assert args[3].get("group", "") == self.group
         return {"to": NOTE.to, "seat": {"seqno": 43}}
 
     def fence(self, *_: Any) -> None:
@@ -149,47 +153,47 @@ class DatabaseModel(KillableProcess):
         self.fenced = True
 
     def unfence(self, *_: Any) -> None:
-        note = self.noted()
-        assert note is None or note.phase not in notes.SHUT
+        note = self.find_note()
+        assert note is None or note.phase not in notes.NO_WRITE_PHASES
         assert sum(node.running for node in self.nodes.values()) > 1, (
             "a write would not survive the loss of a node"
         )
         self.count_event()
         self.fenced = False
 
-    def unmark(self, *_: Any) -> None:
+    def remove_fence(self, *_: Any) -> None:
         self.count_event()
 
-    def noted(self) -> Note | None:
+    def find_note(self) -> Note | None:
         return next((node.note for node in self.nodes.values() if node.note), None)
 
 
 @pytest.fixture
 def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[DatabaseModel], None]:
-    """Return a function that replaces the nodes of the stages with a model."""
+    """Return a function that makes the stages use a model instead of nodes."""
 
     def patch(model: DatabaseModel) -> None:
         unchecked: Any = SimpleNamespace(check_joined=lambda *_: None)
         unfence = SimpleNamespace(make_plan=lambda _: None, carry_out=model.unfence)
-        for name, what in {
-            "step": model.step,
+        for name, replacement in {
+            "run_step": model.step,
             "data_states": lambda live: {node: model.step(live, node, "look") for node in live.nodes},
-            "step_on_all": lambda live, nodes, *words, **more: {
-                node: model.step(live, node, *words, **more) for node in nodes
+            "run_step_on_all": lambda live, nodes, *args, **kwargs: {
+                node: model.step(live, node, *args, **kwargs) for node in nodes
             },
             "is_fenced": lambda _: model.fenced,
-            "write_fence": model.fence, "remove_fence": model.unmark, "make_read_only": lambda *_: None,
+            "write_fence": model.fence, "remove_fence": model.remove_fence, "make_read_only": lambda *_: None,
             "fetch_last_logs": lambda *_: None,
             "next_sequence": lambda *_: 2_000_000,
             "used_gtids": lambda _live, _running, before: GtidSet.parse(WHOLE if before else SPENT),
             "mark_new_history": model.new_history, "join_nodes": model.join, "unfence": unfence,
-            "mode_of": lambda live: replace(mode_of(live), readmission=unchecked),
-            "restore_to_scratch": model.restored, "backup_nodes": lambda *_: (),
+            "get_mode": lambda live: replace(get_mode(live), readmission=unchecked),
+            "restore_to_scratch": model.restore_to_scratch, "backup_nodes": lambda *_: (),
             "run_unit": lambda *_: {}, "domain_id": lambda *_: 1,
         }.items():  # fmt: skip
-            monkeypatch.setattr(stages, name, what)
-        monkeypatch.setattr(stages.exchange, "store_note", model.keep_note)
-        monkeypatch.setattr(stages.exchange, "stream", model.stream)
+            monkeypatch.setattr(stages, name, replacement)
+        monkeypatch.setattr(stages.exchange, "store_note", model.store_note)
+        monkeypatch.setattr(stages.exchange, "stream_files", model.stream)
         monkeypatch.setattr(stages.exchange, "restored_size", lambda *_: {"bytes": 1, "version": "10.11.1"})
 
     return patch
@@ -200,43 +204,43 @@ def run_stages(model: DatabaseModel, steps: Stages) -> None:
     database = SimpleNamespace(mode="galera", arbiter=None, engine=model.engine)
     live: Any = SimpleNamespace(
         name="main", nodes=NODES, database=database, workspace=SimpleNamespace(topology=None),
-        tell=lambda *_: None, run=lambda *_, **__: None,
+        report=lambda *_: None, run=lambda *_, **__: None,
     )  # fmt: skip
     run: Any = None
     job = stages.Job(
-        run, live, SimpleNamespace(name="bak1"), model.noted() or replace(NOTE, group=model.group), {}, {}
+        run, live, SimpleNamespace(name="bak1"), model.find_note() or replace(NOTE, group=model.group), {}, {}
     )  # type: ignore[arg-type]
     for _, _, stage in steps:
         stage(job)
 
 
-def killed(
-    use_model: Callable[[DatabaseModel], None], steps: Stages, make: Callable[[], DatabaseModel]
+def killed_models(
+    use_model: Callable[[DatabaseModel], None], steps: Stages, make_model: Callable[[], DatabaseModel]
 ) -> Iterator[DatabaseModel]:
     """Yield models in which the process was killed, each one event later than the previous one."""
 
-    def begin(model: DatabaseModel) -> None:
+    def run(model: DatabaseModel) -> None:
         use_model(model)
         run_stages(model, steps)
 
-    return killed_at_every_point(make, begin)
+    return killed_at_every_point(make_model, run)
 
 
 def assert_serves(model: DatabaseModel, data: str) -> None:
-    """Check that every node runs with this data, writes are possible, and no history has two versions."""
+    """Check that every node runs with this data, writes are possible, and no history mixes old and new data."""
     assert [node.data for node in model.nodes.values()] == [data] * len(NODES)
     assert all(node.running and not node.masked for node in model.nodes.values())
     assert not model.fenced
-    assert all(len(found) == 1 for found in model.seen.values()), model.seen
+    assert all(len(versions) == 1 for versions in model.seen.values()), model.seen
 
 
-def restored(engine: str) -> DatabaseModel:
+def restored_model(engine: str) -> DatabaseModel:
     """Return a restored database whose restore is not confirmed."""
-    model, more = DatabaseModel(engine=engine, marks=1, seen={0: {OLD}, 1: {NEW}}), {"sequence": 2_000_000}
+    model, note_fields = DatabaseModel(engine=engine, marks=1, seen={0: {OLD}, 1: {NEW}}), {"sequence": 2_000_000}
     if engine == "mysql":
-        more = {"spent": SPENT}
+        note_fields = {"spent": SPENT}
     for node in model.nodes.values():
-        node.data, node.before, node.note = NEW, OLD, replace(NOTE, phase=notes.RESTORED, **more)
+        node.data, node.before, node.note = NEW, OLD, replace(NOTE, phase=notes.RESTORED, **note_fields)
     return model
 
 
@@ -244,15 +248,15 @@ def restored(engine: str) -> DatabaseModel:
 def test_a_restore_continues_after_a_kill_at_any_point(
     use_model: Callable[[DatabaseModel], None], engine: str, group: str
 ) -> None:
-    points = 0
-    for model in killed(use_model, stages.RESTORE, partial(DatabaseModel, engine=engine, group=group)):
-        note = model.noted()
+    kill_points = 0
+    for model in killed_models(use_model, stages.RESTORE, partial(DatabaseModel, engine=engine, group=group)):
+        note = model.find_note()
         if note is None or note.phase != notes.RESTORED:
             run_stages(model, stages.RESTORE)
         assert_serves(model, NEW)
         assert {node.spent for node in model.nodes.values()} == {SPENT if engine == "mysql" else ""}
-        points += 1
-    assert points > 40
+        kill_points += 1
+    assert kill_points > 40
 
 
 def test_writes_are_possible_before_all_nodes_have_the_data(use_model: Callable[[DatabaseModel], None]) -> None:
@@ -278,11 +282,11 @@ def test_a_galera_group_starts_with_data_on_two_nodes(use_model: Callable[[Datab
 def test_only_the_seed_uses_its_prepared_copy_if_the_first_transaction_number_changes(
     use_model: Callable[[DatabaseModel], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    model, most = DatabaseModel(group=GROUP), iter((2_000_000, 4_000_000))
+    model, sequences = DatabaseModel(group=GROUP), iter((2_000_000, 4_000_000))
     use_model(model)
-    monkeypatch.setattr(stages, "next_sequence", lambda *_: next(most))
+    monkeypatch.setattr(stages, "next_sequence", lambda *_: next(sequences))
     run_stages(model, stages.RESTORE[:2])
-    note = model.noted()
+    note = model.find_note()
     assert note
     assert (note.group, note.sequence) == ("", 4_000_000)
     model.group = ""
@@ -300,18 +304,18 @@ def test_a_repeated_restore_does_not_fence_a_database_in_use(use_model: Callable
 
 def test_writes_wait_for_two_nodes_with_galera_and_for_all_nodes_otherwise() -> None:
     live: Any = SimpleNamespace(nodes=NODES, database=SimpleNamespace(mode="galera"))
-    assert stages.nodes_needed(live, "db2") == ("db2", "db1")
+    assert stages.required_nodes(live, "db2") == ("db2", "db1")
     for mode in ("replication", "group_replication"):
         live.database.mode = mode
-        assert stages.nodes_needed(live, "db2") == NODES
+        assert stages.required_nodes(live, "db2") == NODES
 
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_restore_can_be_undone_after_a_kill_at_any_point(
     use_model: Callable[[DatabaseModel], None], engine: str
 ) -> None:
-    for model in killed(use_model, stages.RESTORE, partial(DatabaseModel, engine=engine)):
-        if model.noted():  # without a note, the restore has changed nothing yet
+    for model in killed_models(use_model, stages.RESTORE, partial(DatabaseModel, engine=engine)):
+        if model.find_note():  # without a note, the restore has changed nothing yet
             run_stages(model, stages.UNDO)
         assert_serves(model, OLD)
 
@@ -320,15 +324,15 @@ def test_a_restore_can_be_undone_after_a_kill_at_any_point(
 def test_an_undo_continues_after_a_kill_at_any_point(
     use_model: Callable[[DatabaseModel], None], engine: str
 ) -> None:
-    points = 0
-    for model in killed(use_model, stages.UNDO, partial(restored, engine)):
-        note = model.noted()
+    kill_points = 0
+    for model in killed_models(use_model, stages.UNDO, partial(restored_model, engine)):
+        note = model.find_note()
         if note is None or note.phase != notes.UNDONE:
             run_stages(model, stages.UNDO)
         assert_serves(model, OLD)
         assert {node.spent for node in model.nodes.values()} == {UNSPENT if engine == "mysql" else ""}
-        points += 1
-    assert points > 25
+        kill_points += 1
+    assert kill_points > 25
 
 
 @pytest.mark.parametrize("fenced", [True, False])
@@ -336,17 +340,17 @@ def test_an_undo_continues_after_a_kill_at_any_point(
 def test_an_undo_keeps_the_current_fence(
     use_model: Callable[[DatabaseModel], None], fenced: bool, fenced_before_restore: bool
 ) -> None:
-    """The fence changed since the restore. The undo is killed at every point."""
+    """Writes were fenced or unfenced after the restore. The undo is killed at every point."""
 
     def fenced_model() -> DatabaseModel:
-        model = restored("mariadb")
+        model = restored_model("mariadb")
         model.fenced = fenced
         for node in model.nodes.values():
             assert node.note
             node.note = replace(node.note, fenced=fenced_before_restore)
         return model
 
-    for model in killed(use_model, stages.UNDO, fenced_model):
+    for model in killed_models(use_model, stages.UNDO, fenced_model):
         run_stages(model, stages.UNDO)
         assert model.fenced == fenced
 
@@ -355,22 +359,22 @@ def test_an_undo_keeps_the_current_fence(
 def test_an_undo_of_a_killed_restore_continues_after_a_kill(
     use_model: Callable[[DatabaseModel], None], engine: str
 ) -> None:
-    """The restore is killed at every point, and its undo as well."""
+    """The restore is killed at every third point. Its undo is then killed at every point."""
     for point in range(0, 10**6, 3):
 
-        def half(point: int = point) -> DatabaseModel:
+        def interrupted_model(point: int = point) -> DatabaseModel:
             model = DatabaseModel(events_left=point, engine=engine)
             use_model(model)
             with contextlib.suppress(KilledError):
                 run_stages(model, stages.RESTORE)
             return model
 
-        if half().events_left:
+        if interrupted_model().events_left:
             return
-        if not half().noted():
+        if not interrupted_model().find_note():
             continue
-        for model in killed(use_model, stages.UNDO, half):
-            note = model.noted()
+        for model in killed_models(use_model, stages.UNDO, interrupted_model):
+            note = model.find_note()
             if note and note.phase != notes.UNDONE:
                 run_stages(model, stages.UNDO)
             assert_serves(model, OLD)

@@ -1,4 +1,4 @@
-"""A service stops on all nodes before its data is replaced, and starts again in any case."""
+"""A service stops on all nodes before its data is replaced, and starts again even after a failure."""
 
 import re
 
@@ -6,7 +6,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes.ssh import Answer
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.backups import stopped_services
 from cluster_cli.render.load import parse
 from cluster_cli.services.caches.snapshots import snapshots
@@ -24,35 +24,38 @@ backup: {nodes: [bak1]}
 STARTS = ["start cluster-cache", "start cluster-sentinel"]
 
 
-def commands(monkeypatch: pytest.MonkeyPatch, failing: str = "") -> list[str]:
+def record_commands(monkeypatch: pytest.MonkeyPatch, failing: str = "") -> list[str]:
     """Return a list that records the commands on the node. The command `failing` fails."""
-    found: list[str] = []
+    recorded: list[str] = []
 
-    def run(host: Host, command: str, **_: object) -> Answer:
-        found.extend(re.findall(r"(?:stop|start) [a-z-]+", command))
-        return Answer(host.name, int(found[-1] == failing), "", "it is busy")
+    def run(host: Host, command: str, **_: object) -> CommandResult:
+        recorded.extend(re.findall(r"(?:stop|start) [a-z-]+", command))
+        return CommandResult(host.name, int(recorded[-1] == failing), "", "it is busy")
 
     monkeypatch.setattr(stopped_services.ssh, "run", run)
-    return found
+    return recorded
 
 
 def test_sentinel_stops_first(monkeypatch: pytest.MonkeyPatch) -> None:
-    found = commands(monkeypatch)
-    with stopped_services.stopped([HOST], SNAPSHOTS):
-        assert found == ["stop cluster-sentinel", "stop cluster-cache"]
-    assert found[2:] == STARTS
+    recorded = record_commands(monkeypatch)
+    with stopped_services.service_stopped([HOST], SNAPSHOTS):
+        assert recorded == ["stop cluster-sentinel", "stop cluster-cache"]
+    assert recorded[2:] == STARTS
 
 
 @pytest.mark.parametrize("failing", ["stop cluster-cache", "start cluster-cache"])
 def test_everything_starts_after_a_failure(monkeypatch: pytest.MonkeyPatch, failing: str) -> None:
-    found = commands(monkeypatch, failing)
-    with pytest.raises(ClusterError, match="cluster-cache does not"), stopped_services.stopped([HOST], SNAPSHOTS):
+    recorded = record_commands(monkeypatch, failing)
+    with (
+        pytest.raises(ClusterError, match="cluster-cache failed to"),
+        stopped_services.service_stopped([HOST], SNAPSHOTS),
+    ):
         assert failing.startswith("start")
-    assert found[2:] == STARTS
+    assert recorded[2:] == STARTS
 
 
 def test_no_service_is_stopped_for_a_file_set(monkeypatch: pytest.MonkeyPatch) -> None:
-    found = commands(monkeypatch)
-    with stopped_services.stopped([HOST], FileSet(nodes=("c1",), paths=("/srv/www",))):
+    recorded = record_commands(monkeypatch)
+    with stopped_services.service_stopped([HOST], FileSet(nodes=("c1",), paths=("/srv/www",))):
         pass
-    assert found == []
+    assert recorded == []

@@ -1,4 +1,4 @@
-"""The highest used GTIDs, from the nodes that answer and the backups of every history."""
+"""The highest used GTIDs are read from the nodes that respond and from the backups of every history."""
 
 from types import SimpleNamespace
 from typing import Any
@@ -12,7 +12,7 @@ A = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 
 @pytest.fixture
 def live(monkeypatch: pytest.MonkeyPatch) -> Any:
-    """Return a database whose node db1 answers, while db2 does not."""
+    """Return a database whose node db1 responds, while db2 does not."""
 
     def run(node: str, _command: str) -> SimpleNamespace:
         return SimpleNamespace(

@@ -1,6 +1,6 @@
 """Each server's share of the requests is compared with its weight in the topology."""
 
-from cluster_cli.operations.bench.servers import counts, shares
+from cluster_cli.operations.bench.servers import server_shares, total_requests
 from cluster_cli.render.load import parse
 
 TOPOLOGY = """
@@ -19,23 +19,23 @@ web: {shop: {nodes: [web1, web2, web3]}}
 STAT = "# pxname,svname,stot\nshop,FRONTEND,{0}\nshop,web1,{1}\nshop,web2,{2}\nshop,web3,0\nshop,BACKEND,{0}\n"
 
 
-def percent(topology: str, web1: int, web2: int) -> dict[str, tuple[float, float | None]]:
+def percentages(topology: str, web1: int, web2: int) -> dict[str, tuple[float, float | None]]:
     """Return the measured and the expected share of each server, summed over two load balancers."""
-    found = parse(topology)
-    before = counts([STAT.format(100, 50, 50)])
-    after = counts([STAT.format(100 + web1 + web2, 50 + web1, 50 + web2), STAT.format(0, 0, 0)])
-    rows = shares(found, found.load_balancers["edge"].backends, before, after)
+    parsed = parse(topology)
+    before = total_requests([STAT.format(100, 50, 50)])
+    after = total_requests([STAT.format(100 + web1 + web2, 50 + web1, 50 + web2), STAT.format(0, 0, 0)])
+    rows = server_shares(parsed, parsed.load_balancers["edge"].backends, before, after)
     return {row.server: (row.percent, row.by_weight) for row in rows}
 
 
 def test_a_drained_server_is_expected_to_get_no_requests() -> None:
-    assert percent(TOPOLOGY, 74, 26) == {"web1": (74, 75), "web2": (26, 25), "web3": (0, 0)}
+    assert percentages(TOPOLOGY, 74, 26) == {"web1": (74, 75), "web2": (26, 25), "web3": (0, 0)}
 
 
 def test_no_share_is_expected_if_clients_are_sticky_by_address() -> None:
     sticky = TOPOLOGY.replace("port: 80}}\nweb", "port: 80, sticky: source}}\nweb")
-    assert percent(sticky, 10, 0) == {"web1": (100, None), "web2": (0, None), "web3": (0, None)}
+    assert percentages(sticky, 10, 0) == {"web1": (100, None), "web2": (0, None), "web3": (0, None)}
 
 
-def test_a_backend_without_requests_is_left_out() -> None:
-    assert percent(TOPOLOGY, 0, 0) == {}
+def test_a_backend_without_requests_is_omitted() -> None:
+    assert percentages(TOPOLOGY, 0, 0) == {}

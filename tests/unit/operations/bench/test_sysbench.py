@@ -4,8 +4,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.bench import sysbench
-from cluster_cli.operations.bench.generator import FailedError, short
-from cluster_cli.operations.bench.measure import attempt
+from cluster_cli.operations.bench.generator import GeneratorError, failure_reason
+from cluster_cli.operations.bench.measure import try_load
 
 # sysbench 1.0.20 with MariaDB 10.11: --threads=2 --events=12
 OUTPUT = """\
@@ -56,9 +56,9 @@ FATAL: `thread_init' function failed: /usr/share/sysbench/oltp_common.lua:349: c
 
 
 def test_percentiles_come_from_the_histogram() -> None:
-    found = sysbench.measured(OUTPUT)
-    assert (found.requests, found.seconds, found.errors) == (12, 0.096, {})
-    assert [found.latency[each] for each in ("50", "75", "90", "95", "100")] == [
+    load = sysbench.parse_output(OUTPUT)
+    assert (load.requests, load.seconds, load.errors) == (12, 0.096, {})
+    assert [load.latency[key] for key in ("50", "75", "90", "95", "100")] == [
         15.268,
         17.633,
         18.95,
@@ -68,19 +68,21 @@ def test_percentiles_come_from_the_histogram() -> None:
 
 
 def test_rolled_back_transactions_count_as_failed() -> None:
-    found = sysbench.measured(OUTPUT.replace("errors:                      0", "errors:                      3"))
-    assert (found.requests, found.failed, found.failed_percent) == (15, 3, 20)
+    load = sysbench.parse_output(
+        OUTPUT.replace("errors:                      0", "errors:                      3")
+    )
+    assert (load.requests, load.failed, load.failed_percent) == (15, 3, 20)
 
 
-def test_other_output_is_an_error() -> None:
+def test_unexpected_output_is_an_error() -> None:
     with pytest.raises(ClusterError, match="unexpected format"):
-        sysbench.measured("")
+        sysbench.parse_output("")
 
 
 def test_a_lost_connection_is_a_failure_with_its_cause() -> None:
     def fail() -> None:
-        raise FailedError("sysbench failed", why=short(REFUSED))
+        raise GeneratorError("sysbench failed", why=failure_reason(REFUSED))
 
-    found = attempt(fail)  # type: ignore[arg-type]
-    assert (found.failed_percent, found.rate) == (100, 0)
-    assert next(iter(found.errors)).endswith("'10.0.0.2' (using password: YES)")
+    load = try_load(fail)  # type: ignore[arg-type]
+    assert (load.failed_percent, load.rate) == (100, 0)
+    assert next(iter(load.errors)).endswith("'10.0.0.2' (using password: YES)")

@@ -5,9 +5,9 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.bench import wrk
 from cluster_cli.operations.bench.load import Load
-from cluster_cli.operations.bench.result import Sticky
+from cluster_cli.operations.bench.result import StickyResult
 
-# wrk 4.1.0: 2 seconds, 8 connections, a server that answers every 50th request with status 503
+# wrk 4.1.0: 2 seconds, 8 connections, a server that responds to every 50th request with status 503
 LOAD = """\
 Running 2s test @ http://127.0.0.1:8911/
   1 threads and 8 connections
@@ -25,25 +25,27 @@ Transfer/sec:     16.18KB
 
 
 def test_an_error_status_counts_as_a_failed_request() -> None:
-    found = wrk.measured(LOAD)
-    assert (found.requests, found.failed, found.rate) == (289, 5, 140.4)
-    assert found.errors == {"the status was 400 or higher": 5}
+    load = wrk.parse_load(LOAD)
+    assert (load.requests, load.failed, load.rate) == (289, 5, 140.4)
+    assert load.errors == {"the status was 400 or higher": 5}
 
 
 def test_unanswered_requests_count_as_failed() -> None:
-    found = wrk.measured(LOAD.replace('"read": 0', '"read": 11'))
-    assert (found.requests, found.failed) == (300, 16)
+    load = wrk.parse_load(LOAD.replace('"read": 0', '"read": 11'))
+    assert (load.requests, load.failed) == (300, 16)
 
 
-def test_no_answer_at_all_is_a_complete_failure() -> None:
+def test_a_run_without_any_response_is_a_complete_failure() -> None:
     assert Load(0, 2.0, {}, {}).failed_percent == 100
 
 
-def test_clients_that_were_moved_are_counted() -> None:
-    assert wrk.stickiness('Running\n\n["web1", 40, 0]\n\n["web2", 41, 2]\n') == Sticky("cookie", 2, 81, 2)
+def test_sticky_requests_that_reach_another_server_are_counted() -> None:
+    assert wrk.parse_stickiness('Running\n\n["web1", 40, 0]\n\n["web2", 41, 2]\n') == StickyResult(
+        "cookie", 2, 81, 2
+    )
 
 
-def test_other_output_is_an_error() -> None:
+def test_unexpected_output_is_an_error() -> None:
     with pytest.raises(ClusterError, match="no result") as caught:
-        wrk.measured("Running\nunknown option\n")
+        wrk.parse_load("Running\nunknown option\n")
     assert caught.value.why == "unknown option"

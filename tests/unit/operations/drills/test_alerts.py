@@ -1,4 +1,4 @@
-"""An alert must notice a fault that lasts long enough to be measured."""
+"""An alert must fire if a fault lasts long enough for monitoring to detect it."""
 
 import json
 
@@ -6,7 +6,7 @@ import pytest
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.nodes import monitoring
-from cluster_cli.operations.drills.alerts import Noticed, noticed, shortest
+from cluster_cli.operations.drills.alerts import AlertCheck, check_alerts, min_detectable_seconds
 from cluster_cli.operations.drills.faults import FAULTS
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
@@ -24,22 +24,22 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
     topology = parse(TOPOLOGY)
     workspace = Workspace(topology, None)  # type: ignore[arg-type]
     fault = BY_NAME["node-killed"]
-    long = shortest(topology, fault)
+    duration = min_detectable_seconds(topology, fault)
 
-    def answers(*names: str) -> None:
+    def set_alerts(*names: str) -> None:
         rows = [{"metric": {"alertname": name}, "value": [0, "1"]} for name in names]
         text = json.dumps({"data": {"result": rows}})
-        found = {"a": Outcome(0, text, ""), "b": Outcome(255, "", "no answer")}
-        monkeypatch.setattr(monitoring, "query", lambda *_, **__: found)
+        outcomes = {"a": Outcome(0, text, ""), "b": Outcome(255, "", "no answer")}
+        monkeypatch.setattr(monitoring, "query", lambda *_, **__: outcomes)
 
-    answers("NodeDown")
-    assert noticed(workspace, fault, ["a"], 100, 100 + long) == Noticed(("NodeDown",))
-    answers()
-    assert "expected NodeDown" in noticed(workspace, fault, ["a"], 100, 100 + long).missing
-    too_short = noticed(workspace, fault, ["a"], 100, 99 + long)
-    assert too_short == Noticed(
-        unchecked=f"alerts were not checked: monitoring needs {long} s to notice this fault"
+    set_alerts("NodeDown")
+    assert check_alerts(workspace, fault, ["a"], 100, 100 + duration) == AlertCheck(("NodeDown",))
+    set_alerts()
+    assert "expected NodeDown" in check_alerts(workspace, fault, ["a"], 100, 100 + duration).missing
+    too_short = check_alerts(workspace, fault, ["a"], 100, 99 + duration)
+    assert too_short == AlertCheck(
+        unchecked=f"alerts were not checked: monitoring needs {duration} s to notice this fault"
     )
     assert (
-        noticed(workspace, BY_NAME["process-killed"], ["a"], 100, 200) == Noticed()
+        check_alerts(workspace, BY_NAME["process-killed"], ["a"], 100, 200) == AlertCheck()
     )  # the process restarts at once

@@ -12,7 +12,7 @@ from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.drills import clients
-from cluster_cli.operations.drills.clients import LOAD, Clients
+from cluster_cli.operations.drills.clients import LOADER, Clients
 from cluster_cli.operations.drills.clock import Clock
 
 
@@ -30,53 +30,57 @@ def port() -> Iterator[int]:
 def test_results_come_from_local_and_remote_clients(
     port: int, host: Host | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(clients, "on_node", lambda _: [sys.executable, "-I", "-c", LOAD])
+    monkeypatch.setattr(clients, "remote_command", lambda _: [sys.executable, "-I", "-c", LOADER])
     good = {"name": "good", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
     bad = {**good, "name": "bad", "scheme": "https", "root_certificate": ""}
-    began = time.time()
-    with Clients({"web": [good, bad], "database": [], "cache": []}, host) as found:
-        next(_ for _ in attempts(30, every=0.1) if {"good", "bad"} <= {result.client for result in found.results})
-        monkeypatch.setattr(clients, "FIRST_SECONDS", 0)
-        assert list(found.failed_from_the_start()) == ["bad"]
-    assert found.process.returncode == 0
-    assert all(began <= result.at <= time.time() for result in found.results)
+    start = time.time()
+    with Clients({"web": [good, bad], "database": [], "cache": []}, host) as running:
+        next(
+            _
+            for _ in attempts(30, interval=0.1)
+            if {"good", "bad"} <= {result.client for result in running.results}
+        )
+        monkeypatch.setattr(clients, "FIRST_SUCCESS_SECONDS", 0)
+        assert list(running.failed_from_the_start()) == ["bad"]
+    assert running.process.returncode == 0
+    assert all(start <= result.at <= time.time() for result in running.results)
 
 
 def test_records_are_numbered() -> None:
-    with Clients({"log": [{"name": "records of db1", "mark": "drill-test"}]}) as found:
-        assert found.failed_from_the_start() == {}
-    numbers = [result.number for result in found.results]
+    with Clients({"log": [{"name": "records of db1", "mark": "drill-test"}]}) as running:
+        assert running.failed_from_the_start() == {}
+    numbers = [result.number for result in running.results]
     assert numbers == list(range(1, len(numbers) + 1))
 
 
 def test_a_killed_process_is_a_failure(port: int) -> None:
     """The results of a killed process are incomplete, so they say nothing about lost writes."""
     client = {"name": "shop", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
-    with Clients({"web": [client]}) as found:
-        assert found.failed_from_the_start() == {}
-        found.process.kill()
-    assert found.failure == "the clients failed: exit code -9"
+    with Clients({"web": [client]}) as running:
+        assert running.failed_from_the_start() == {}
+        running.process.kill()
+    assert running.failure == "the clients failed: exit code -9"
 
 
-def test_a_node_without_the_driver_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
-    words = [sys.executable, "-c", "input(); import missing_driver"]
-    monkeypatch.setattr(clients, "on_node", lambda _: words)
+def test_the_error_names_a_node_without_the_driver(monkeypatch: pytest.MonkeyPatch) -> None:
+    args = [sys.executable, "-c", "input(); import missing_driver"]
+    monkeypatch.setattr(clients, "remote_command", lambda _: args)
     with (
         pytest.raises(ClusterError, match="could not start") as caught,
-        Clients({"web": [{"name": "shop"}]}, Host("web1", "127.0.0.1", (), {})) as found,
+        Clients({"web": [{"name": "shop"}]}, Host("web1", "127.0.0.1", (), {})) as running,
     ):
-        found.failed_from_the_start()
+        running.failed_from_the_start()
     assert (caught.value.where, "missing_driver" in caught.value.why) == ("web1", True)
 
 
-def test_a_process_that_ends_before_it_reads_its_request_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(clients, "HERE", ["sh", "-c", "echo no route >&2; exit 255"])
+def test_a_process_that_exits_before_reading_its_request_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(clients, "LOCAL_COMMAND", ["sh", "-c", "echo no route >&2; exit 255"])
     with Clients({"web": [{"name": "x" * 200_000}]}) as running, pytest.raises(ClusterError) as raised:
         running.failed_from_the_start()
     assert raised.value.why == "no route"
 
 
-def test_the_fastest_message_shows_the_difference_of_clocks(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_clock_offset_comes_from_the_fastest_message(monkeypatch: pytest.MonkeyPatch) -> None:
     clock, now = Clock(), iter([1000.5, 1001.1, 1002.9])
     monkeypatch.setattr(time, "time", lambda: next(now))
-    assert [round(clock.here(at), 6) for at in (500.0, 501.0, 502.0)] == [1000.5, 1001.1, 1002.1]
+    assert [round(clock.to_local_time(at), 6) for at in (500.0, 501.0, 502.0)] == [1000.5, 1001.1, 1002.1]

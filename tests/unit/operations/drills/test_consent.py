@@ -3,8 +3,8 @@
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.drills.catalogue import Drill, chosen, drills
-from cluster_cli.operations.drills.consent import confirm, refuse_without_driver
+from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
+from cluster_cli.operations.drills.consent import confirm_drills, refuse_without_driver
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 
@@ -18,36 +18,36 @@ slo: {drills: {start: "00:00", span: 1d}}
 """
 
 
-def shop() -> tuple[Workspace, list[Drill]]:
+def workspace_and_drills() -> tuple[Workspace, list[Drill]]:
     topology = parse(TOPOLOGY)
-    return Workspace(topology, None), chosen(drills(topology), (), None, 1)  # type: ignore[arg-type]
+    return Workspace(topology, None), select_drills(list_drills(topology), (), None, 1)  # type: ignore[arg-type]
 
 
-def test_clients_of_databases_need_a_node_with_the_driver() -> None:
+def test_database_clients_need_a_node_with_the_driver() -> None:
     topology = parse(TOPOLOGY.replace("c: {", "web1: {address: 10.0.0.4}, c: {"))
     refuse_without_driver(topology, "b")
-    with pytest.raises(ClusterError, match="web1 cannot run clients") as caught:
+    with pytest.raises(ClusterError, match="web1 cannot run database clients") as caught:
         refuse_without_driver(topology, "web1")
     assert "--clients-on a" in caught.value.hint
 
 
-def test_the_window_replaces_the_confirmation() -> None:
-    workspace, usual = shop()
-    confirm(workspace, usual, force=False, yes=False)
+def test_no_confirmation_is_needed_during_the_window() -> None:
+    workspace, selected = workspace_and_drills()
+    confirm_drills(workspace, selected, force=False, yes=False)
 
 
 def test_force_needs_a_confirmation_in_the_window_too(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sys.stdin", None)
-    workspace, usual = shop()
+    workspace, selected = workspace_and_drills()
     with pytest.raises(ClusterError, match="nothing was done") as caught:
-        confirm(workspace, usual, force=True, yes=False)
+        confirm_drills(workspace, selected, force=True, yes=False)
     assert "database/main/node-killed" in caught.value.why
-    assert f"and {len(usual) - 3} more drills" in caught.value.why
-    confirm(workspace, usual, force=True, yes=True)
+    assert f"and {len(selected) - 3} more drills" in caught.value.why
+    confirm_drills(workspace, selected, force=True, yes=True)
 
 
 def test_a_drill_needs_a_confirmation_without_a_window(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sys.stdin", None)
     topology = parse(TOPOLOGY.partition("slo:")[0])
     with pytest.raises(ClusterError, match="nothing was done"):
-        confirm(Workspace(topology, None), shop()[1], force=False, yes=False)  # type: ignore[arg-type]
+        confirm_drills(Workspace(topology, None), workspace_and_drills()[1], force=False, yes=False)  # type: ignore[arg-type]

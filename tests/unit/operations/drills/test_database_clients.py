@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.operations.drills import database_clients
-from cluster_cli.operations.drills.catalogue import drills
+from cluster_cli.operations.drills.catalogue import list_drills
 from cluster_cli.operations.drills.coverage import is_measured
 from cluster_cli.render.load import parse
 from cluster_cli.topology.site_pairs import pairs
@@ -27,6 +27,8 @@ def test_both_sites_are_read_and_a_node_that_fails_is_reported(monkeypatch: pyte
 
 
 def test_the_second_site_is_measured_by_the_client_of_the_first() -> None:
-    target = next(each.target for each in drills(TOPOLOGY) if each.target.name == f"database/{PAIR.second}")
+    target = next(
+        drill.target for drill in list_drills(TOPOLOGY) if drill.target.name == f"database/{PAIR.second}"
+    )
     assert is_measured(TOPOLOGY, target, [CLIENT], ())
     assert not is_measured(TOPOLOGY, target, [CLIENT], [CLIENT])

@@ -22,7 +22,7 @@ WAITING, RUNNING = "ActiveState=failed\nJob=7", "ActiveState=activating\nJob=7"
 def test_a_problem_is_reported_if_the_rerun_of_a_job_fails_or_hangs(
     last: str, problem: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    states = iter([WAITING, "", RUNNING, last])  # the empty answer is from an unreachable node
+    states = iter([WAITING, "", RUNNING, last])  # the empty reply is from an unreachable node
     monkeypatch.setattr(job, "attempts", lambda *_, **__: range(4))
     monkeypatch.setattr(job.ssh, "run", lambda *_: SimpleNamespace(out=next(states)))
     assert [problem in text for text in job.job_problems(HOST, DRILL)] == ([True] if problem else [])
@@ -33,4 +33,4 @@ def test_a_job_must_report_a_damaged_repository(
     journal: str, problems: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(job.ssh, "run", lambda *_: SimpleNamespace(out=journal))
-    assert len(list(job.unnoticed_fault(HOST, DRILL, 0))) == problems
+    assert len(list(job.unreported_errors(HOST, DRILL, 0))) == problems

@@ -8,11 +8,11 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.drills import judge, series
-from cluster_cli.operations.drills.catalogue import Drill, chosen, drills
+from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
 from cluster_cli.operations.drills.clients import Clients, Result
 from cluster_cli.operations.drills.coverage import clients_of, is_measured
-from cluster_cli.operations.drills.judge import Observed, judged
-from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE, PASSED, UNMEASURED, Drilled
+from cluster_cli.operations.drills.judge import Observation, judge_drill
+from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE, PASSED, UNMEASURED, DrillResult
 from cluster_cli.render.load import parse
 
 TEXT = """
@@ -35,15 +35,15 @@ RUN: Any = SimpleNamespace(workspace=SimpleNamespace(topology=TOPOLOGY))
 SHOP, MAIN = "edge/shop at 10.89.40.100", "database main"
 
 
-def known(name: str) -> Drill:
-    return chosen(drills(TOPOLOGY), [name], None, 1)[0]
+def drill_named(name: str) -> Drill:
+    return select_drills(list_drills(TOPOLOGY), [name], None, 1)[0]
 
 
-def seen(*unmeasured: str, failure: str = "") -> Observed:
-    """Return a fault of 5 s that no client has noticed."""
+def observation(*unmeasured: str, failure: str = "") -> Observation:
+    """Return the observations of a 5-second fault that affected no client."""
     results = [Result(name, 100 + i / 10, "ok", i, "") for i in range(60) for name in (SHOP, MAIN)]
     clients = Clients({"web": [{"name": SHOP}], "database": [{"name": MAIN}]}, results=results, failure=failure)
-    return Observed(["a"], 100, 105, 105, [], clients, dict.fromkeys(unmeasured, "no answer"), {}, [])
+    return Observation(["a"], 100, 105, 105, [], clients, dict.fromkeys(unmeasured, "no answer"), {}, [])
 
 
 @pytest.fixture(autouse=True)
@@ -52,28 +52,35 @@ def _healthy(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_the_client_of_the_service_must_be_measured() -> None:
-    assert judged(RUN, known("database/main/node-killed"), seen()).verdict == PASSED
-    assert judged(RUN, known("database/main/node-killed"), seen(SHOP)).verdict == PASSED
-    assert judged(RUN, known("database/main/node-killed"), seen(MAIN)).verdict == UNMEASURED
-    assert judged(RUN, known("web/shop/node-killed"), seen(SHOP)).verdict == UNMEASURED
-    assert judged(RUN, known("coordination/locks/node-killed"), seen(MAIN)).verdict == PASSED
+    assert judge_drill(RUN, drill_named("database/main/node-killed"), observation()).verdict == PASSED
+    assert judge_drill(RUN, drill_named("database/main/node-killed"), observation(SHOP)).verdict == PASSED
+    assert judge_drill(RUN, drill_named("database/main/node-killed"), observation(MAIN)).verdict == UNMEASURED
+    assert judge_drill(RUN, drill_named("web/shop/node-killed"), observation(SHOP)).verdict == UNMEASURED
+    assert judge_drill(RUN, drill_named("coordination/locks/node-killed"), observation(MAIN)).verdict == PASSED
 
 
 @pytest.mark.parametrize(("returns_at", "verdict"), [(104, PASSED), (106, FAILED)])
 def test_an_empty_node_must_have_its_copy_before_the_fault_ends(returns_at: int, verdict: str) -> None:
     changes = [(101, "b", "accepts writes"), (returns_at, "a", "accepts writes")]
-    assert judged(RUN, known("database/main/data-lost"), replace(seen(), changes=changes)).verdict == verdict
+    assert (
+        judge_drill(RUN, drill_named("database/main/data-lost"), replace(observation(), changes=changes)).verdict
+        == verdict
+    )
 
 
 def test_two_writers_fail_a_drill_but_do_not_end_a_series() -> None:
-    found = judged(RUN, known("database/main/node-killed"), replace(seen(), failures=["two nodes"]))
-    assert (found.verdict, found.reasons, found.repaired) == (FAILED, ["two nodes"], True)
+    result = judge_drill(
+        RUN, drill_named("database/main/node-killed"), replace(observation(), failures=["two nodes"])
+    )
+    assert (result.verdict, result.reasons, result.is_repaired) == (FAILED, ["two nodes"], True)
 
 
 def test_a_drill_fails_if_its_clients_crashed() -> None:
-    found = judged(RUN, known("database/main/node-killed"), seen(failure="killed"))
-    assert (found.verdict, found.unmeasured) == (FAILED, {SHOP: "killed", MAIN: "killed"})
-    assert judged(RUN, known("coordination/locks/node-killed"), seen(failure="killed")).reasons == ["killed"]
+    result = judge_drill(RUN, drill_named("database/main/node-killed"), observation(failure="killed"))
+    assert (result.verdict, result.unmeasured) == (FAILED, {SHOP: "killed", MAIN: "killed"})
+    assert judge_drill(
+        RUN, drill_named("coordination/locks/node-killed"), observation(failure="killed")
+    ).reasons == ["killed"]
 
 
 @pytest.mark.parametrize(
@@ -81,9 +88,9 @@ def test_a_drill_fails_if_its_clients_crashed() -> None:
     [("node-killed", 104, PASSED), ("node-killed", 105.2, FAILED), ("all-nodes-killed", 105.2, PASSED)],
 )
 def test_an_outage_must_end_before_the_fault_does(name: str, back_at: float, verdict: str) -> None:
-    observed = replace(seen(), healthy=105.9)
-    observed.clients.results[:] = [each for each in observed.clients.results if each.at >= back_at]
-    assert judged(RUN, known(f"database/main/{name}"), observed).verdict == verdict
+    observed = replace(observation(), healthy_at=105.9)
+    observed.clients.results[:] = [request for request in observed.clients.results if request.at >= back_at]
+    assert judge_drill(RUN, drill_named(f"database/main/{name}"), observed).verdict == verdict
 
 
 @pytest.mark.parametrize(
@@ -91,24 +98,24 @@ def test_an_outage_must_end_before_the_fault_does(name: str, back_at: float, ver
     [
         ("backend: shop", [SHOP]),
         ("backend: shop, limit: 100/10s", [SHOP]),
-        ("backend: shop, limit: 10/m", []),  # the load balancer would answer most requests itself
+        ("backend: shop, limit: 10/m", []),  # the load balancer would reject most requests itself
         ("backend: other, routes: [{paths: [/shop], backend: shop}]", []),
     ],
 )
 def test_web_servers_are_measured_only_by_requests_that_reach_them(frontend: str, expected: list[str]) -> None:
     other = "backends: {other: {nodes: [a], port: 8080}, " if "other" in frontend else "backends: {"
     topology = parse(TEXT.replace("backend: shop", frontend).replace("backends: {", other))
-    assert list(clients_of(topology, known("web/shop/node-killed").target, [SHOP, MAIN])) == expected
+    assert list(clients_of(topology, drill_named("web/shop/node-killed").target, [SHOP, MAIN])) == expected
 
 
 def test_a_load_balancer_is_measured_by_the_database_clients_that_use_it() -> None:
-    target, through = known("load-balancer/edge/node-killed").target, "main: {through: edge, "
+    target, through = drill_named("load-balancer/edge/node-killed").target, "main: {through: edge, "
     assert list(clients_of(parse(TEXT.replace("main: {", through)), target, [MAIN])) == [MAIN]
     assert not is_measured(TOPOLOGY, target, [MAIN], ())
 
 
-def test_names_of_clients_are_compared_as_a_whole() -> None:
-    target = known("database/main/node-killed").target
+def test_client_names_must_match_exactly() -> None:
+    target = drill_named("database/main/node-killed").target
     assert list(clients_of(TOPOLOGY, target, [MAIN, "database main2"])) == [MAIN]
 
 
@@ -116,10 +123,10 @@ def test_a_failed_query_for_alerts_fails_the_drill_instead_of_raising(monkeypatc
     def refuse(*_: object) -> None:
         raise ClusterError("no monitoring node returned the alerts of the drill", where="lb1", why="timed out")
 
-    monkeypatch.setattr(judge, "noticed", refuse)
-    found = judged(RUN, known("database/main/node-killed"), seen())
-    assert found.verdict == FAILED
-    assert "the alerts are unknown: lb1: no monitoring node" in found.reasons[0]
+    monkeypatch.setattr(judge, "check_alerts", refuse)
+    result = judge_drill(RUN, drill_named("database/main/node-killed"), observation())
+    assert result.verdict == FAILED
+    assert "the alerts are unknown: lb1: no monitoring node" in result.reasons[0]
 
 
 def test_a_verification_that_cannot_run_counts_as_a_failed_check(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -141,8 +148,11 @@ def test_an_interrupted_verification_ends_the_series(monkeypatch: pytest.MonkeyP
 
 
 def test_a_series_without_a_passed_drill_fails() -> None:
-    good, bad = Drilled("d", "", ""), Drilled("d", "", "", reasons=["too slow"])
-    impossible, unmeasured = Drilled("d", "", "", impossible="no netem"), Drilled("d", "", "", measured=False)
+    good, bad = DrillResult("d", "", ""), DrillResult("d", "", "", reasons=["too slow"])
+    impossible, unmeasured = (
+        DrillResult("d", "", "", impossible="no netem"),
+        DrillResult("d", "", "", measured=False),
+    )
     assert (impossible.verdict, unmeasured.verdict) == (IMPOSSIBLE, UNMEASURED)
     assert series.exit_code([good, impossible, unmeasured]) == Exit.OK
     assert series.exit_code([impossible, unmeasured]) == Exit.FAILED
@@ -150,8 +160,8 @@ def test_a_series_without_a_passed_drill_fails() -> None:
 
 
 def test_a_drill_within_a_series_verifies_only_its_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked: list[object] = []
-    monkeypatch.setattr(judge, "failed_checks", lambda _run, nodes: asked.append(nodes) or [])
+    verified: list[object] = []
+    monkeypatch.setattr(judge, "failed_checks", lambda _run, nodes: verified.append(nodes) or [])
     for whole in (False, True):
-        judged(RUN, known("database/main/node-killed"), seen(), whole=whole)
-    assert asked == [seen().nodes, ()]
+        judge_drill(RUN, drill_named("database/main/node-killed"), observation(), verify_all=whole)
+    assert verified == [observation().nodes, ()]

@@ -1,4 +1,4 @@
-"""A drill whose fault could not be injected completely ends the series unless the cluster is healthy."""
+"""If a fault cannot be fully injected, the series of drills continues only if the cluster is healthy."""
 
 from pathlib import Path
 from types import SimpleNamespace
@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from cluster_cli.operations.drills import cause, drill
-from cluster_cli.operations.drills.catalogue import Drill, chosen, drills
+from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleError
+from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE
 from cluster_cli.render.load import parse
 
@@ -26,12 +26,12 @@ RUN: Any = SimpleNamespace(
 )
 
 
-def known(name: str) -> Drill:
-    return chosen(drills(TOPOLOGY), [name], None, 1)[0]
+def drill_named(name: str) -> Drill:
+    return select_drills(list_drills(TOPOLOGY), [name], None, 1)[0]
 
 
 @pytest.mark.parametrize("problems", [[], ["b does not answer"]])
-@pytest.mark.parametrize("kind", [ImpossibleError, FaultError])
+@pytest.mark.parametrize("kind", [ImpossibleFaultError, FaultError])
 def test_the_cluster_must_be_healthy_even_after_an_incomplete_injection(
     kind: type[FaultError], problems: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -45,33 +45,38 @@ def test_the_cluster_must_be_healthy_even_after_an_incomplete_injection(
     monkeypatch.setattr(drill, "failed_checks", lambda _: [])
     guard = Guard(RUN.workspace, tmp_path / "log")
     settings: Any = None
-    found = drill.perform(RUN, known("database/main/network-slow"), guard, settings)
-    assert found.repaired == (not problems)
-    assert found.verdict == (IMPOSSIBLE if kind is ImpossibleError and not problems else FAILED)
-    assert any("b does not answer" in reason for reason in found.reasons) == bool(problems)
+    result = drill.run_drill(RUN, drill_named("database/main/network-slow"), guard, settings)
+    assert result.is_repaired == (not problems)
+    assert result.verdict == (IMPOSSIBLE if kind is ImpossibleFaultError and not problems else FAILED)
+    assert any("b does not answer" in reason for reason in result.reasons) == bool(problems)
 
 
 def test_the_cluster_is_verified_even_if_the_last_fault_is_impossible(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(drill, "repaired", lambda *_: (0.0, []))
+    monkeypatch.setattr(drill, "wait_until_healthy", lambda *_: (0.0, []))
     monkeypatch.setattr(drill, "failed_checks", lambda _: ["a: check failed"])
     guard: Any = SimpleNamespace(new_failures=list)
-    arguments = RUN, known("database/main/network-slow"), guard, ImpossibleError("no", where="a", why="no netem")
-    assert drill.not_caused(*arguments, is_last=False).verdict == IMPOSSIBLE
-    assert drill.not_caused(*arguments, is_last=True).reasons == ["a: check failed"]
+    arguments = (
+        RUN,
+        drill_named("database/main/network-slow"),
+        guard,
+        ImpossibleFaultError("no", where="a", why="no netem"),
+    )
+    assert drill.not_injected_result(*arguments, is_last=False).verdict == IMPOSSIBLE
+    assert drill.not_injected_result(*arguments, is_last=True).reasons == ["a: check failed"]
 
 
-def test_a_node_with_the_clients_cannot_have_the_fault(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_fault_is_injected_on_the_node_that_runs_the_clients(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cause, "gather", lambda *_: {"databases": {"main": {"primary": "b"}}})
     settings: Any = SimpleNamespace(clients_on=SimpleNamespace(name="b"), seconds=1, node=None)
     breakage: Any = None
-    for name, method in (("node-killed", cause.one_by_one), ("all-nodes-killed", cause.all_at_once)):
-        with pytest.raises(ImpossibleError) as caught:
-            method(RUN, known(f"database/main/{name}"), breakage, settings)
+    for name, method in (("node-killed", cause.inject_one_by_one), ("all-nodes-killed", cause.inject_on_all)):
+        with pytest.raises(ImpossibleFaultError) as caught:
+            method(RUN, drill_named(f"database/main/{name}"), breakage, settings)
         assert "the clients run on b" in caught.value.why
 
 
 def test_all_nodes_lose_power_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The faults must be injected in parallel, because a connection to a dead machine takes long to end."""
+    """The faults must be injected in parallel, because a connection to a dead machine is slow to close."""
     from threading import Barrier
 
     barrier = Barrier(3, timeout=10)
@@ -82,5 +87,5 @@ def test_all_nodes_lose_power_at_the_same_time(monkeypatch: pytest.MonkeyPatch) 
     breakage: Any = SimpleNamespace(add=add)
     settings: Any = SimpleNamespace(clients_on=None, seconds=1)
     monkeypatch.setattr(cause, "Victim", lambda *_: None)
-    begins = cause.all_at_once(RUN, known("database/main/all-nodes-killed"), breakage, settings)
-    assert set(begins) == {"a", "b", "c"}
+    start_times = cause.inject_on_all(RUN, drill_named("database/main/all-nodes-killed"), breakage, settings)
+    assert set(start_times) == {"a", "b", "c"}

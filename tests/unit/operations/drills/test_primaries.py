@@ -1,4 +1,4 @@
-"""A drill lets a restarted primary take writes again, because no operator can while the drill holds the lock."""
+"""A drill makes a restarted primary writable again, because no operator can do so while it holds the lock."""
 
 from dataclasses import replace
 from types import SimpleNamespace
@@ -24,34 +24,40 @@ REPLICA = replace(RESTARTED, follows="a", io="Yes", sql="Yes")
 AHEAD = replace(REPLICA, io="No", position="7-1-11", history="7-1-11")
 
 
-def steps(monkeypatch: pytest.MonkeyPatch, victim: str, **states: NodeState | None) -> list[str]:
+def recovery_steps(monkeypatch: pytest.MonkeyPatch, victim: str, **states: NodeState | None) -> list[str]:
     """Return the steps that a drill takes on nodes in these states."""
-    found: list[str] = []
+    recorded: list[str] = []
     monkeypatch.setattr(primaries, "node_states", lambda _: states)
-    monkeypatch.setattr(primaries, "step", lambda _, *words, **__: found.append(" ".join(words)))
-    monkeypatch.setattr(primaries, "follow", lambda _, node, primary: found.append(f"{node} follow {primary}"))
+    monkeypatch.setattr(primaries, "run_step", lambda _, *args, **__: recorded.append(" ".join(args)))
+    monkeypatch.setattr(
+        primaries, "repoint_replica", lambda _, node, primary: recorded.append(f"{node} follow {primary}")
+    )
     drill: Any = SimpleNamespace(name="", target=SimpleNamespace(nodes=[victim]), fault=SimpleNamespace(nodes=1))
     recoveries.recover_databases(RUN, drill)
-    return found
+    return recorded
 
 
-def test_a_restarted_primary_takes_writes(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert steps(monkeypatch, "a", a=RESTARTED, b=REPLICA) == ["a promote"]
+def test_a_restarted_primary_accepts_writes(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert recovery_steps(monkeypatch, "a", a=RESTARTED, b=REPLICA) == ["a promote"]
 
 
 def test_the_primary_first_fetches_the_writes_that_it_lost(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert steps(monkeypatch, "a", a=RESTARTED, b=AHEAD) == ["a follow b", "a promote 7-1-11", "b follow a"]
+    assert recovery_steps(monkeypatch, "a", a=RESTARTED, b=AHEAD) == [
+        "a follow b",
+        "a promote 7-1-11",
+        "b follow a",
+    ]
 
 
 def test_other_databases_are_not_changed(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert steps(monkeypatch, "a", a=PRIMARY, b=REPLICA) == []
-    assert steps(monkeypatch, "a", a=RESTARTED, b=None) == []  # b may have later writes
-    assert steps(monkeypatch, "c", a=RESTARTED, b=REPLICA) == []  # the drill did not cause this
+    assert recovery_steps(monkeypatch, "a", a=PRIMARY, b=REPLICA) == []
+    assert recovery_steps(monkeypatch, "a", a=RESTARTED, b=None) == []  # b may have later writes
+    assert recovery_steps(monkeypatch, "c", a=RESTARTED, b=REPLICA) == []  # the drill did not cause this
 
 
 def test_an_unsafe_state_is_left_to_an_operator(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ClusterError, match="main needs an operator"):
-        steps(monkeypatch, "a", a=RESTARTED, b=replace(AHEAD, sql="No"))
+        recovery_steps(monkeypatch, "a", a=RESTARTED, b=replace(AHEAD, sql="No"))
 
 
 @pytest.mark.parametrize(
@@ -60,20 +66,20 @@ def test_an_unsafe_state_is_left_to_an_operator(monkeypatch: pytest.MonkeyPatch)
         (RESTARTED, {"b": PRIMARY, "c": replace(REPLICA, follows="b")}, ["rejoin a"]),
         (RESTARTED, {"b": PRIMARY, "c": REPLICA}, ["redirect ['c'] a b", "rejoin a"]),  # an interrupted failover
         (replace(REPLICA, follows="b"), {"b": PRIMARY}, []),
-        (NodeState(), {"b": REPLICA}, ["a start"]),  # the failover has stopped it, but promoted no replica
+        (NodeState(), {"b": REPLICA}, ["a start"]),  # the failover stopped a, but promoted no replica
         (PRIMARY, {"b": REPLICA}, []),
     ],
 )
 def test_the_old_primary_returns_from_each_stage_of_a_failover(
     old: NodeState, others: dict[str, NodeState], expected: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    found: list[str] = []
+    recorded: list[str] = []
     monkeypatch.setattr(primaries, "node_states", lambda _: {"a": old, **others})
-    monkeypatch.setattr(primaries, "step", lambda _, *words, **__: found.append(" ".join(words)))
-    monkeypatch.setattr(primaries, "redirect", lambda _, *words: found.append("redirect {} {} {}".format(*words)))
-    monkeypatch.setattr(primaries, "rejoin_node", lambda _, node: found.append(f"rejoin {node}"))
-    primaries.bring_back(RUN, "a")
-    assert found == expected
+    monkeypatch.setattr(primaries, "run_step", lambda _, *args, **__: recorded.append(" ".join(args)))
+    monkeypatch.setattr(primaries, "redirect", lambda _, *args: recorded.append("redirect {} {} {}".format(*args)))
+    monkeypatch.setattr(primaries, "rejoin_node", lambda _, node: recorded.append(f"rejoin {node}"))
+    primaries.bring_back_primary(RUN, "a")
+    assert recorded == expected
 
 
 @pytest.mark.parametrize(
@@ -85,15 +91,15 @@ def test_the_old_primary_returns_from_each_stage_of_a_failover(
         (replace(REPLICA, lag=11), ["too far behind"]),
     ],
 )
-def test_a_primary_keeps_its_power_unless_the_failover_can_succeed(
+def test_a_primary_is_powered_off_only_if_the_failover_can_succeed(
     replica: NodeState | None, expected: list[str]
 ) -> None:
     live: Any = SimpleNamespace(name="main", database=TOPOLOGY.databases["main"])
-    found = lost_primary.obstacles(live, {"a": replace(PRIMARY, clients=1), "b": replica}, "a")
-    assert all(text in reason for text, reason in zip(expected, found, strict=True))
+    reasons = lost_primary.failover_obstacles(live, {"a": replace(PRIMARY, clients=1), "b": replica}, "a")
+    assert all(text in reason for text, reason in zip(expected, reasons, strict=True))
 
 
-def test_a_primary_that_acknowledges_writes_alone_keeps_its_power() -> None:
+def test_a_primary_that_acknowledges_writes_alone_is_not_powered_off() -> None:
     live: Any = SimpleNamespace(name="main", database=TOPOLOGY.databases["main"])
     states = {"a": replace(PRIMARY, master=False, clients=1), "b": replace(REPLICA, lag=0)}
-    assert "no replica confirms" in next(lost_primary.obstacles(live, states, "a"))
+    assert "no replica confirms" in next(lost_primary.failover_obstacles(live, states, "a"))

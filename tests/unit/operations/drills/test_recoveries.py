@@ -1,4 +1,4 @@
-"""A drill starts a MySQL group again after it has lost its majority, and in no other case."""
+"""A drill restarts a MySQL group only if the group has lost its majority."""
 
 from typing import Any
 
@@ -18,35 +18,40 @@ from tests.unit.databases.group_replication.test_recover import (
 DOWN = {node: offline(node) for node in UUIDS}
 
 
-def started(monkeypatch: pytest.MonkeyPatch, first: dict, later: dict | None = None, failed: int = 2) -> list[str]:
-    """Return the nodes on which a drill starts the group. The nodes answer `first`, and `later` after a pause."""
+def bootstrap_nodes(
+    monkeypatch: pytest.MonkeyPatch, first: dict, later: dict | None = None, failed: int = 2
+) -> list[str]:
+    """Return the nodes on which a drill starts the group.
+
+    The nodes first report the states in `first`. After a pause, they report the states in `later`.
+    """
     live: Any = FakeDatabase(dict(first))
-    found: list[str] = []
-    live.tell = lambda *_: None
+    nodes: list[str] = []
+    live.report = lambda *_: None
     monkeypatch.setattr(recoveries.time, "sleep", lambda _: live.answers.update(later or {}))
-    monkeypatch.setattr(recoveries.recover, "start", lambda _, plan: found.append(plan.node))
+    monkeypatch.setattr(recoveries.recover, "start_group", lambda _, plan: nodes.append(plan.node))
     recoveries.restart_group(live, failed)
-    return found
+    return nodes
 
 
 def test_the_group_starts_on_the_node_that_has_all_writes(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert started(monkeypatch, DOWN | {"db2": offline("db2", f"{GROUP}:1-12")}) == ["db2"]
+    assert bootstrap_nodes(monkeypatch, DOWN | {"db2": offline("db2", f"{GROUP}:1-12")}) == ["db2"]
 
 
 def test_a_working_group_is_not_touched(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert started(monkeypatch, healthy_group(), DOWN) == []
-    assert started(monkeypatch, DOWN, healthy_group()) == []
+    assert bootstrap_nodes(monkeypatch, healthy_group(), DOWN) == []
+    assert bootstrap_nodes(monkeypatch, DOWN, healthy_group()) == []
 
 
 def test_the_drill_waits_for_a_server_that_may_have_later_writes(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert started(monkeypatch, DOWN | {"db3": None}) == []
+    assert bootstrap_nodes(monkeypatch, DOWN | {"db3": None}) == []
 
 
 def test_a_group_that_should_have_survived_is_left_to_an_operator(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ClusterError, match="main needs an operator"):
-        started(monkeypatch, DOWN, failed=1)
+        bootstrap_nodes(monkeypatch, DOWN, failed=1)
 
 
 def test_the_drill_never_chooses_writes_to_discard(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ClusterError, match="no node has all writes"):
-        started(monkeypatch, DOWN | {"db2": offline("db2", f"{OTHER}:1")})
+        bootstrap_nodes(monkeypatch, DOWN | {"db2": offline("db2", f"{OTHER}:1")})

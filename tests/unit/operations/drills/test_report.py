@@ -4,14 +4,14 @@ import json
 from dataclasses import replace
 from pathlib import Path
 
-from cluster_cli.operations.drills.last import FILE, last_drills
-from cluster_cli.operations.drills.measures import Measured
+from cluster_cli.operations.drills.last import RESULTS_FILE, last_drills
+from cluster_cli.operations.drills.measures import ClientMeasurement
 from cluster_cli.operations.drills.report import to_html
-from cluster_cli.operations.drills.result import Drilled
+from cluster_cli.operations.drills.result import DrillResult
 from cluster_cli.runs.history import rundir
 
-CLIENT = Measured("shop <b>", requests=400, failed=8, outage=1.25, outages=((0.25, 1.5),), lost=0)
-GOOD = Drilled(
+CLIENT = ClientMeasurement("shop <b>", requests=400, failed=8, outage=1.25, outages=((0.25, 1.5),), lost=0)
+GOOD = DrillResult(
     drill="web/shop/node-killed",
     what="web1 loses power",
     began="2026-05-04T10:22:00.000+00:00",
@@ -20,8 +20,8 @@ GOOD = Drilled(
     clients=[CLIENT],
     changes=[(0.5, "lb1", "stops using shop/web1")],
 )
-BAD = Drilled("web/shop/node-frozen", "web1 hangs", "2026-05-04T10:25:00.000+00:00", reasons=["2 writes lost"])
-ELSEWHERE = {
+BAD = DrillResult("web/shop/node-frozen", "web1 hangs", "2026-05-04T10:25:00.000+00:00", reasons=["2 writes lost"])
+REMOTE_RUN = {
     "verb": "drill",
     "run": "x",
     "about": "3 drills",
@@ -30,7 +30,7 @@ ELSEWHERE = {
 }
 
 
-def document(*drills: Drilled) -> dict[str, object]:
+def document(*drills: DrillResult) -> dict[str, object]:
     slo = {"outage": "15s", "failed_requests": 10.0, "lost_writes": 0}
     return {"cluster": "shop", "run": "r", "seed": 1, "slo": slo, "drills": [drill.document() for drill in drills]}
 
@@ -53,9 +53,9 @@ def test_a_page_without_measured_drills_reports_no_success() -> None:
 
 def test_the_last_drills_include_those_run_from_other_control_machines(tmp_path: Path) -> None:
     run = rundir.create(tmp_path, "drill")
-    (run.path / FILE).write_text(json.dumps(document(GOOD, BAD)))
-    rundir.create(tmp_path, "drill")  # ended before its first result
-    runs = [ELSEWHERE, {**ELSEWHERE, "verb": "up"}, {**ELSEWHERE, "run": run.name}]
+    (run.path / RESULTS_FILE).write_text(json.dumps(document(GOOD, BAD)))
+    rundir.create(tmp_path, "drill")  # this run ended before its first result
+    runs = [REMOTE_RUN, {**REMOTE_RUN, "verb": "up"}, {**REMOTE_RUN, "run": run.name}]
     assert [(row["drill"], row["verdict"]) for row in last_drills(tmp_path, runs)] == [
         ("3 drills", "passed"),
         ("web/shop/node-frozen", "failed"),

@@ -1,4 +1,4 @@
-"""A drill of logs fails unless each destination has acknowledged all records."""
+"""A log shipping drill fails unless each destination has acknowledged all records."""
 
 from types import SimpleNamespace
 from typing import Any
@@ -11,22 +11,25 @@ RUN: Any = SimpleNamespace(workspace=SimpleNamespace(host=str), emit=lambda _: N
 BEFORE = {"until": 50, "error": "", "refused": 2, "lost_bytes": 9}
 
 
-def reasons(monkeypatch: pytest.MonkeyPatch, *changes: dict[str, Any] | None) -> list[str]:
-    """Return why a drill fails if the shipper answers once a second, from time 100 on. None is no answer."""
-    answers = iter(
+def failure_reasons(monkeypatch: pytest.MonkeyPatch, *changes: dict[str, Any] | None) -> list[str]:
+    """Return the reasons why the drill fails.
+
+    The shipper replies once a second, starting at time 100. A change of None means that it does not reply.
+    """
+    replies = iter(
         (0, {}) if change is None else (now, {"loki": BEFORE | change}) for now, change in enumerate(changes, 100)
     )
     monkeypatch.setattr(shipping, "attempts", lambda *_, **__: changes)
-    monkeypatch.setattr(shipping, "report_of", lambda _: next(answers))
-    return list(shipping.unshipped(RUN, "drill", {"log1": {"loki": BEFORE}}))
+    monkeypatch.setattr(shipping, "shipper_status", lambda _: next(replies))
+    return list(shipping.shipping_problems(RUN, "drill", {"log1": {"loki": BEFORE}}))
 
 
-def test_only_the_records_up_to_the_first_answer_are_awaited(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert reasons(monkeypatch, None, {"until": 99}, {"until": 100}, {"until": 101}) == []
+def test_only_the_records_up_to_the_first_reply_are_awaited(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert failure_reasons(monkeypatch, None, {"until": 99}, {"until": 100}, {"until": 101}) == []
 
 
 def test_the_counts_of_a_killed_shipper_may_be_lower_than_before(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert reasons(monkeypatch, {"until": 100, "refused": 1}) == []
+    assert failure_reasons(monkeypatch, {"until": 100, "refused": 1}) == []
 
 
 @pytest.mark.parametrize(
@@ -41,4 +44,4 @@ def test_the_counts_of_a_killed_shipper_may_be_lower_than_before(monkeypatch: py
 def test_missing_records_fail_the_drill(
     change: dict[str, Any] | None, expected: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    assert [expected in reason for reason in reasons(monkeypatch, change)] == [True]
+    assert [expected in reason for reason in failure_reasons(monkeypatch, change)] == [True]

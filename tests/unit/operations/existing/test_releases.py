@@ -3,7 +3,7 @@
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.existing.releases import check_releases, packages
+from cluster_cli.operations.existing.releases import check_releases, packages_to_check
 from cluster_cli.render.load import parse
 from cluster_cli.topology.model import Topology
 
@@ -12,14 +12,14 @@ UBUNTU = {"ID": "ubuntu", "ID_LIKE": "debian", "VERSION_ID": "24.04", "PRETTY_NA
 FEDORA = {"ID": "fedora", "VERSION_ID": "43", "PRETTY_NAME": "Fedora Linux 43"}
 
 
-def topology(mode: str, more: str = "") -> Topology:
+def topology(mode: str, extra: str = "") -> Topology:
     nodes = ", ".join(f"db{number}: {{address: 10.0.0.{number}}}" for number in (1, 2, 3))
     text = f"name: shop\nprovider: existing\nnetwork: {{subnet: 10.0.0.0/24}}\nnodes: {{{nodes}}}\n"
-    return parse(f"{text}databases: {{main: {{mode: {mode}, nodes: [db1, db2, db3]}}}}\n{more}")
+    return parse(f"{text}databases: {{main: {{mode: {mode}, nodes: [db1, db2, db3]}}}}\n{extra}")
 
 
-def check(there: Topology, system: dict[str, str], version: str) -> list[tuple[str, str]]:
-    return check_releases(there, {"db1": {"system": system, "versions": {"mariadb-server": version}}})
+def check(cluster: Topology, system: dict[str, str], version: str) -> list[tuple[str, str]]:
+    return check_releases(cluster, {"db1": {"system": system, "versions": {"mariadb-server": version}}})
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_unsupported_releases_are_refused(mode: str, system: dict[str, str], ver
 
 
 def test_untested_releases_give_a_warning() -> None:
-    """Only an untested release gives a warning. Old MariaDB is enough for Galera without backups."""
+    """Only an untested release gives a warning. An old MariaDB suffices for Galera without backups."""
     [(node, text)] = check(topology("galera"), UBUNTU, "1:10.6.22-0ubuntu0.22.04.1")
     assert (node, "Ubuntu 24.04.3 LTS, which is not tested" in text) == ("db1", True)
     assert check(topology("replication"), DEBIAN, "1:11.8.9-0+deb13u1") == []
@@ -45,6 +45,6 @@ def test_untested_releases_give_a_warning() -> None:
 
 
 def test_versions_are_only_queried_where_they_matter() -> None:
-    """Nodes without a MariaDB server are not asked for its version, because this needs APT's index."""
-    assert packages(topology("galera"), "db1") == ("mariadb-server",)
-    assert packages(topology("galera"), "web1") == ()
+    """The MariaDB version is queried only on database nodes, because the query needs APT's package index."""
+    assert packages_to_check(topology("galera"), "db1") == ("mariadb-server",)
+    assert packages_to_check(topology("galera"), "web1") == ()

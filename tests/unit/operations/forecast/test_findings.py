@@ -1,4 +1,4 @@
-"""Queries to Prometheus for forecasts, and the findings from its answers."""
+"""A forecast queries Prometheus for past usage and derives findings from the responses."""
 
 import json
 import re
@@ -20,16 +20,16 @@ from cluster_cli.contract.connection import Access
 from cluster_cli.nodes import monitoring
 from cluster_cli.operations.forecast import ask
 from cluster_cli.operations.forecast.advice import advice
-from cluster_cli.operations.forecast.findings import STATES, findings
+from cluster_cli.operations.forecast.findings import STATES, build_findings
 from cluster_cli.operations.forecast.history import (
-    BLOCK,
-    BLOCKS_A_DAY,
-    LOOK_BACK,
+    BLOCK_SECONDS,
+    BLOCKS_PER_DAY,
+    HISTORY_BLOCKS,
     RESOURCES,
     Series,
-    blocks,
-    paths,
-    read,
+    block_values,
+    parse_series,
+    query_paths,
 )
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
@@ -42,85 +42,92 @@ INVENTORY = render(TOPOLOGY, ACCESS)
 NOW = datetime(2026, 11, 28, 12, tzinfo=UTC)
 SECONDS = int(NOW.timestamp())
 MONTH = timedelta(days=30)
-TWO_WEEKS = 14 * BLOCKS_A_DAY
+TWO_WEEKS = 14 * BLOCKS_PER_DAY
 
 
-def answer(rows: dict[str, list[float]], limit: float = 100.0) -> Outcome:
+def prometheus_response(rows: dict[str, list[float]], limit: float = 100.0) -> Outcome:
     """Return a Prometheus response that has only one disk per node. `rows` has its usage, oldest value first."""
     used, limits = [], []
     for node, values in rows.items():
         labels = {"instance": node, "mountpoint": "/"}
-        first = SECONDS - (len(values) - 1) * BLOCK
+        first = SECONDS - (len(values) - 1) * BLOCK_SECONDS
         used.append(
-            {"metric": labels, "values": [[first + at * BLOCK, str(each)] for at, each in enumerate(values)]}
+            {
+                "metric": labels,
+                "values": [[first + index * BLOCK_SECONDS, str(item)] for index, item in enumerate(values)],
+            }
         )
         limits.append({"metric": labels, "value": [SECONDS, str(limit)]})
     results = [used, limits] + [[] for _ in range(2 * len(RESOURCES) - 2)]
-    return Outcome(0, "".join(json.dumps({"data": {"result": each}}) + "\n" for each in results), "")
+    return Outcome(0, "".join(json.dumps({"data": {"result": item}}) + "\n" for item in results), "")
 
 
 GROWING = [40 + 0.4 * block for block in range(TWO_WEEKS)]
 FLAT = [40.0] * TWO_WEEKS
 
 
-def cluster(monkeypatch: pytest.MonkeyPatch, **answers: Outcome) -> Workspace:
-    """Return a cluster whose monitoring nodes give these answers."""
+def fake_cluster(monkeypatch: pytest.MonkeyPatch, **responses: Outcome) -> Workspace:
+    """Return a cluster whose monitoring nodes return these responses."""
     monkeypatch.setattr(
         monitoring,
         "collect_all",
-        lambda work, **_: {host.name: dict.fromkeys(asked, answers[host.name]) for host, asked in work},
+        lambda work, **_: {host.name: dict.fromkeys(queries, responses[host.name]) for host, queries in work},
     )
-    known = SimpleNamespace(topology=TOPOLOGY, inventory=INVENTORY, host=INVENTORY.host)
-    monkeypatch.setattr(Workspace, "open", lambda _: known)
-    return known  # type: ignore[return-value]
+    workspace = SimpleNamespace(topology=TOPOLOGY, inventory=INVENTORY, host=INVENTORY.host)
+    monkeypatch.setattr(Workspace, "open", lambda _: workspace)
+    return workspace  # type: ignore[return-value]
 
 
-def document(monkeypatch: pytest.MonkeyPatch, *nodes: str, **answers: Outcome) -> dict[str, Any]:
-    return ask.forecast_document(cluster(monkeypatch, **answers), MONTH, nodes, lambda: NOW)
+def forecast(monkeypatch: pytest.MonkeyPatch, *nodes: str, **responses: Outcome) -> dict[str, Any]:
+    return ask.forecast_document(fake_cluster(monkeypatch, **responses), MONTH, nodes, lambda: NOW)
 
 
 def test_the_queries_have_one_value_per_block_until_now() -> None:
-    found = [parse_qs(urlsplit(path).query) for path in paths(SECONDS)]
-    assert len(found) == 2 * len(RESOURCES)
-    for past, limit in zip(found[::2], found[1::2], strict=True):
-        assert (int(past["end"][0]), int(past["step"][0])) == (SECONDS, BLOCK)
-        assert int(past["start"][0]) == SECONDS - (LOOK_BACK - 1) * BLOCK
+    queries = [parse_qs(urlsplit(path).query) for path in query_paths(SECONDS)]
+    assert len(queries) == 2 * len(RESOURCES)
+    for past, limit in zip(queries[::2], queries[1::2], strict=True):
+        assert (int(past["end"][0]), int(past["step"][0])) == (SECONDS, BLOCK_SECONDS)
+        assert int(past["start"][0]) == SECONDS - (HISTORY_BLOCKS - 1) * BLOCK_SECONDS
         assert limit["query"][0].startswith("last_over_time(")
 
 
 def test_missing_blocks_are_none() -> None:
-    values = [(SECONDS - 3 * BLOCK, "7"), (SECONDS - BLOCK, "8.5")]
-    assert blocks(values, SECONDS) == (7.0, None, 8.5, None)
-    assert blocks([], SECONDS) == ()
+    values = [(SECONDS - 3 * BLOCK_SECONDS, "7"), (SECONDS - BLOCK_SECONDS, "8.5")]
+    assert block_values(values, SECONDS) == (7.0, None, 8.5, None)
+    assert block_values([], SECONDS) == ()
 
 
 def test_resources_without_a_limit_are_ignored() -> None:
-    assert [series.used for series in read(answer({"db1": FLAT}).stdout, SECONDS)] == [tuple(FLAT)]
-    assert read(answer({"db1": FLAT}, limit=0).stdout, SECONDS) == []
+    assert [series.used for series in parse_series(prometheus_response({"db1": FLAT}).stdout, SECONDS)] == [
+        tuple(FLAT)
+    ]
+    assert parse_series(prometheus_response({"db1": FLAT}, limit=0).stdout, SECONDS) == []
 
 
 def test_the_longest_history_is_used(monkeypatch: pytest.MonkeyPatch) -> None:
-    found = document(monkeypatch, mon1=answer({"db1": GROWING[-3:]}), mon2=answer({"db1": GROWING}))
-    assert found["told_by"] == "mon2"
-    assert [(row["node"], row["state"]) for row in found["resources"]] == [("db1", "runs_out")]
-    assert found["resources"][0]["advice"].startswith(
-        "a disk of 1 GB for /; or fewer binary logs: databases.main."
+    result = forecast(
+        monkeypatch, mon1=prometheus_response({"db1": GROWING[-3:]}), mon2=prometheus_response({"db1": GROWING})
+    )
+    assert result["told_by"] == "mon2"
+    assert [(row["node"], row["state"]) for row in result["resources"]] == [("db1", "runs_out")]
+    assert result["resources"][0]["advice"].startswith(
+        "use a disk of 1 GB for /; or keep fewer binary logs: databases.main."
     )
 
 
 def test_one_monitoring_node_is_enough_and_the_other_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    found = document(
-        monkeypatch, mon1=Outcome(1, "", "its Prometheus does not answer"), mon2=answer({"db1": FLAT})
+    result = forecast(
+        monkeypatch, mon1=Outcome(1, "", "its Prometheus does not answer"), mon2=prometheus_response({"db1": FLAT})
     )
-    assert found["watchers"] == {"mon1": {"why": "its Prometheus does not answer"}, "mon2": {"why": ""}}
-    assert found["resources"][0]["state"] == "steady"
+    assert result["watchers"] == {"mon1": {"why": "its Prometheus does not answer"}, "mon2": {"why": ""}}
+    assert result["resources"][0]["state"] == "steady"
 
 
-def test_missing_and_invalid_answers_exit_as_unreachable(monkeypatch: pytest.MonkeyPatch) -> None:
-    lost, nonsense = Outcome(255, "", "no route"), Outcome(0, "<html>", "")
-    for answers in ({"mon1": lost, "mon2": lost}, {"mon1": nonsense, "mon2": lost}):
+def test_missing_and_invalid_responses_exit_as_unreachable(monkeypatch: pytest.MonkeyPatch) -> None:
+    unreachable, invalid = Outcome(255, "", "no route"), Outcome(0, "<html>", "")
+    for responses in ({"mon1": unreachable, "mon2": unreachable}, {"mon1": invalid, "mon2": unreachable}):
         with pytest.raises(ClusterError) as raised:
-            document(monkeypatch, **answers)
+            forecast(monkeypatch, **responses)
         assert raised.value.code == Exit.UNREACHABLE
 
 
@@ -128,16 +135,19 @@ def test_a_forecast_needs_monitoring() -> None:
     topology = parse("name: s\nprovider: podman\nnetwork: {subnet: 192.0.2.0/24}\nnodes: {a: {}}\n")
     inventory = render(topology, ACCESS)
     with pytest.raises(ClusterError, match="monitoring is not configured") as raised:
-        ask.forecast_document(SimpleNamespace(topology=topology, inventory=inventory), MONTH)  # type: ignore[arg-type]
+        ask.forecast_document(
+            SimpleNamespace(topology=topology, inventory=inventory),  # type: ignore[arg-type]
+            MONTH,
+        )
     assert raised.value.code == Exit.USAGE
 
 
-def test_removed_and_unselected_nodes_are_left_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    both = answer({"db1": FLAT, "db2": FLAT, "gone": FLAT})
-    found = document(monkeypatch, mon1=both, mon2=both)
-    assert [row["node"] for row in found["resources"]] == ["db1", "db2"]  # removed nodes are not reported
-    found = document(monkeypatch, "db2", mon1=both, mon2=both)
-    assert [row["node"] for row in found["resources"]] == ["db2"]
+def test_removed_and_unselected_nodes_are_omitted(monkeypatch: pytest.MonkeyPatch) -> None:
+    response = prometheus_response({"db1": FLAT, "db2": FLAT, "gone": FLAT})
+    result = forecast(monkeypatch, mon1=response, mon2=response)
+    assert [row["node"] for row in result["resources"]] == ["db1", "db2"]  # removed nodes are not reported
+    result = forecast(monkeypatch, "db2", mon1=response, mon2=response)
+    assert [row["node"] for row in result["resources"]] == ["db2"]
 
 
 def test_findings_are_sorted_by_urgency() -> None:
@@ -149,11 +159,11 @@ def test_findings_are_sorted_by_urgency() -> None:
         "lb2": [40.0] * 40 + [75.0] * 44,
     }
     series = [Series("disk", "bytes", node, "/", 100.0, tuple(values)) for node, values in past.items()]
-    found = findings(series, TOPOLOGY, NOW, MONTH)
-    assert [(row["node"], row["state"]) for row in found] == [
+    rows = build_findings(series, TOPOLOGY, NOW, MONTH)
+    assert [(row["node"], row["state"]) for row in rows] == [
         ("db3", "full"),
         ("db2", "runs_out"),
-        ("lb2", "unclear"),  # a single jump is no trend
+        ("lb2", "unclear"),  # a single jump is not a trend
         ("lb1", "short"),
         ("db1", "steady"),
     ]
@@ -166,24 +176,29 @@ def test_findings_are_sorted_by_urgency() -> None:
             "disk",
             "mon1",
             563e9,
-            "a disk of 563 GB for /; or fewer backups: backup.keep; or fewer logs: logs.keep_size",
+            "use a disk of 563 GB for /; or keep fewer backups: backup.keep; or keep fewer logs: logs.keep_size",
         ),
-        ("disk", "my1", None, "a larger disk for /; or fewer binary logs: databases.books.settings.binlog_expire"),
+        (
+            "disk",
+            "my1",
+            None,
+            "use a larger disk for /; or keep fewer binary logs: databases.books.settings.binlog_expire",
+        ),
         ("inodes", "lb1", 5e6, "find directories with many files: du --inodes -x -d 3 /"),
         (
             "memory",
             "db1",
             9e9,
-            "9 GB of memory; or a smaller buffer pool: databases.main.memory_percent below 40",
+            "use 9 GB of memory; or shrink the buffer pool: databases.main.memory_percent below 40",
         ),
-        ("memory", "web1", 9e9, "9 GB of memory; or one more node in web.shop.nodes"),
+        ("memory", "web1", 9e9, "use 9 GB of memory; or add a node to web.shop.nodes"),
         (
             "connections",
             "rep1",
             312,
-            "databases.orders.settings.max_connections: 350; or find the clients",
+            "raise databases.orders.settings.max_connections to 350; or find the clients",
         ),
-        ("sessions", "lb2", None, "load_balancers.edge.max_connections: 200"),
+        ("sessions", "lb2", None, "raise load_balancers.edge.max_connections to 200"),
     ],
 )
 def test_advice_names_what_to_change(resource: str, node: str, needed: float | None, words: str) -> None:
@@ -191,15 +206,17 @@ def test_advice_names_what_to_change(resource: str, node: str, needed: float | N
     assert advice(series, TOPOLOGY, needed).startswith(words)
 
 
-def shown(found: dict[str, Any]) -> str:
+def render_text(result: dict[str, Any]) -> str:
     console = Console(width=160, record=True, file=open("/dev/null", "w"))  # noqa: PTH123, SIM115
-    console.print(forecast_text(found))
+    console.print(forecast_text(result))
     return console.export_text()
 
 
 def test_the_text_has_dates_and_resources_without_a_forecast(monkeypatch: pytest.MonkeyPatch) -> None:
-    response = answer({"db1": GROWING, "db2": FLAT, "db3": GROWING[:5], "lb1": [40.0] * 40 + [75.0] * 44})
-    text = shown(document(monkeypatch, mon1=response, mon2=Outcome(255, "", "no route")))
+    response = prometheus_response(
+        {"db1": GROWING, "db2": FLAT, "db3": GROWING[:5], "lb1": [40.0] * 40 + [75.0] * 44}
+    )
+    text = render_text(forecast(monkeypatch, mon1=response, mon2=Outcome(255, "", "no route")))
     assert re.search(
         r"db1 disk /: 73 B of 100 B used, \+2 B per day\n  runs out  2026-12-.*90 %: 2026-12-", text
     ), text
@@ -212,31 +229,33 @@ def test_the_text_has_dates_and_resources_without_a_forecast(monkeypatch: pytest
 
 
 def test_missing_history_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    text = shown(document(monkeypatch, mon1=answer({}), mon2=answer({})))
+    text = render_text(forecast(monkeypatch, mon1=prometheus_response({}), mon2=prometheus_response({})))
     assert text.strip() == "no monitoring node has any history yet"
 
 
 @pytest.mark.parametrize(("values", "code"), [(FLAT, 0), (GROWING, 1), (GROWING[:5], 0)])
-def test_exit_codes(monkeypatch: pytest.MonkeyPatch, values: list[float], code: int) -> None:
+def test_the_exit_code_is_1_only_if_a_resource_runs_out(
+    monkeypatch: pytest.MonkeyPatch, values: list[float], code: int
+) -> None:
     monkeypatch.setattr(ask, "datetime", SimpleNamespace(now=lambda _: NOW))
-    cluster(monkeypatch, mon1=answer({"db1": values}), mon2=answer({"db1": values}))
-    done = CliRunner().invoke(command, ["-C", "shop", "-o", "json"], obj=Session())
-    assert done.exit_code == code, done.output
-    assert json.loads(done.stdout)["schema_version"] == 1
+    fake_cluster(monkeypatch, mon1=prometheus_response({"db1": values}), mon2=prometheus_response({"db1": values}))
+    invocation = CliRunner().invoke(command, ["-C", "shop", "-o", "json"], obj=Session())
+    assert invocation.exit_code == code, invocation.output
+    assert json.loads(invocation.stdout)["schema_version"] == 1
 
 
 @pytest.mark.parametrize("within", ["0d", "91d", "soon"])
 def test_an_invalid_period_is_a_usage_error(within: str) -> None:
-    done = CliRunner().invoke(command, ["-C", "shop", "--within", within], obj=Session())
-    assert done.exit_code == Exit.USAGE
-    assert "--within" in done.output
+    invocation = CliRunner().invoke(command, ["-C", "shop", "--within", within], obj=Session())
+    assert invocation.exit_code == Exit.USAGE
+    assert "--within" in invocation.output
 
 
 def test_the_reference_page_names_every_field(monkeypatch: pytest.MonkeyPatch) -> None:
     page = (ROOT / "docs/reference/forecast.md").read_text(encoding="utf-8")
-    found = document(monkeypatch, mon1=answer({"db1": GROWING}), mon2=answer({}))
-    row = found["resources"][0]
-    assert {*found} - {"watchers", "resources"} <= set(re.findall(r"`(\w+)`", page))
+    result = forecast(monkeypatch, mon1=prometheus_response({"db1": GROWING}), mon2=prometheus_response({}))
+    row = result["resources"][0]
+    assert {*result} - {"watchers", "resources"} <= set(re.findall(r"`(\w+)`", page))
     for name in [*row, *row["runs_out"]]:
         assert re.search(rf"[`.]{name}`", page), name
     for state in STATES:

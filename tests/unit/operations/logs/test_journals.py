@@ -15,11 +15,11 @@ HOST = Host(name="web1", address="10.0.0.1", groups=(), vars={"ansible_become": 
 
 def test_a_unicode_line_separator_does_not_end_an_entry(monkeypatch: pytest.MonkeyPatch) -> None:
     entry = json.dumps({"__REALTIME_TIMESTAMP": "1", "MESSAGE": "one\u2028two"}, ensure_ascii=False)
-    monkeypatch.setattr(ssh, "run", lambda *_, **__: ssh.Answer("web1", 0, f"{entry}\n", ""))
-    assert [each.message for each in journals.read([HOST], Query(), print)] == ["one\u2028two"]
+    monkeypatch.setattr(ssh, "run", lambda *_, **__: ssh.CommandResult("web1", 0, f"{entry}\n", ""))
+    assert [record.message for record in journals.read([HOST], Query(), print)] == ["one\u2028two"]
 
 
-def test_following_fails_when_no_node_is_left(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_following_fails_when_no_node_remains(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ssh, "argv", lambda _: ["false"])
     with pytest.raises(ClusterError, match="no journal"):
         list(journals.follow([HOST], Query(follow=True), print))

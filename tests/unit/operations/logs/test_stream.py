@@ -10,4 +10,4 @@ from cluster_cli.operations.logs import stream
 def test_sudo_is_only_used_if_needed(monkeypatch: pytest.MonkeyPatch, become: bool, sent: str) -> None:  # noqa: FBT001
     monkeypatch.setattr(stream.ssh, "argv", lambda _: ["echo"])
     host = Host(name="web1", address="10.0.0.1", groups=(), vars={"ansible_become": become})
-    assert list(stream.lines([host], "journalctl -f")) == [("web1", sent)]
+    assert list(stream.stream_lines([host], "journalctl -f")) == [("web1", sent)]

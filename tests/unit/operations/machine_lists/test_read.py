@@ -1,4 +1,4 @@
-"""Machines from Ansible inventories and Terraform state files."""
+"""Lists of machines are read from Ansible inventories and Terraform state files."""
 
 import json
 import shlex
@@ -9,8 +9,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.machine_lists.ansible_inventory import jump_host
-from cluster_cli.operations.machine_lists.machine import Listed, ssh_config
-from cluster_cli.operations.machine_lists.read import read
+from cluster_cli.operations.machine_lists.machine import ListedMachine, ssh_config
+from cluster_cli.operations.machine_lists.read import read_machine_list
 from cluster_cli.operations.machine_lists.topology import topology_text
 from cluster_cli.render.load import parse
 
@@ -26,17 +26,17 @@ ansible_ssh_common_args=-o "ProxyJump=me@bastion"
 HOSTS = {"web": {"hosts": ["web1"]}, "_meta": {"hostvars": {"web1": {"ansible_host": "10.0.0.1"}}}}
 
 
-def test_an_inventory_with_ranges_groups_and_templates(tmp_path: Path) -> None:
+def test_an_inventory_with_ranges_groups_and_templates_is_read(tmp_path: Path) -> None:
     (path := tmp_path / "hosts").write_text(INI)
     common: dict[str, Any] = {"user": "ops", "jump": "me@bastion"}
-    assert read(path) == [
-        Listed("web1", "10.0.0.1", groups=("web",), **common),
-        Listed("web2", "10.0.0.2", groups=("web",), **common),
-        Listed("lb1", "10.0.1.11", port=2222, key="~/.ssh/lb", groups=("balancers",), **common),
+    assert read_machine_list(path) == [
+        ListedMachine("web1", "10.0.0.1", groups=("web",), **common),
+        ListedMachine("web2", "10.0.0.2", groups=("web",), **common),
+        ListedMachine("lb1", "10.0.1.11", port=2222, key="~/.ssh/lb", groups=("balancers",), **common),
     ]
-    assert [each.name for each in read(path, ["balancers", "web2"])] == ["web2", "lb1"]
+    assert [machine.name for machine in read_machine_list(path, ["balancers", "web2"])] == ["web2", "lb1"]
     with pytest.raises(ClusterError, match="no machine or group db"):
-        read(path, ["db"])
+        read_machine_list(path, ["db"])
 
 
 @pytest.mark.parametrize(
@@ -49,44 +49,47 @@ def test_an_inventory_with_ranges_groups_and_templates(tmp_path: Path) -> None:
         ("-o ProxyCommand='nc -X 5 %h %p' -C", ""),
     ],
 )
-def test_jump_hosts(arguments: str, jump: str) -> None:
+def test_the_jump_host_is_read_from_ssh_arguments(arguments: str, jump: str) -> None:
     assert jump_host(shlex.split(arguments)) == jump
 
 
-def test_a_dynamic_inventory(tmp_path: Path) -> None:
+def test_a_dynamic_inventory_is_read(tmp_path: Path) -> None:
     (path := tmp_path / "hosts.sh").write_text(f"#!/bin/sh\necho '{json.dumps(HOSTS)}'\n")
     path.chmod(0o755)
-    assert read(path) == [Listed("web1", "10.0.0.1", groups=("web",))]
+    assert read_machine_list(path) == [ListedMachine("web1", "10.0.0.1", groups=("web",))]
 
 
-def test_a_terraform_state(tmp_path: Path) -> None:
+def test_a_terraform_state_is_read(tmp_path: Path) -> None:
     rows = [
         ("aws_instance", {"private_ip": "10.0.0.5", "public_ip": "198.51.100.5", "tags": {"Name": "db"}}),
         ("google_compute_instance", {"name": "web", "network_interface": [{"network_ip": "10.0.0.6"}]}),
         ("aws_vpc", {"id": "vpc-1"}),
     ]
     resources = [
-        {"mode": "managed", "type": kind, "name": "main", "instances": [{"attributes": each}]}
-        for kind, each in rows
+        {"mode": "managed", "type": kind, "name": "main", "instances": [{"attributes": attributes}]}
+        for kind, attributes in rows
     ]
     (path := tmp_path / "terraform.tfstate").write_text(
         json.dumps({"version": 4, "terraform_version": "1.9.0", "resources": resources})
     )
-    assert read(path) == [
-        Listed("db", "198.51.100.5", "10.0.0.5", groups=("main",)),
-        Listed("web", "10.0.0.6", "10.0.0.6", groups=("main",)),
+    assert read_machine_list(path) == [
+        ListedMachine("db", "198.51.100.5", "10.0.0.5", groups=("main",)),
+        ListedMachine("web", "10.0.0.6", "10.0.0.6", groups=("main",)),
     ]
 
 
-def test_a_topology_with_these_nodes_is_valid() -> None:
-    machines = [Listed("web1", "10.0.0.1", user="ops", groups=("web",)), Listed("db", "198.51.100.5", "10.0.2.5")]
+def test_the_generated_topology_is_valid() -> None:
+    machines = [
+        ListedMachine("web1", "10.0.0.1", user="ops", groups=("web",)),
+        ListedMachine("db", "198.51.100.5", "10.0.2.5"),
+    ]
     topology = parse(topology_text("office", "hosts.ini", machines))
     assert str(topology.network.subnet) == "10.0.0.0/22"
     assert (topology.nodes["web1"].ssh.user, topology.nodes["db"].ssh.host) == ("ops", "198.51.100.5")
 
 
 def test_ssh_uses_the_settings_of_the_list() -> None:
-    text = ssh_config([Listed("lb1", "10.0.1.11", user="ops", port=2222, key="~/a b", jump="bastion")])
+    text = ssh_config([ListedMachine("lb1", "10.0.1.11", user="ops", port=2222, key="~/a b", jump="bastion")])
     assert text.startswith(
         'Host lb1\n  HostName 10.0.1.11\n  User ops\n  Port 2222\n  IdentityFile "~/a b"\n  ProxyJump bastion\n'
     )
@@ -98,37 +101,37 @@ def write_state(path: Path, *instances: dict[str, Any], encoding: str = "utf-8")
     return path
 
 
-def instance(name: str, address: str, **more: Any) -> dict[str, Any]:
-    return {"attributes": {"private_ip": address, "tags": {"Name": name}}, **more}
+def instance(name: str, address: str, **fields: Any) -> dict[str, Any]:
+    return {"attributes": {"private_ip": address, "tags": {"Name": name}}, **fields}
 
 
-def test_instances_with_one_name_are_named_by_their_index(tmp_path: Path) -> None:
+def test_instances_with_the_same_name_are_numbered(tmp_path: Path) -> None:
     rows = [instance(name, f"10.0.0.{i + 1}", index_key=i) for i, name in enumerate(["web", "web", "db"])]
     path = write_state(tmp_path / "state", *rows)
-    assert [(each.name, each.host) for each in read(path)] == [
+    assert [(machine.name, machine.host) for machine in read_machine_list(path)] == [
         ("web-0", "10.0.0.1"),
         ("web-1", "10.0.0.2"),
         ("db", "10.0.0.3"),
     ]
-    assert [each.name for each in read(path, ["web"])] == ["web-0", "web-1"]
+    assert [machine.name for machine in read_machine_list(path, ["web"])] == ["web-0", "web-1"]
 
 
-def test_other_machines_with_one_name_are_refused(tmp_path: Path) -> None:
+def test_duplicate_names_without_an_index_are_refused(tmp_path: Path) -> None:
     rows = [instance(name, f"10.0.0.{i + 1}") for i, name in enumerate(["web", "Web", "db"])]
     path = write_state(tmp_path / "state", *rows)
     with pytest.raises(ClusterError, match="several machines named web"):
-        read(path)
-    assert len(read(path, ["db"])) == 1
+        read_machine_list(path)
+    assert len(read_machine_list(path, ["db"])) == 1
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_state_that_powershell_saved(tmp_path: Path, encoding: str) -> None:
+def test_a_state_that_powershell_saved_is_read(tmp_path: Path, encoding: str) -> None:
     path = write_state(tmp_path / "state", instance("web", "10.0.0.1"), encoding=encoding)
-    assert [each.name for each in read(path)] == ["web"]
+    assert [machine.name for machine in read_machine_list(path)] == ["web"]
 
 
 def test_variables_without_a_value_are_ignored(tmp_path: Path) -> None:
     (path := tmp_path / "hosts.yml").write_text(
         "all:\n  hosts:\n    web1:\n      ansible_host: 10.0.0.1\n      ansible_user:\n      ansible_port:\n"
     )
-    assert read(path) == [Listed("web1", "10.0.0.1")]
+    assert read_machine_list(path) == [ListedMachine("web1", "10.0.0.1")]

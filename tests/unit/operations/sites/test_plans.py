@@ -1,4 +1,4 @@
-"""What `cluster site switch`, `promote` and `rejoin` plan or refuse, and what `cluster status` says."""
+"""Tests for the plans and errors of `cluster site switch`, `promote` and `rejoin`, and for the site status."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -8,14 +8,14 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import Live
+from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.operations.sites import promote, rejoin, switch
 from cluster_cli.operations.sites.promote import Protection
-from cluster_cli.operations.sites.selection import named_sites
+from cluster_cli.operations.sites.selection import resolve_site_name
 from cluster_cli.render.load import parse
 from cluster_cli.render.sites import site_risks
 from cluster_cli.services.sites import status
-from cluster_cli.services.sites.precheck import refuse_own_data
+from cluster_cli.services.sites.precheck import refuse_existing_data
 from cluster_cli.topology.site_pairs import pairs
 from cluster_node.sites.record import Record
 from cluster_node.sites.state import History, NodeState, Receiver
@@ -24,10 +24,10 @@ TOPOLOGY = parse((Path(__file__).parents[3] / "golden/inventories/two-sites.yml"
 PAIR = pairs(TOPOLOGY)["main"]
 FOLLOWED = Record("main", step=1, alone=False, lease="witness1 20")
 PROMOTED = Record("main-west", step=1)
-FIRST = History("a", "main", "main")
+FIRST_HISTORY = History("a", "main", "main")
 
 
-def site(name, sequence, history=FIRST, **facts):
+def site_states(name, sequence, history=FIRST_HISTORY, **facts):
     nodes = TOPOLOGY.databases[name].nodes
     return {
         node: NodeState(
@@ -37,7 +37,7 @@ def site(name, sequence, history=FIRST, **facts):
     }
 
 
-def following(states):
+def with_replication(states):
     first = next(iter(states))
     return states | {first: replace(states[first], receiver=Receiver("east1", True, True))}
 
@@ -47,29 +47,32 @@ def reports(states, record=FOLLOWED, witness=True):
     return Reports(PAIR, frozenset(nodes), dict.fromkeys(nodes, record), states, {})
 
 
-ACTIVE, PASSIVE = site("main", 90, writable=True), site("main-west", 80, delay=14.0, silence=11.0, backlog=7)
-HEALTHY = reports(ACTIVE | following(site("main-west", 90, delay=1.0, backlog=0)))
-TOOK_OVER = site("main-west", 99, History("b", "main-west", "main-west", {"a": "1-1-80"}), writable=True)
+ACTIVE, PASSIVE = (
+    site_states("main", 90, writable=True),
+    site_states("main-west", 80, delay=14.0, silence=11.0, backlog=7),
+)
+HEALTHY = reports(ACTIVE | with_replication(site_states("main-west", 90, delay=1.0, backlog=0)))
+TOOK_OVER = site_states("main-west", 99, History("b", "main-west", "main-west", {"a": "1-1-80"}), writable=True)
 RETURNED = reports(
-    TOOK_OVER | site("main", 90, problem="it has writes that main-west lacks", needs_copy=True), PROMOTED
+    TOOK_OVER | site_states("main", 90, problem="it has writes that main-west lacks", needs_copy=True), PROMOTED
 )
 
 
 @pytest.fixture
 def plan(monkeypatch):
-    def make(module, name, found, **options):
-        monkeypatch.setattr(module, "read_reports", lambda _: found)
+    def make_plan(module, name, state, **options):
+        monkeypatch.setattr(module, "read_reports", lambda _: state)
         monkeypatch.setattr(switch, "is_fenced", lambda _: False)
         return module.make_plan(
-            Live(name, TOPOLOGY.databases[name], SimpleNamespace(topology=TOPOLOGY)), **options
+            LiveDatabase(name, TOPOLOGY.databases[name], SimpleNamespace(topology=TOPOLOGY)), **options
         )
 
-    return make
+    return make_plan
 
 
 def test_a_switch_needs_no_confirmation(plan):
-    found = plan(switch, "main-west", HEALTHY)
-    assert (found.will, found.stake) == ("move the writes from main to main-west", "")
+    result = plan(switch, "main-west", HEALTHY)
+    assert (result.will, result.stake) == ("move the writes from main to main-west", "")
 
 
 def test_a_switch_waits_for_replication_that_resumes_by_itself(plan, monkeypatch):
@@ -79,10 +82,12 @@ def test_a_switch_waits_for_replication_that_resumes_by_itself(plan, monkeypatch
 
 @pytest.mark.parametrize(("stored", "expected"), [({"west1"}, [1]), (set(), [1, 7])])
 def test_the_record_of_a_move_goes_to_all_nodes_only_if_the_first_one_fails(monkeypatch, stored, expected):
-    asked = []
-    monkeypatch.setattr(switch, "send_record", lambda _live, _record, nodes: asked.append(len(nodes)) or stored)
+    node_counts = []
+    monkeypatch.setattr(
+        switch, "send_record", lambda _live, _record, nodes: node_counts.append(len(nodes)) or stored
+    )
     switch.begin_move(SimpleNamespace(name="main-west"), HEALTHY)
-    assert asked == expected
+    assert node_counts == expected
 
 
 def test_a_promotion_fails_if_no_node_stores_it(monkeypatch):
@@ -90,7 +95,7 @@ def test_a_promotion_fails_if_no_node_stores_it(monkeypatch):
     monkeypatch.setattr(promote, "send_record", lambda *_: {"west1"})
     promote.take_over(live, HEALTHY, PROMOTED)
     monkeypatch.setattr(promote, "send_record", lambda *_: set())
-    with pytest.raises(ClusterError, match="main-west could not take the writes"):
+    with pytest.raises(ClusterError, match="main-west could not become the active site"):
         promote.take_over(live, HEALTHY, PROMOTED)
 
 
@@ -102,10 +107,10 @@ def test_a_promotion_fails_if_no_node_stores_it(monkeypatch):
         (switch, "main-west", reports(ACTIVE), "cluster recover main-west"),
         (promote, "main-west", reports({"west1": PASSIVE["west1"]}), "stop the server of west2"),
         (promote, "main-west", HEALTHY, "cluster site switch main-west"),
-        (promote, "main-west", reports(site("main-west", 3, None)), "cluster restore"),
+        (promote, "main-west", reports(site_states("main-west", 3, None)), "cluster restore"),
         (rejoin, "main-west", RETURNED, "cluster site rejoin main"),
         (rejoin, "main", reports(TOOK_OVER, PROMOTED), "cluster up"),
-        (rejoin, "main-west", reports(site("main", 3, None) | PASSIVE), "cluster status"),
+        (rejoin, "main-west", reports(site_states("main", 3, None) | PASSIVE), "cluster status"),
     ],
     ids=[
         "lost",
@@ -139,10 +144,10 @@ def test_a_refusal_names_the_right_command(plan, module, name, found, hint):
     ids=["all answer", "witness", "one answers", "no witness", "no lease yet", "longer lease", "no majority"],
 )
 def test_a_promotion_names_the_risk_of_two_writers_unless_it_is_protected(plan, found, protection):
-    made = plan(promote, "main-west", found)
-    assert made.details["protection"] is protection
-    assert "will be missing" in made.stake
-    assert ("both sites may take writes" in made.stake) == (protection is Protection.NONE)
+    result = plan(promote, "main-west", found)
+    assert result.details["protection"] is protection
+    assert "will be missing" in result.stake
+    assert ("both sites may accept writes" in result.stake) == (protection is Protection.NONE)
 
 
 def test_a_promotion_shows_the_position_and_the_missing_seconds(plan):
@@ -152,15 +157,15 @@ def test_a_promotion_shows_the_position_and_the_missing_seconds(plan):
 
 
 def test_a_rejoin_saves_extra_writes_before_it_copies(plan):
-    made = plan(rejoin, "main", RETURNED, clone=False)
-    assert (made.details["fork"], made.details["copy"]) == ("1-1-80", True)
-    assert "main has 10 transactions after 1-1-80 that main-west lacks" in made.evidence
-    assert made.stake
+    result = plan(rejoin, "main", RETURNED, clone=False)
+    assert (result.details["fork"], result.details["copy"]) == ("1-1-80", True)
+    assert "main has 10 transactions after 1-1-80 that main-west lacks" in result.evidence
+    assert result.stake
 
 
 def test_a_site_without_extra_writes_follows_without_a_copy(plan):
-    made = plan(rejoin, "main", reports(TOOK_OVER | site("main", 80), PROMOTED), clone=False)
-    assert (made.will, made.stake) == ("let main follow main-west", "")
+    result = plan(rejoin, "main", reports(TOOK_OVER | site_states("main", 80), PROMOTED), clone=False)
+    assert (result.will, result.stake) == ("let main follow main-west", "")
 
 
 @pytest.mark.parametrize(
@@ -168,29 +173,29 @@ def test_a_site_without_extra_writes_follows_without_a_copy(plan):
     [
         (HEALTHY, []),
         (reports(PASSIVE), ["cluster site promote main-west --dry-run"]),
-        (reports(site("main", 90)), ["cluster site promote main --dry-run"]),
+        (reports(site_states("main", 90)), ["cluster site promote main --dry-run"]),
         (RETURNED, ["cluster site rejoin main"]),
         (
-            reports(site("main", 90) | PASSIVE, FOLLOWED.moved_to("main-west", 5)),
+            reports(site_states("main", 90) | PASSIVE, FOLLOWED.moved_to("main-west", 5)),
             ["cluster site switch main-west"],
         ),
-        (reports(ACTIVE | following(PASSIVE)), ["cluster status --watch"]),
+        (reports(ACTIVE | with_replication(PASSIVE)), ["cluster status --watch"]),
     ],
     ids=["healthy", "active site lost", "not confirmed", "returned", "moving", "behind"],
 )
 def test_the_status_names_the_next_command(found, commands):
     document = {
-        "sites": {"main": status.described(found)},
+        "sites": {"main": status.describe_pair(found)},
         "databases": {name: {"fenced": False} for name in PAIR.sites},
     }
     assert [problem.command for problem in status.problems(TOPOLOGY, document)] == commands
 
 
-def test_a_command_takes_a_database_or_all_databases_of_a_site():
-    assert named_sites(TOPOLOGY, "main-west") == ["main-west"]
-    assert named_sites(TOPOLOGY, "west") == ["main-west", "stock"]
+def test_a_command_accepts_a_database_or_a_site_name():
+    assert resolve_site_name(TOPOLOGY, "main-west") == ["main-west"]
+    assert resolve_site_name(TOPOLOGY, "west") == ["main-west", "stock"]
     with pytest.raises(ClusterError, match="not a site of a database"):
-        named_sites(TOPOLOGY, "north")
+        resolve_site_name(TOPOLOGY, "north")
 
 
 def test_validation_does_not_warn_about_services_that_a_second_site_can_take_over():
@@ -198,7 +203,7 @@ def test_validation_does_not_warn_about_services_that_a_second_site_can_take_ove
 
 
 def test_a_database_with_data_of_its_own_cannot_become_a_second_site():
-    refuse_own_data(TOPOLOGY, {"east1": {"schemas": ["shop"], "paired": False}}, {})
-    refuse_own_data(TOPOLOGY, {"west1": {"schemas": ["shop"], "paired": True}}, {})
+    refuse_existing_data(TOPOLOGY, {"east1": {"schemas": ["shop"], "paired": False}}, {})
+    refuse_existing_data(TOPOLOGY, {"west1": {"schemas": ["shop"], "paired": True}}, {})
     with pytest.raises(ClusterError, match="main-west has data of its own"):
-        refuse_own_data(TOPOLOGY, {"west1": {"schemas": ["shop"], "paired": False}}, {})
+        refuse_existing_data(TOPOLOGY, {"west1": {"schemas": ["shop"], "paired": False}}, {})

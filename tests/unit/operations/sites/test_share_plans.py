@@ -1,4 +1,4 @@
-"""What the commands and the status say about a share with two sites."""
+"""Tests for the plans and the status of a share that has two sites."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -10,11 +10,11 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
 from cluster_cli.databases.live import LiveShare
 from cluster_cli.operations.sites import hook, promote, shares, switch
-from cluster_cli.operations.sites.selection import named_sites
+from cluster_cli.operations.sites.selection import resolve_site_name
 from cluster_cli.render.load import parse
 from cluster_cli.render.sites import site_risks
 from cluster_cli.services.sites import status
-from cluster_cli.services.sites.precheck import refuse_own_data
+from cluster_cli.services.sites.precheck import refuse_existing_data
 from cluster_cli.topology.site_pairs import share_pairs
 from cluster_node.glusterfs.marks import Mark
 from cluster_node.sites.record import Record
@@ -25,7 +25,7 @@ WEST = LiveShare("uploads-west", TOPOLOGY.shares["uploads-west"], SimpleNamespac
 MARK, RECEIVER = Mark("uploads", 0, "line"), Receiver("east1", True, True)
 
 
-def site(name, **facts):
+def site_states(name, **facts):
     return {
         node: NodeState(node, name, 0, True, may_write=True, **facts) for node in TOPOLOGY.shares[name].members
     }
@@ -36,32 +36,32 @@ def reports(states):
     return Reports(share_pairs(TOPOLOGY)["uploads"], frozenset(nodes), dict.fromkeys(nodes, record), states, {})
 
 
-EAST, COPY = site("uploads", writable=True, mark=MARK), {"mark": replace(MARK, copied=1.0), "delay": 42.0}
-HEALTHY = reports(EAST | site("uploads-west", receiver=RECEIVER, copy_seconds=3.0, **COPY))
-FIRST_COPY = reports(EAST | site("uploads-west", receiver=RECEIVER))
+EAST, COPY = site_states("uploads", writable=True, mark=MARK), {"mark": replace(MARK, copied=1.0), "delay": 42.0}
+HEALTHY = reports(EAST | site_states("uploads-west", receiver=RECEIVER, copy_seconds=3.0, **COPY))
+FIRST_COPY = reports(EAST | site_states("uploads-west", receiver=RECEIVER))
 
 
 @pytest.fixture
 def plan(monkeypatch):
-    def make(module, found):
-        monkeypatch.setattr(module, "read_reports", lambda _: found)
+    def make_plan(module, state):
+        monkeypatch.setattr(module, "read_reports", lambda _: state)
         return module.make_plan(WEST)
 
-    return make
+    return make_plan
 
 
 def test_a_switch_says_how_long_the_writes_will_stop(plan):
-    assert plan(switch, HEALTHY).evidence[-1].endswith("the previous copy took 3 s")
+    assert plan(switch, HEALTHY).evidence[-1].endswith("the last copy took 3 s")
 
 
 def test_a_promotion_says_what_is_missing(plan):
-    found = plan(promote, reports(site("uploads-west", **COPY)))
-    assert "since the last complete copy, which began 42 s ago" in found.evidence[-2]
-    assert found.details["protection"] is promote.Protection.LEASE
+    result = plan(promote, reports(site_states("uploads-west", **COPY)))
+    assert "since the last complete copy, which began 42 s ago" in result.evidence[-2]
+    assert result.details["protection"] is promote.Protection.LEASE
 
 
 @pytest.mark.parametrize("module", [switch, promote])
-def test_a_site_without_a_complete_copy_cannot_take_the_writes(plan, module):
+def test_a_site_without_a_complete_copy_cannot_become_active(plan, module):
     with pytest.raises(ClusterError, match=r"no complete copy|never had a copy"):
         plan(module, FIRST_COPY)
 
@@ -75,18 +75,18 @@ def test_a_site_without_a_complete_copy_cannot_take_the_writes(plan, module):
     ],
 )
 def test_the_status_names_the_problem(found, texts):
-    document = {"sites": {"uploads": status.described(found)}}
+    document = {"sites": {"uploads": status.describe_pair(found)}}
     assert [problem.text for problem in status.problems(TOPOLOGY, document)] == texts
 
 
 def test_a_share_with_files_cannot_become_a_second_site():
-    refuse_own_data(TOPOLOGY, {"west1": {"shares": ["other"]}, "east1": {"shares": ["uploads"]}}, {})
+    refuse_existing_data(TOPOLOGY, {"west1": {"shares": ["other"]}, "east1": {"shares": ["uploads"]}}, {})
     with pytest.raises(ClusterError, match="uploads-west has data of its own"):
-        refuse_own_data(TOPOLOGY, {"west1": {"shares": ["uploads-west"]}}, {})
+        refuse_existing_data(TOPOLOGY, {"west1": {"shares": ["uploads-west"]}}, {})
 
 
-def test_the_site_of_nodes_names_the_share_and_no_site_is_a_risk():
-    assert named_sites(TOPOLOGY, "west") == ["uploads-west"]
+def test_a_site_name_selects_the_share_and_no_site_is_a_risk():
+    assert resolve_site_name(TOPOLOGY, "west") == ["uploads-west"]
     assert site_risks(TOPOLOGY) == []
 
 
@@ -95,6 +95,6 @@ def test_the_hook_gets_the_address_for_nfs():
 
 
 def test_the_list_of_saved_files_is_short_and_printable():
-    lines = list(shares.summary(WEST, {"/saved/1": ["\x1b[2J", *map(str, range(30))]}))
+    lines = list(shares.summary_lines(WEST, {"/saved/1": ["\x1b[2J", *map(str, range(30))]}))
     assert lines[:2] == ["31 files in /saved/1 on west1, west2", "  '\\x1b[2J'"]
     assert lines[-1].startswith("  and 11 more")

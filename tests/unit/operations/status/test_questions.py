@@ -9,18 +9,18 @@ import pytest
 from cluster_cli.base.haproxy import haproxy_servers
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.connection import Access
-from cluster_cli.nodes.collect import LOST
-from cluster_cli.nodes.collector import LATE
+from cluster_cli.nodes.collect import UNREACHABLE_CODE
+from cluster_cli.nodes.collector import TIMEOUT_CODE
 from cluster_cli.operations.status import gather
-from cluster_cli.operations.status.gather import describe
-from cluster_cli.operations.status.questions import questions
+from cluster_cli.operations.status.gather import build_document
+from cluster_cli.operations.status.questions import node_queries
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from cluster_cli.services.keepalived import addresses_on_node
 from cluster_cli.services.load_balancer import status as load_balancer_status
-from cluster_cli.services.load_balancer.status import MARKED_DOWN, marked_down, probed_servers
+from cluster_cli.services.load_balancer.status import MARKED_DOWN_COMMAND, parse_marked_down, parse_probe_output
 from cluster_cli.services.ntp import clock_state
-from tests.unit.services.load_balancer.role_files import rendered
+from tests.unit.services.load_balancer.role_files import render_template
 
 TEXT = """
 name: shop
@@ -44,8 +44,8 @@ def output(text: str, rc: int = 0) -> Outcome:
     return Outcome(rc, text, "")
 
 
-def answers(vip_on: tuple[str, ...] = ("lb1",), web: str = "UP") -> dict[str, dict[str, Outcome]]:
-    """Return the answers of a healthy cluster with these differences."""
+def node_outputs(vip_on: tuple[str, ...] = ("lb1",), web: str = "UP") -> dict[str, dict[str, Outcome]]:
+    """Return the command output of each node. With the default arguments, the cluster is healthy."""
     nodes = {}
     for name in ("lb1", "lb2", "web1"):
         addresses = '[{"addr_info":[{"local":"10.0.0.100"}]}]' if name in vip_on else "[]"
@@ -62,11 +62,11 @@ def answers(vip_on: tuple[str, ...] = ("lb1",), web: str = "UP") -> dict[str, di
 
 def document(nodes: dict[str, dict[str, Outcome]]) -> dict:  # type: ignore[type-arg]
     topology = parse(TEXT)
-    return describe(topology, render(topology, Access("/t/topology.yml", "", "", "", "")), nodes)
+    return build_document(topology, render(topology, Access("/t/topology.yml", "", "", "", "")), nodes)
 
 
 def test_a_cluster_without_problems_is_healthy() -> None:
-    status = document(answers())
+    status = document(node_outputs())
     assert status["healthy"], status["problems"]
     assert status["virtual_ips"]["10.0.0.100"]["holders"] == ["lb1"]
     server = status["load_balancers"]["edge"]["backends"]["shop"]["servers"]["web1"]
@@ -75,55 +75,55 @@ def test_a_cluster_without_problems_is_healthy() -> None:
 
 
 def test_a_virtual_ip_without_exactly_one_holder_is_a_problem() -> None:
-    assert document(answers(()))["problems"] == ["virtual IP 10.0.0.100 is held by no node"]
-    (problem,) = document(answers(("lb1", "lb2")))["problems"]
+    assert document(node_outputs(()))["problems"] == ["virtual IP 10.0.0.100 is held by no node"]
+    (problem,) = document(node_outputs(("lb1", "lb2")))["problems"]
     assert "lb1 and lb2 at once (split brain)" in problem
 
 
 @pytest.mark.parametrize(
     ("second", "holders"),
     [
-        (answers(("lb2",)), ["lb2"]),
-        (answers(("lb1", "lb2")), ["lb1", "lb2"]),
-        (answers(("lb2",)) | {"lb1": {"addresses": output("", LOST)}}, ["lb1", "lb2"]),
-        (answers(("lb2",)) | {"lb1": {"addresses": output("", LATE)}}, ["lb1", "lb2"]),
+        (node_outputs(("lb2",)), ["lb2"]),
+        (node_outputs(("lb1", "lb2")), ["lb1", "lb2"]),
+        (node_outputs(("lb2",)) | {"lb1": {"addresses": output("", UNREACHABLE_CODE)}}, ["lb1", "lb2"]),
+        (node_outputs(("lb2",)) | {"lb1": {"addresses": output("", TIMEOUT_CODE)}}, ["lb1", "lb2"]),
     ],
     ids=["a hand-over", "a split brain", "a lost connection", "a timeout"],
 )
-def test_two_holders_are_asked_again(monkeypatch, second, holders) -> None:
-    status = gathered(monkeypatch, TEXT, answers(("lb1", "lb2")), second)
+def test_nodes_are_queried_again_if_two_hold_a_virtual_ip(monkeypatch, second, holders) -> None:
+    status = gather_status(monkeypatch, TEXT, node_outputs(("lb1", "lb2")), second)
     assert status["virtual_ips"]["10.0.0.100"]["holders"] == holders
 
 
 @pytest.mark.parametrize(("sizes", "is_split"), [((3, 3, 3), False), ((2, 2, 1), True)])
-def test_two_galera_groups_are_asked_again(monkeypatch, sizes, is_split) -> None:
+def test_nodes_are_queried_again_if_galera_seems_split(monkeypatch, sizes, is_split) -> None:
     def groups(*sizes):
         state = "wsrep_local_state_comment\tSynced\nwsrep_cluster_status\tPrimary\nwsrep_cluster_size\t{}\n"
-        rows = zip(answers().items(), sizes, strict=True)
+        rows = zip(node_outputs().items(), sizes, strict=True)
         return {name: row | {"database": output(state.format(size))} for (name, row), size in rows}
 
     text = TEXT + "databases: {main: {nodes: [lb1, lb2, web1], backup: {enabled: false}}}"
-    status = gathered(monkeypatch, text, groups(2, 2, 1), groups(*sizes))
+    status = gather_status(monkeypatch, text, groups(2, 2, 1), groups(*sizes))
     assert any("has split" in problem for problem in status["problems"]) == is_split
 
 
-def gathered(monkeypatch, text, *rounds):
-    """Return the status of a cluster whose nodes give these answers, one round after the other."""
-    left, topology = list(rounds), parse(text)
+def gather_status(monkeypatch, text, *rounds):
+    """Return the status of a cluster whose nodes return these outputs, one set for each round of queries."""
+    remaining, topology = list(rounds), parse(text)
 
     def ask(queries):
-        known = left.pop(0)
+        outputs = remaining.pop(0)
         return {
-            host.name: {name: known[host.name].get(name, NOT_RUN) for name in commands}
+            host.name: {name: outputs[host.name].get(name, NOT_RUN) for name in commands}
             for host, commands in queries
         }
 
-    monkeypatch.setattr(gather, "ask", ask)
+    monkeypatch.setattr(gather, "run_queries", ask)
     return gather.gather(topology, render(topology, Access("/t/topology.yml", "", "", "", "")))
 
 
 def test_a_server_is_down_if_one_balancer_does_not_reach_it() -> None:
-    nodes = answers()
+    nodes = node_outputs()
     nodes["lb2"]["backends"] = output(STAT.format("DOWN"))
     status = document(nodes)
     assert status["problems"] == ["edge: server web1 of backend shop is down"]
@@ -132,7 +132,7 @@ def test_a_server_is_down_if_one_balancer_does_not_reach_it() -> None:
 
 
 def test_an_unreachable_node_is_reported() -> None:
-    nodes = answers()
+    nodes = node_outputs()
     nodes["web1"] = dict.fromkeys(nodes["web1"], Outcome(255, "", "ssh: no route to host"))
     status = document(nodes)
     assert status["nodes"]["web1"]["reachable"] is False
@@ -141,7 +141,7 @@ def test_an_unreachable_node_is_reported() -> None:
 
 
 def test_a_wrong_or_unsynchronised_clock_is_a_problem() -> None:
-    nodes = answers()
+    nodes = node_outputs()
     nodes["lb2"]["time"] = output(TRACKING.format("0.5", "Normal"))
     nodes["web1"]["time"] = output(TRACKING.format("0.0", "Not synchronised"))
     assert document(nodes)["problems"] == [
@@ -154,14 +154,14 @@ def test_invalid_output_is_ignored() -> None:
     assert addresses_on_node(output("garbage")) == set()
     assert clock_state(output("506 Cannot talk to daemon", 1))["synchronised"] is False
     assert haproxy_servers(output("")) == {}
-    assert probed_servers(output("garbage")) == {}
+    assert parse_probe_output(output("garbage")) == {}
 
 
 def test_each_node_is_queried_for_its_own_services() -> None:
     topology = parse(TEXT)
     inventory = render(topology, Access("/t/topology.yml", "", "", "", ""))
-    assert set(questions(topology, inventory.host("web1"))) == {"system", "units", "failed", "at_work", "time"}
-    assert set(questions(topology, inventory.host("lb1"))) == {
+    assert set(node_queries(topology, inventory.host("web1"))) == {"system", "units", "failed", "at_work", "time"}
+    assert set(node_queries(topology, inventory.host("lb1"))) == {
         "system",
         "units",
         "failed",
@@ -175,7 +175,7 @@ def test_each_node_is_queried_for_its_own_services() -> None:
 
 def test_a_drained_server_is_a_problem_unless_the_topology_drains_it() -> None:
     """An interrupted upgrade can leave a server without requests."""
-    status = document(answers(web="DRAIN"))
+    status = document(node_outputs(web="DRAIN"))
     assert status["problems"] == [
         "edge: server web1 of backend shop gets no requests: a change was interrupted, or an operator drained it"
     ]
@@ -184,7 +184,7 @@ def test_a_drained_server_is_a_problem_unless_the_topology_drains_it() -> None:
     web1 = topology.nodes["web1"].model_copy(update={"drained": True})
     drained = topology.model_copy(update={"nodes": {**topology.nodes, "web1": web1}})
     assert list(load_balancer_status.problems(drained, status)) == []
-    assert not document(answers(web="MAINT"))["healthy"]
+    assert not document(node_outputs(web="MAINT"))["healthy"]
 
 
 def test_drained_servers_are_read_from_the_nginx_configuration(tmp_path: Path) -> None:
@@ -195,7 +195,7 @@ def test_drained_servers_are_read_from_the_nginx_configuration(tmp_path: Path) -
     )
     variables = render(topology, Access("/t/topology.yml", "", "", "", "")).host("lb1").vars
     file = tmp_path / "nginx.conf"
-    file.write_text(rendered("nginx", "nginx.conf", variables))
-    command = MARKED_DOWN.replace("/etc/nginx/nginx.conf", str(file))
-    found = subprocess.run(command, shell=True, capture_output=True, text=True, check=True)
-    assert marked_down(output(found.stdout)) == {("shop", "web1")}
+    file.write_text(render_template("nginx", "nginx.conf", variables))
+    command = MARKED_DOWN_COMMAND.replace("/etc/nginx/nginx.conf", str(file))
+    process = subprocess.run(command, shell=True, capture_output=True, text=True, check=True)
+    assert parse_marked_down(output(process.stdout)) == {("shop", "web1")}

@@ -15,22 +15,26 @@ from tests.paths import ROOT
 SHARES = parse((ROOT / "tests/golden/inventories/shares.yml").read_text(encoding="utf-8"))
 
 
-def test_the_time_limit_begins_again_while_files_are_copied(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_timeout_restarts_while_files_are_copied(monkeypatch: pytest.MonkeyPatch) -> None:
     first = next(iter(SHARES.shares))
-    clock, left, messages = count(0, 10), iter([3, 2, 1, 1, 1, 1, 1, 1]), []
+    clock, remaining, messages = count(0, 10), iter([3, 2, 1, 1, 1, 1, 1, 1]), []
     monkeypatch.setattr(checks, "time", SimpleNamespace(monotonic=lambda: next(clock), sleep=lambda _: None))
     monkeypatch.setattr(
         checks,
         "gather",
-        lambda *_: {"shares": dict.fromkeys(SHARES.shares, {"unhealed": 0}) | {first: {"unhealed": next(left)}}},
+        lambda *_: {
+            "shares": dict.fromkeys(SHARES.shares, {"unhealed": 0}) | {first: {"unhealed": next(remaining)}}
+        },
     )
-    monkeypatch.setattr(checks, "waiting_for", lambda *_: ["the copies of share files are not yet the same"])
+    monkeypatch.setattr(
+        checks, "unhealthy_reasons", lambda *_: ["the replicas of share files are not yet in sync"]
+    )
     workspace = SimpleNamespace(topology=SHARES, inventory=None)
     run: Any = SimpleNamespace(workspace=workspace, emit=lambda event: messages.append(event.text))
-    with pytest.raises(ClusterError, match="web1 still has services that do not work"):
-        checks.wait_until_working(cast(Run, run), "web1", seconds=25)
+    with pytest.raises(ClusterError, match="web1 still has unhealthy services"):
+        checks.wait_until_healthy(cast(Run, run), "web1", seconds=25)
     assert [text.partition("(")[2] for text in messages] == [
         "3 files left)",
         "2 files left)",
-        *["1 files left)"] * 2,
+        *["1 file left)"] * 2,
     ]

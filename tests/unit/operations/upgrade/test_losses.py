@@ -1,11 +1,11 @@
-"""No command deletes the last tested backups. Any other data is named before it is deleted."""
+"""No command deletes the last tested backups. Any other data is listed for the user before it is deleted."""
 
 from typing import Any
 
 import pytest
 
-from cluster_cli.operations.upgrade.losses import losses, only_backups
-from cluster_cli.operations.upgrade.releases import only_copy
+from cluster_cli.operations.upgrade.losses import backups_only_on, data_only_on_node
+from cluster_cli.operations.upgrade.releases import describe_data_at_risk
 from cluster_cli.render.load import parse
 from tests.paths import ROOT
 
@@ -17,7 +17,7 @@ TESTED, UNTESTED, NONE = (
 )
 
 
-def state(first: Any, second: Any, *down: str) -> dict[str, Any]:
+def backup_status(first: Any, second: Any, *down: str) -> dict[str, Any]:
     return document(*down) | {"backups": {"main": {"web1": first, "web2": second}}}
 
 
@@ -26,25 +26,27 @@ def state(first: Any, second: Any, *down: str) -> dict[str, Any]:
     [(TESTED, []), (UNTESTED, ["main"]), (NONE, ["main"])],
 )
 def test_only_tested_backups_of_other_nodes_count(second: Any, lost: list[str]) -> None:
-    """Backup nodes do not copy backups from each other, so a new one starts empty."""
-    assert only_backups(state(TESTED, second), "web1") == lost
+    """Backup nodes do not copy backups from each other, so a new backup node starts empty."""
+    assert backups_only_on(backup_status(TESTED, second), "web1") == lost
 
 
 def test_a_node_without_backups_loses_none() -> None:
-    assert only_backups(state(NONE, NONE), "web1") == []
-    assert only_backups(state(NONE, NONE, "web1"), "web1") == ["main"]  # web1 is down, so it might have some
-    assert only_backups(state(TESTED, TESTED), "db1") == []
+    assert backups_only_on(backup_status(NONE, NONE), "web1") == []
+    assert backups_only_on(backup_status(NONE, NONE, "web1"), "web1") == [
+        "main"
+    ]  # a node that is down may have some
+    assert backups_only_on(backup_status(TESTED, TESTED), "db1") == []
 
 
 def test_both_backup_nodes_are_not_removed_together() -> None:
-    assert only_backups(state(TESTED, TESTED), "web1", "web2") == ["main"]
+    assert backups_only_on(backup_status(TESTED, TESTED), "web1", "web2") == ["main"]
 
 
 def test_backup_nodes_of_a_lab_keep_their_release() -> None:
-    assert only_copy(TOPOLOGY, state(TESTED, TESTED), "web1") == "its backups"
+    assert describe_data_at_risk(TOPOLOGY, backup_status(TESTED, TESTED), "web1") == "its backups"
 
 
-def test_logs_and_metrics_are_named() -> None:
+def test_logs_and_metrics_are_listed_only_if_no_other_node_has_them() -> None:
     text = (ROOT / "inventories/three-tier/topology.yml").read_text()
     topology = parse(text + "logs: {nodes: [web1]}\nmonitoring: {nodes: [web1, web2]}\n")
-    assert list(losses(topology, "web1")) == ["the collected logs of all nodes"]
+    assert list(data_only_on_node(topology, "web1")) == ["the collected logs of all nodes"]

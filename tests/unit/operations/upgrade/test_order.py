@@ -1,25 +1,25 @@
-"""Within a service, nodes that take writes or hold a virtual IP are upgraded last."""
+"""Within a service, nodes that accept writes or hold a virtual IP are upgraded last."""
 
-from cluster_cli.operations.upgrade.order import effects, in_order
+from cluster_cli.operations.upgrade.order import client_effects, order_nodes
 from cluster_cli.render.load import parse
 from tests.unit.operations.status_document import status_document
 
 from .three_tier import ADDRESS, TOPOLOGY, document
 
 
-def test_the_primary_and_the_holder_are_last() -> None:
-    found = in_order(TOPOLOGY, document(), list(TOPOLOGY.nodes))
-    assert found == ["web1", "web2", "db2", "db3", "db1", "lb2", "lb1"]
+def test_the_primary_and_the_holder_of_the_virtual_ip_are_last() -> None:
+    order = order_nodes(TOPOLOGY, document(), list(TOPOLOGY.nodes))
+    assert order == ["web1", "web2", "db2", "db3", "db1", "lb2", "lb1"]
 
 
 def test_effects_on_clients_are_listed() -> None:
     state = document()
-    assert list(effects(TOPOLOGY, state, "web1")) == []
-    assert list(effects(TOPOLOGY, state, "db1")) == [
+    assert list(client_effects(TOPOLOGY, state, "web1")) == []
+    assert list(client_effects(TOPOLOGY, state, "db1")) == [
         "another node takes over the writes to main, and clients reconnect"
     ]
-    assert list(effects(TOPOLOGY, state, "lb1")) == [
-        f"{ADDRESS} moves to another node, which ends long-lived connections"
+    assert list(client_effects(TOPOLOGY, state, "lb1")) == [
+        f"{ADDRESS} moves to another node, so long-lived connections are closed"
     ]
 
 
@@ -38,11 +38,11 @@ load_balancers:
     backends: {shop: {nodes: [web1, web2], port: 80}}
 """)
     document = status_document(topology)
-    assert list(effects(topology, document, "web1")) == [
-        "cache pages loses its content on web1",
+    assert list(client_effects(topology, document, "web1")) == [
+        "cache `pages` will lose its content on web1",
         "web server intern on web1 is interrupted: no load balancer is in front of it",
     ]
-    (found,) = effects(topology, document, "lb1")
+    (effect,) = client_effects(topology, document, "lb1")
     assert (
-        found == "clients of load balancer edge on lb1 must use another node: the load balancer has no virtual IP"
+        effect == "clients of load balancer edge on lb1 must use another node: the load balancer has no virtual IP"
     )

@@ -10,11 +10,11 @@ from cluster_cli.runs.history import chain
 from tests.paths import ROOT
 
 
-def run(workspace: Workspace, name: str, *, code: int = 0, **arguments: list[str]) -> None:
+def record_run(workspace: Workspace, name: str, *, code: int = 0, **arguments: list[str]) -> None:
     path = chain.history_path(workspace.paths.state)
     facts = {"run": name, "verb": "up", "topology_sha256": workspace.sha256, "args": arguments}
-    chain.add(path, "started", facts)
-    chain.add(path, "ended", {"run": name, "code": code})
+    chain.append_record(path, "started", facts)
+    chain.append_record(path, "ended", {"run": name, "code": code})
 
 
 def test_only_a_complete_run_applies_all_edits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -23,11 +23,11 @@ def test_only_a_complete_run_applies_all_edits(tmp_path: Path, monkeypatch: pyte
     file.write_text((ROOT / "inventories/lab/topology.yml").read_text())
     workspace = Workspace.open(tmp_path)
     assert not has_unapplied_changes(workspace)  # there is no earlier run to compare with
-    run(workspace, "1")
+    record_run(workspace, "1")
     assert not has_unapplied_changes(workspace)
     file.write_text(file.read_text() + "# edited\n")
-    run(workspace, "2", only=["load_balancer"])
-    run(workspace, "3", code=1)
+    record_run(workspace, "2", only=["load_balancer"])
+    record_run(workspace, "3", code=1)
     assert has_unapplied_changes(workspace)
-    run(workspace, "4", only=[], nodes=[])
+    record_run(workspace, "4", only=[], nodes=[])
     assert not has_unapplied_changes(workspace)

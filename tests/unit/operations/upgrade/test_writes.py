@@ -1,4 +1,4 @@
-"""A node gives up the writes of databases and caches in the same way as `cluster switchover`."""
+"""An upgrade moves the primary of a database or cache to another node, as `cluster switchover` does."""
 
 from types import SimpleNamespace
 from typing import Any
@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.databases import cache, switchover
-from cluster_cli.operations.upgrade.writes import move_writes
+from cluster_cli.operations.upgrade.writes import switch_over_primaries
 from cluster_cli.render.load import parse
 from tests.unit.operations.status_document import status_document
 
@@ -23,8 +23,8 @@ def test_each_service_moves_its_own_writes(monkeypatch: pytest.MonkeyPatch) -> N
     moved: list[tuple[object, str]] = []
     for module in (cache, switchover):
         monkeypatch.setattr(module, "make_plan", lambda live, **_: live.name)
-        monkeypatch.setattr(module, "carry_out", lambda _, plan, by=module: moved.append((by, plan)))
+        monkeypatch.setattr(module, "carry_out", lambda _, plan, mover=module: moved.append((mover, plan)))
     run: Any = SimpleNamespace(workspace=SimpleNamespace(topology=TOPOLOGY), emit=None)
     for node in TOPOLOGY.nodes:
-        move_writes(run, "move", status_document(TOPOLOGY), node)
+        switch_over_primaries(run, "move", status_document(TOPOLOGY), node)
     assert moved == [(switchover, "main"), (cache, "sessions")]

@@ -1,4 +1,4 @@
-"""The three-tier example, and its status document with failures."""
+"""The three-tier example topology, and a function that returns its status while the given nodes are down."""
 
 from functools import partial
 

@@ -1,4 +1,4 @@
-"""The drawing and its mermaid version are complete, and nothing overlaps."""
+"""The SVG and Mermaid diagrams of a topology are complete, and no elements overlap."""
 
 import itertools
 import re
@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from cluster_cli.render.drawing import CLIENTS, EdgeView, Health, NodeView, Picture, VipView, mermaid, svg
-from cluster_cli.render.drawing.layout import PER_ROW, Box, Layer, place
+from cluster_cli.render.drawing.layout import CARDS_PER_ROW, Box, Layer, compute_layout
 
 
 def picture(webs: int = 2, balancers: int = 2, vips: int = 2) -> Picture:
@@ -23,48 +23,48 @@ def picture(webs: int = 2, balancers: int = 2, vips: int = 2) -> Picture:
     return Picture("shop", addresses, tiers, tuple(edges))
 
 
-def overlap(a: Box, b: Box) -> bool:
+def overlaps(a: Box, b: Box) -> bool:
     return a.x < b.x + b.w and b.x < a.x + a.w and a.y < b.bottom and b.y < a.bottom
 
 
-def inside(inner: Box, outer: Layer) -> bool:
+def is_inside(inner: Box, outer: Layer) -> bool:
     box = outer.box
     return box.x <= inner.x and inner.x + inner.w <= box.x + box.w and inner.bottom <= box.bottom
 
 
 @pytest.mark.parametrize(("webs", "balancers", "vips"), [(1, 1, 1), (2, 2, 2), (5, 2, 1), (6, 3, 7), (34, 4, 2)])
 def test_nothing_overlaps_and_cards_stay_in_their_boxes(webs: int, balancers: int, vips: int) -> None:
-    layout = place(picture(webs, balancers, vips))
+    layout = compute_layout(picture(webs, balancers, vips))
     layers = [*layout.layers, *layout.aside]
-    assert not any(overlap(a.box, b.box) for a, b in itertools.combinations(layers, 2))
+    assert not any(overlaps(a.box, b.box) for a, b in itertools.combinations(layers, 2))
     for layer in layers:
-        assert all(inside(box, layer) for box in layer.items.values())
-        assert not any(overlap(a, b) for a, b in itertools.combinations(layer.items.values(), 2))
+        assert all(is_inside(box, layer) for box in layer.items.values())
+        assert not any(overlaps(a, b) for a, b in itertools.combinations(layer.items.values(), 2))
         assert layer.box.x + layer.box.w <= layout.width
         assert layer.box.bottom <= layout.height
 
 
 def test_clients_are_on_top_and_services_off_their_path_are_at_the_side() -> None:
-    layout = place(picture())
+    layout = compute_layout(picture())
     assert [next(iter(layer.items)) for layer in layout.layers] == [CLIENTS, "10.0.9.1", "lb1", "web1"]
     assert [layer.title for layer in layout.aside] == ["Time"]
 
 
 def test_wide_tiers_wrap_into_even_rows_and_their_edges_are_joined() -> None:
-    layout = place(picture(webs=PER_ROW + 1))
+    layout = compute_layout(picture(webs=CARDS_PER_ROW + 1))
     web = layout.layers[-1]
     assert web.rows == 2
     assert [bundle.joined for bundle in layout.bundles] == [False, False, True]
 
 
-def test_edges_to_missing_nodes_are_left_out() -> None:
-    lonely = Picture("x", (), (("Web", (NodeView("web1", "10.0.0.1"),)),), (EdgeView("gone", "web1"),))
-    assert place(lonely).bundles == ()
+def test_edges_to_missing_nodes_are_omitted() -> None:
+    dangling = Picture("x", (), (("Web", (NodeView("web1", "10.0.0.1"),)),), (EdgeView("gone", "web1"),))
+    assert compute_layout(dangling).bundles == ()
 
 
 def test_a_picture_without_edges_is_one_column() -> None:
     plain = Picture("x", tiers=(("Web", (NodeView("web1", "10.0.0.1"),)),))
-    assert [layer.title for layer in place(plain).layers] == ["Web"]
+    assert [layer.title for layer in compute_layout(plain).layers] == ["Web"]
     ET.fromstring(svg(plain))
     ET.fromstring(svg(Picture("empty")))
 
@@ -86,7 +86,7 @@ def test_svg_shows_health_as_text_and_shape() -> None:
     assert drawing.count('class="cg-sign"') == 5  # lb1 is among the time servers, too
 
 
-def test_svg_is_escaped_and_loads_nothing() -> None:
+def test_svg_is_escaped_and_loads_no_external_files() -> None:
     evil = Picture("<script>", tiers=(("<b>", (NodeView("<i>", "&", ("<u>",)),)),))
     drawing = svg(evil)
     ET.fromstring(drawing)
@@ -94,14 +94,14 @@ def test_svg_is_escaped_and_loads_nothing() -> None:
     assert drawing.replace("http://www.w3.org/2000/svg", "").count("http") == 0
 
 
-def test_long_names_are_cut_and_complete_in_the_tooltip() -> None:
-    long = "a-very-long-node-name-indeed"
-    drawing = svg(Picture("x", tiers=(("Web", (NodeView(long, "10.0.0.1"),)),)))
+def test_long_names_are_truncated_but_complete_in_the_tooltip() -> None:
+    long_name = "a-very-long-node-name-indeed"
+    drawing = svg(Picture("x", tiers=(("Web", (NodeView(long_name, "10.0.0.1"),)),)))
     assert ">a-very-long-…<" in drawing
-    assert f"<title>{long} " in drawing
+    assert f"<title>{long_name} " in drawing
 
 
-def test_mermaid_text() -> None:
+def test_mermaid_text_has_all_nodes_and_edges() -> None:
     assert mermaid(picture(webs=1, balancers=1, vips=1)) == (
         "flowchart TB\n"
         "  n_clients([Clients])\n"
@@ -134,8 +134,8 @@ RECT = r'<rect class="{}" x="([\d.-]+)" y="([\d.-]+)" width="([\d.-]+)" height="
 
 
 def boxes(drawing: str, kind: str) -> list[Box]:
-    """Return the rectangles of a class."""
-    return [Box(*map(float, each)) for each in re.findall(RECT.format(kind), drawing)]
+    """Return the rectangles that have the CSS class `kind`."""
+    return [Box(*map(float, numbers)) for numbers in re.findall(RECT.format(kind), drawing)]
 
 
 def test_no_label_lies_over_a_node_or_another_label() -> None:
@@ -149,5 +149,5 @@ def test_no_label_lies_over_a_node_or_another_label() -> None:
     drawing = svg(Picture("shop", tiers=tiers, edges=edges))
     labels = boxes(drawing, "cg-tag")
     assert len(labels) == 3
-    assert not any(overlap(a, b) for a, b in itertools.product(labels, boxes(drawing, "cg-face")))
-    assert not any(overlap(a, b) for a, b in itertools.combinations(labels, 2))
+    assert not any(overlaps(a, b) for a, b in itertools.product(labels, boxes(drawing, "cg-face")))
+    assert not any(overlaps(a, b) for a, b in itertools.combinations(labels, 2))

@@ -1,4 +1,4 @@
-"""A new node gets the services of a similar node, and those of its settings that are not machine-specific."""
+"""A new node gets the services and settings of a similar node, except for machine-specific settings."""
 
 import pytest
 
@@ -55,13 +55,13 @@ def test_a_node_is_added_after_a_similar_one() -> None:
     assert remove(after, "web4") == SHOP
 
 
-def test_settings_of_one_machine_are_not_copied() -> None:
+def test_machine_specific_settings_are_not_copied() -> None:
     after = add(SHOP, "ops2", "ops1", {"address": "10.0.0.32", "site": "dc2"}, at_end=False)
     assert "  ops2: {address: 10.0.0.32, site: dc2}\n" in after
     assert "time: {servers: [ops1, ops2]}" in after
 
 
-def test_a_node_without_a_similar_one_is_only_in_nodes() -> None:
+def test_a_node_without_a_similar_node_gets_no_services() -> None:
     after = add(SHOP, "new1", None, {"address": "10.0.0.40"}, at_end=False)
     assert after.count("new1") == 1
     assert "new1" in parse(after).nodes
@@ -85,7 +85,7 @@ def test_a_range_is_extended_if_the_new_node_fits_into_it(settings: dict[str, st
     assert set(parse(after).nodes) == {"web1", "web2", "web3", "web4", "b"}
 
 
-def test_a_name_that_does_not_continue_the_range_stands_alone() -> None:
+def test_a_name_that_does_not_continue_the_range_gets_its_own_entry() -> None:
     after = add(RANGE, "api1", "web3", {}, at_end=True)
     assert "b: {}, api1: {site: a}}" in after
     assert 'nodes: ["web[1:3]", api1]' in after

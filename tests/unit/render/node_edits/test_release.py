@@ -24,7 +24,7 @@ provider: podman
     ],
 )
 def test_nodes_need_no_release_of_their_own(lab: str, expected: str) -> None:
-    found = set_release(TEXT.format(lab=lab), "trixie", [("c", "bookworm")], ["a", "b"])
-    assert f"podman\n{expected}nodes:\n  a: {{}}\n  b: {{weight: 2}}\n  c: {{release: bookworm}}\n" in found
-    nodes = parse(found).nodes
+    text = set_release(TEXT.format(lab=lab), "trixie", [("c", "bookworm")], ["a", "b"])
+    assert f"podman\n{expected}nodes:\n  a: {{}}\n  b: {{weight: 2}}\n  c: {{release: bookworm}}\n" in text
+    nodes = parse(text).nodes
     assert [node.release for node in nodes.values()] == [None, None, "bookworm"]

@@ -1,4 +1,4 @@
-"""A node disappears from all parts of a topology, and comments and formatting stay."""
+"""Removing a node deletes it from all parts of a topology. Comments and formatting are kept."""
 
 import pytest
 
@@ -62,7 +62,7 @@ def test_a_node_is_removed_everywhere() -> None:
     assert "firewall" not in after  # a rule without `nodes` would open the port on all nodes
 
 
-def test_a_preference_is_removed() -> None:
+def test_a_virtual_ip_no_longer_prefers_a_removed_node() -> None:
     after = remove(SHOP, "lb3")
     assert [str(vip.address) for vip in parse(after).load_balancers["edge"].virtual_ips if not vip.prefer]
     assert "- {address: 10.0.0.100}\n      - address: 10.0.0.101\n" in after
@@ -72,14 +72,14 @@ def test_a_preference_is_removed() -> None:
 def test_a_range_is_split_and_the_others_keep_their_addresses() -> None:
     after = remove(remove(SHOP, "db2"), "db4")
     names = {f"db{number}": f"10.0.0.3{number}" for number in (1, 3, 5)}
-    found = parse(after).nodes
-    assert {name: str(found[name].address) for name in found if name.startswith("db")} == names
-    assert found["db5"].site == "rack1"
+    nodes = parse(after).nodes
+    assert {name: str(nodes[name].address) for name in nodes if name.startswith("db")} == names
+    assert nodes["db5"].site == "rack1"
     assert "  db5: {address: 10.0.0.35, site: rack1} # in a row\n" in after
     assert "nodes: [db1, db3, db5]" in after
-    long = "name: shop\nprovider: podman\nnodes:\n  n[1:9]: {address: 10.89.1.11, weight: 2}\n  b: {}\n"
+    long_range = "name: shop\nprovider: podman\nnodes:\n  n[1:9]: {address: 10.89.1.11, weight: 2}\n  b: {}\n"
     assert "  n[1:4]: {address: 10.89.1.11, weight: 2}\n  n[6:9]: {address: 10.89.1.16, weight: 2}\n" in remove(
-        long, "n5"
+        long_range, "n5"
     )
 
 
@@ -97,7 +97,7 @@ def test_the_only_node_of_a_service_cannot_be_removed() -> None:
     assert "it is the only node in load_balancers.edge.backends.shop.nodes and web.shop.nodes" in caught.value.why
 
 
-def test_a_machine_gives_up_its_services_before_it_is_removed() -> None:
+def test_a_machine_leaves_its_services_before_it_is_removed() -> None:
     """A database node becomes a spare, because `cluster up` stops the server of a spare."""
     after = remove_services(remove_services(SHOP, "db4", ("main",)), "db5", ("main",))
     topology = parse(after)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster_cli.render.node_edits.yaml_text import read, with_entry, without
+from cluster_cli.render.node_edits.yaml_text import parse_yaml, with_entry, without_entry
 
 STYLES = {
     "brackets": ("a: [x, y, z] # c", ["a: [y, z] # c", "a: [x, z] # c", "a: [x, y] # c"]),
@@ -38,10 +38,10 @@ STYLES = {
 
 @pytest.mark.parametrize(("text", "expected"), STYLES.values(), ids=STYLES)
 def test_one_entry_is_removed(text: str, expected: list[str]) -> None:
-    parent = read(text).entries[0].value
+    parent = parse_yaml(text).entries[0].value
     parent = parent.entries[0].value if parent.entries[0].value.is_map else parent
-    assert [without(text, parent, number) for number in range(3)] == expected
-    assert all(read(each) for each in expected)
+    assert [without_entry(text, parent, number) for number in range(3)] == expected
+    assert all(parse_yaml(result) for result in expected)
 
 
 @pytest.mark.parametrize(
@@ -54,4 +54,4 @@ def test_one_entry_is_removed(text: str, expected: list[str]) -> None:
     ],
 )
 def test_one_entry_is_added(text: str, expected: str) -> None:
-    assert with_entry(text, read(text).entries[0].value, 0, "new") == expected
+    assert with_entry(text, parse_yaml(text).entries[0].value, 0, "new") == expected

@@ -1,4 +1,4 @@
-"""The last runs: what monitoring nodes get and store, and what the page shows."""
+"""Monitoring nodes receive and store a list of the latest runs, and the status page shows that list."""
 
 import json
 import subprocess
@@ -12,14 +12,14 @@ import pytest
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Event, RunEnded, RunStarted, TaskEnded
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.base.run_results import FAILED, RECENT_RUNS, WORDS, result, tone
+from cluster_cli.base.run_results import FAILED_LABEL, RECENT_RUNS, RESULT_LABELS, result_label, result_tone
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import run
 from cluster_cli.runs.history import chain, rundir
 from cluster_cli.runs.history.journal import Journal
-from cluster_cli.runs.history.last_runs import last_runs, program, store_on_nodes
+from cluster_cli.runs.history.last_runs import build_merge_program, last_runs, store_on_nodes
 from cluster_cli.services.monitoring.last_runs import recent_runs
 
 TEXT = """
@@ -31,11 +31,11 @@ monitoring: {nodes: [mon1, mon2]}
 """
 
 
-def past(state: Path, day: int, verb: str, code: int | None, **arguments: object) -> str:
+def create_run(state: Path, day: int, verb: str, code: int | None, **arguments: object) -> str:
     """Create a run on this day of May, and return its name. If `code` is None, the run never ended."""
     folder = rundir.create(state, verb, datetime(2026, 5, day, tzinfo=UTC))
     who = {"who": "eva@desk", "login": "eva"}
-    chain.add(chain.history_path(state), "started", {"run": folder.name, **who, "args": arguments})
+    chain.append_record(chain.history_path(state), "started", {"run": folder.name, **who, "args": arguments})
     events: list[Event] = [
         RunStarted(folder.name, "shop", verb, (), ()),
         TaskEnded("web", "web", "a", "web1", "changed", 1.0),
@@ -47,17 +47,17 @@ def past(state: Path, day: int, verb: str, code: int | None, **arguments: object
     return folder.name
 
 
-def kept(place: Path, rows: list[dict[str, Any]], reader: Path) -> list[dict[str, Any]]:
-    """Send `rows` to a simulated node, and return the runs that it then has in the file `place`."""
-    script = program(rows, str(place), str(reader))
+def store_runs(path: Path, rows: list[dict[str, Any]], reader: Path) -> list[dict[str, Any]]:
+    """Send `rows` to a simulated node, and return the runs that it then has in the file `path`."""
+    script = build_merge_program(rows, str(path), str(reader))
     subprocess.run([sys.executable, "-I", "-"], input=script, text=True, check=True)
-    found: list[dict[str, Any]] = json.loads(place.read_text()) if place.exists() else []
-    return found
+    stored: list[dict[str, Any]] = json.loads(path.read_text()) if path.exists() else []
+    return stored
 
 
 def test_a_row_has_the_displayed_fields_and_omits_all_arguments_except_the_database(tmp_path: Path) -> None:
-    name = past(tmp_path, 4, "restore", 0, database="main", pattern="delete from accounts where mail = 'x'")
-    chain.add(
+    name = create_run(tmp_path, 4, "restore", 0, database="main", pattern="delete from accounts where mail = 'x'")
+    chain.append_record(
         chain.history_path(tmp_path), "started", {"run": "20260505T000000Z-secrets-show-abcdef"}
     )  # has no stages
     assert last_runs(tmp_path) == [
@@ -75,39 +75,39 @@ def test_a_row_has_the_displayed_fields_and_omits_all_arguments_except_the_datab
     ]
 
 
-def test_a_run_that_was_killed_has_no_end(tmp_path: Path) -> None:
-    past(tmp_path, 4, "up", None)
+def test_a_killed_run_has_no_result_or_duration(tmp_path: Path) -> None:
+    create_run(tmp_path, 4, "up", None)
     (row,) = last_runs(tmp_path)
     assert (row["result"], row["seconds"], row["about"]) == ("no end", None, "")
 
 
 @pytest.mark.parametrize("code", list(Exit))
 def test_every_exit_code_has_a_text_and_a_colour(code: Exit) -> None:
-    assert result(int(code)) == WORDS.get(code, FAILED)
+    assert result_label(int(code)) == RESULT_LABELS.get(code, FAILED_LABEL)
     good = code in (Exit.OK, Exit.CHANGES_PENDING)
-    assert tone(result(code)) == ("ok" if good else "warn" if code == Exit.INTERRUPTED else "bad")
+    assert result_tone(result_label(code)) == ("ok" if good else "warn" if code == Exit.INTERRUPTED else "bad")
 
 
 def test_a_node_keeps_the_newest_runs_from_all_control_machines(tmp_path: Path) -> None:
-    place, reader = tmp_path / "runs.json", tmp_path / "reader"
+    path, reader = tmp_path / "runs.json", tmp_path / "reader"
     rows = [{"run": f"202605{day:02d}T000000Z-up-000000", "n": 1} for day in range(1, 31)]
-    assert kept(place, rows[:3], reader) == []  # no program there would read it
+    assert store_runs(path, rows[:3], reader) == []  # nothing is stored, because the reader is not installed
     reader.touch()
-    assert kept(place, rows[10:3:-1], reader) == rows[4:11]
-    assert kept(place, rows[:2], reader) == [*rows[:2], *rows[4:11]]
-    assert kept(place, [rows[0] | {"n": 2}], reader)[0]["n"] == 2
-    assert kept(place, rows, reader) == rows[-RECENT_RUNS:]
-    assert place.stat().st_mode & 0o777 == 0o600
-    place.write_text('[{"run": "torn')
-    assert kept(place, rows[:1], reader) == rows[:1]
+    assert store_runs(path, rows[10:3:-1], reader) == rows[4:11]
+    assert store_runs(path, rows[:2], reader) == [*rows[:2], *rows[4:11]]
+    assert store_runs(path, [rows[0] | {"n": 2}], reader)[0]["n"] == 2
+    assert store_runs(path, rows, reader) == rows[-RECENT_RUNS:]
+    assert path.stat().st_mode & 0o777 == 0o600
+    path.write_text('[{"run": "torn')
+    assert store_runs(path, rows[:1], reader) == rows[:1]
 
 
 def test_runs_of_all_monitoring_nodes_are_merged() -> None:
-    def says(*names: str) -> Outcome:
+    def reply(*names: str) -> Outcome:
         return Outcome(0, json.dumps([{"run": name} for name in names]), "")
 
-    answers = {"mon1": says("1", "2"), "mon2": says("2", "3"), "mon3": Outcome(255, "", "")}
-    assert [row["run"] for row in recent_runs(answers)] == ["3", "2", "1"]
+    replies = {"mon1": reply("1", "2"), "mon2": reply("2", "3"), "mon3": Outcome(255, "", "")}
+    assert [row["run"] for row in recent_runs(replies)] == ["3", "2", "1"]
     assert recent_runs({"mon1": Outcome(0, '{"no": "list"}', ""), "mon2": Outcome(0, "[", "")}) == []
 
 
@@ -116,23 +116,23 @@ def workspace(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Workspace:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
     (tmp_path / "topology.yml").write_text(TEXT)
-    found = Workspace.open(tmp_path)
+    opened = Workspace.open(tmp_path)
     keys = dict.fromkeys(("web1", "mon1", "mon2"), ("ssh-ed25519 AAAA",))
-    contact.pin_given_keys(found, keys)
-    return found
+    contact.pin_host_keys(opened, keys)
+    return opened
 
 
 @pytest.fixture
 def nodes(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, str]]:
-    """Record the commands for nodes. mon2 does not answer."""
-    asked: list[tuple[str, str]] = []
+    """Record the commands for nodes. mon2 is unreachable."""
+    sent: list[tuple[str, str]] = []
 
-    def answer(host: Host, _command: str, *, stdin: str, **_: object) -> ssh.Answer:
-        asked.append((host.name, stdin))
-        return ssh.Answer(host.name, 255 * (host.name == "mon2"), "", "banner\nno route to host\n")
+    def fake_run(host: Host, _command: str, *, stdin: str, **_: object) -> ssh.CommandResult:
+        sent.append((host.name, stdin))
+        return ssh.CommandResult(host.name, 255 * (host.name == "mon2"), "", "banner\nno route to host\n")
 
-    monkeypatch.setattr(ssh, "run", answer)
-    return asked
+    monkeypatch.setattr(ssh, "run", fake_run)
+    return sent
 
 
 def test_only_known_monitoring_nodes_get_the_runs(workspace: Workspace, nodes: list[tuple[str, str]]) -> None:
@@ -147,36 +147,38 @@ def test_only_known_monitoring_nodes_get_the_runs(workspace: Workspace, nodes: l
 def test_a_run_is_recorded_on_nodes_and_survives_their_errors(
     workspace: Workspace, nodes: list[tuple[str, str]], capsys: pytest.CaptureFixture[str]
 ) -> None:
-    def fails() -> None:
-        with run.recorded(workspace, "verify", ["verify"], arguments={}, plain=True, unsealed=True):
+    def fail() -> None:
+        with run.record_run(workspace, "verify", ["verify"], arguments={}, plain=True, skip_secrets=True):
             raise ClusterError("no", code=Exit.VERIFY_FAILED)
 
-    with run.recorded(workspace, "up", [run.CONTACT], arguments={}, plain=True, unsealed=True) as found:
-        found.code = Exit.UNREACHABLE
+    with run.record_run(
+        workspace, "up", [run.CONTACT_STAGE], arguments={}, plain=True, skip_secrets=True
+    ) as current:
+        current.code = Exit.UNREACHABLE
     assert "node unreachable" in dict(nodes)["mon1"]
     assert "mon2: this run was not recorded: no route to host" in capsys.readouterr().err
     with pytest.raises(ClusterError, match="no"):
-        fails()
+        fail()
     assert "verify failed" in dict(nodes)["mon1"]
 
 
 def test_an_interrupted_run_does_not_wait_for_nodes(workspace: Workspace, nodes: list[tuple[str, str]]) -> None:
-    def interrupted() -> None:
-        with run.recorded(workspace, "up", [run.CONTACT], arguments={}, plain=True, unsealed=True):
+    def interrupt() -> None:
+        with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, plain=True, skip_secrets=True):
             raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        interrupted()
+        interrupt()
     assert nodes == []
 
 
 def test_local_errors_are_reported_in_one_line(
     workspace: Workspace, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    def broken(*_: object, **__: object) -> ssh.Answer:
+    def broken(*_: object, **__: object) -> ssh.CommandResult:
         raise OSError("no ssh here")
 
     monkeypatch.setattr(ssh, "run", broken)
-    with run.recorded(workspace, "up", [run.CONTACT], arguments={}, plain=True, unsealed=True):
+    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, plain=True, skip_secrets=True):
         pass
     assert "monitoring: this run was not recorded: OSError: no ssh here" in capsys.readouterr().err

@@ -11,7 +11,7 @@ from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.render.load import load
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import given_files
-from cluster_cli.runs.node_state.given_files import GivenFiles
+from cluster_cli.runs.node_state.given_files import LocalFiles
 from cluster_cli.runs.node_state.inputs import role_digests
 
 TOPOLOGY = """
@@ -23,7 +23,7 @@ web: {shop: {nodes: [web1], site: SITE}}
 
 
 def write(path: Path, text: str) -> None:
-    """Write a file as a reproducible build does: always with the same time."""
+    """Write a file with a fixed modification time, as a reproducible build does."""
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(text)
     os.utime(path, (1, 1))
@@ -31,13 +31,13 @@ def write(path: Path, text: str) -> None:
 
 @pytest.fixture
 def changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str, Path], bool]:
-    """Return a function that edits a file, keeping its size, and tells whether the role's digest changed."""
+    """Return a function that edits a file, keeping its size, and returns whether the role's digest changed."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     path = tmp_path / "cluster/topology.yml"
 
     def digest() -> str:
         workspace = Workspace(load(path), ClusterPaths(path, "shop"))
-        files = GivenFiles.of(workspace.topology, path)
+        files = LocalFiles.from_topology(workspace.topology, path)
         return role_digests(workspace.render().host("web1"), b"", files)["web"]
 
     def changed(site: str, file: Path) -> bool:
@@ -45,7 +45,7 @@ def changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str, P
         write(file, "v1.2.3")
         before = digest()
         assert digest() == before
-        sleep(0.02)  # the kernel's clock for files has steps of up to 10 ms
+        sleep(0.02)  # file timestamps advance in steps of up to 10 ms
         write(file, "v1.2.4")
         return digest() != before
 
@@ -69,9 +69,9 @@ def test_a_certificate_can_be_a_link(tmp_path: Path) -> None:
     write(renewed, "old")
     link.parent.mkdir()
     link.symlink_to(renewed)
-    before = list(GivenFiles([]).fingerprints({"files": [str(link)]}))
+    before = list(LocalFiles([]).fingerprints({"files": [str(link)]}))
     write(renewed, "renewed")
-    assert list(GivenFiles([]).fingerprints({"files": [str(link)]})) != before
+    assert list(LocalFiles([]).fingerprints({"files": [str(link)]})) != before
 
 
 def test_too_many_files_count_as_changed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -7,7 +7,7 @@ import pytest
 from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.render.load import load
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.node_state.given_files import GivenFiles
+from cluster_cli.runs.node_state.given_files import LocalFiles
 from cluster_cli.runs.node_state.playbook_inputs import playbook_digests
 from cluster_cli.topology.playbook_files import playbook_files
 
@@ -28,9 +28,9 @@ FILES = {
 def digests(folder: Path, secrets: bytes = b"") -> dict[str, str]:
     path = folder / "topology.yml"
     workspace = Workspace(load(path), ClusterPaths(path, "shop"))
-    given = GivenFiles.of(workspace.topology, path)
-    found = playbook_digests(workspace, workspace.render(), secrets, given)
-    return {node: row["app"] for node, row in found.items()}
+    given = LocalFiles.from_topology(workspace.topology, path)
+    by_node = playbook_digests(workspace, workspace.render(), secrets, given)
+    return {node: row["app"] for node, row in by_node.items()}
 
 
 @pytest.fixture
@@ -49,16 +49,16 @@ def test_only_changes_of_files_that_the_playbook_uses_count(shop: Path) -> None:
         assert (digests(shop) != before) == (name in used), name
         (shop / name).write_text(FILES[name])
     topology = load(shop / "topology.yml")
-    assert {str(each.relative_to(shop)) for each in playbook_files(topology, shop / "topology.yml")} == used
+    assert {str(path.relative_to(shop)) for path in playbook_files(topology, shop / "topology.yml")} == used
 
 
-def test_changes_of_the_topology(shop: Path) -> None:
-    """Only groups and used variables count. Those of other nodes count only if the playbook can read them."""
+def test_only_topology_changes_that_the_playbook_can_see_count(shop: Path) -> None:
+    """Only groups and used variables count. Other nodes count only if the playbook reads `hostvars`."""
     before, path = digests(shop), shop / "topology.yml"
     path.write_text(FILES["topology.yml"] + "system: {timezone: Europe/Athens}\n")
     assert digests(shop) == before
     path.write_text(FILES["topology.yml"].replace("nodes: [web1]", "nodes: [web1, web2]"))
-    assert [node for node, found in digests(shop).items() if found != before[node]] == ["web2"]
+    assert [node for node, digest in digests(shop).items() if digest != before[node]] == ["web2"]
     (shop / "ansible/app.yml").write_text(FILES["ansible/app.yml"] + "# hostvars\n")
     before = digests(shop)
     path.write_text(FILES["topology.yml"])
@@ -73,7 +73,7 @@ def test_variables_count_in_a_template_whose_name_is_computed(shop: Path) -> Non
     assert digests(shop) != before
 
 
-def test_a_long_token_is_not_taken_for_a_file(shop: Path) -> None:
+def test_a_long_token_is_not_mistaken_for_a_file_name(shop: Path) -> None:
     before = digests(shop)
     (shop / "group_vars/all.yml").write_text(f"token: {'a' * 200}.{'b' * 200}.c")
     assert digests(shop) != before

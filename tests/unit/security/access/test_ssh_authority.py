@@ -1,4 +1,4 @@
-"""SSH certificates: their content according to ssh-keygen, and their renewal."""
+"""Tests for the content and the renewal of SSH certificates. ssh-keygen checks the content."""
 
 import subprocess
 from datetime import UTC, datetime, timedelta
@@ -14,7 +14,7 @@ from cluster_cli.security.access.ssh_authority import (
     host_terms,
     is_current,
     new_keypair,
-    public_line,
+    public_key_line,
     sign,
     user_terms,
 )
@@ -35,13 +35,13 @@ def public() -> str:
     return new_keypair("root@db1")[1]
 
 
-def keygen_reads(line: str, folder: Path) -> str:
+def describe_with_keygen(line: str, folder: Path) -> str:
     file = folder / "key-cert.pub"
     file.write_text(line + "\n")
-    shown = subprocess.run(
+    process = subprocess.run(
         ["ssh-keygen", "-L", "-f", file], capture_output=True, text=True, check=True, env={"TZ": "UTC"}
     )
-    return " ".join(shown.stdout.split())
+    return " ".join(process.stdout.split())
 
 
 def test_openssh_reads_our_private_keys(tmp_path: Path) -> None:
@@ -52,31 +52,31 @@ def test_openssh_reads_our_private_keys(tmp_path: Path) -> None:
     derived = subprocess.run(["ssh-keygen", "-y", "-f", file], capture_output=True, text=True, check=True)
     assert derived.stdout.split()[:2] == public.split()[:2]
     assert public.endswith(" a comment")
-    assert public_line(private, "") == " ".join(public.split()[:2])
+    assert public_key_line(private, "") == " ".join(public.split()[:2])
 
 
 def test_openssh_reads_a_host_certificate(authority: str, public: str, tmp_path: Path) -> None:
-    shown = keygen_reads(sign(authority, public, HOST, "host db1", NOW), tmp_path)
-    assert "Type: ssh-ed25519-cert-v01@openssh.com host certificate" in shown
-    assert 'Key ID: "host db1"' in shown
-    assert "Valid: from 2026-03-01T11:55:00 to 2026-05-30T12:00:00" in shown
-    assert "Principals: 10.0.0.1 db1 Critical Options: (none) Extensions: (none)" in shown
+    description = describe_with_keygen(sign(authority, public, HOST, "host db1", NOW), tmp_path)
+    assert "Type: ssh-ed25519-cert-v01@openssh.com host certificate" in description
+    assert 'Key ID: "host db1"' in description
+    assert "Valid: from 2026-03-01T11:55:00 to 2026-05-30T12:00:00" in description
+    assert "Principals: 10.0.0.1 db1 Critical Options: (none) Extensions: (none)" in description
 
 
 def test_openssh_reads_a_user_certificate(authority: str, public: str, tmp_path: Path) -> None:
-    shown = keygen_reads(sign(authority, public, USER, "admin of db1", NOW), tmp_path)
-    assert "user certificate" in shown
-    assert "Principals: cluster-nodes" in shown
-    assert "Critical Options: source-address 10.0.0.1,10.1.0.0/16 Extensions: permit-pty" in shown
+    description = describe_with_keygen(sign(authority, public, USER, "admin of db1", NOW), tmp_path)
+    assert "user certificate" in description
+    assert "Principals: cluster-nodes" in description
+    assert "Critical Options: source-address 10.0.0.1,10.1.0.0/16 Extensions: permit-pty" in description
 
 
 def test_openssh_trusts_the_signature(authority: str, public: str, tmp_path: Path) -> None:
     """ssh-keygen -L names the authority by the fingerprint of its public key."""
     authority_file = tmp_path / "authority.pub"
-    authority_file.write_text(public_line(authority, "") + "\n")
+    authority_file.write_text(public_key_line(authority, "") + "\n")
     listed = subprocess.run(["ssh-keygen", "-lf", authority_file], capture_output=True, text=True, check=True)
-    shown = keygen_reads(sign(authority, public, HOST, "host db1", NOW), tmp_path)
-    assert f"Signing CA: ED25519 {listed.stdout.split()[1]}" in shown
+    description = describe_with_keygen(sign(authority, public, HOST, "host db1", NOW), tmp_path)
+    assert f"Signing CA: ED25519 {listed.stdout.split()[1]}" in description
 
 
 @pytest.mark.parametrize("kind", ["rsa", "ecdsa"])
@@ -84,12 +84,12 @@ def test_keys_of_other_kinds_can_be_certified(authority: str, kind: str, tmp_pat
     subprocess.run(["ssh-keygen", "-q", "-t", kind, "-N", "", "-f", tmp_path / "other"], check=True)
     other = (tmp_path / "other.pub").read_text()
     certificate = sign(authority, other, HOST, "host db1", NOW)
-    assert "host certificate" in keygen_reads(certificate, tmp_path)
-    assert good(certificate, other, authority)
+    assert "host certificate" in describe_with_keygen(certificate, tmp_path)
+    assert is_accepted(certificate, other, authority)
 
 
-def good(certificate: str, public: str, authority: str, terms: Terms = HOST, now: datetime = NOW) -> bool:
-    return is_current(certificate, public, public_line(authority, "some comment"), terms, now)
+def is_accepted(certificate: str, public: str, authority: str, terms: Terms = HOST, now: datetime = NOW) -> bool:
+    return is_current(certificate, public, public_key_line(authority, "some comment"), terms, now)
 
 
 @pytest.mark.parametrize(
@@ -106,7 +106,9 @@ def good(certificate: str, public: str, authority: str, terms: Terms = HOST, now
 def test_a_certificate_is_renewed_in_the_last_third_of_its_life(
     authority: str, public: str, age: timedelta, expected: bool
 ) -> None:
-    assert good(sign(authority, public, HOST, "host db1", NOW), public, authority, now=NOW + age) is expected
+    assert (
+        is_accepted(sign(authority, public, HOST, "host db1", NOW), public, authority, now=NOW + age) is expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -116,38 +118,38 @@ def test_a_certificate_is_renewed_in_the_last_third_of_its_life(
         host_terms(["db1", "10.0.0.1", "db1.lab"], days=90),
         host_terms(["db1", "10.0.0.1"], days=30),
         user_terms(["db1", "10.0.0.1"], days=90),
-        Terms("host", HOST.principals, HOST.life, source_addresses=frozenset({"10.0.0.1"})),
-        Terms("host", HOST.principals, HOST.life, extensions=frozenset({"permit-pty"})),
+        Terms("host", HOST.principals, HOST.lifetime, source_addresses=frozenset({"10.0.0.1"})),
+        Terms("host", HOST.principals, HOST.lifetime, extensions=frozenset({"permit-pty"})),
     ],
 )
 def test_other_terms_need_a_new_certificate(authority: str, public: str, terms: Terms) -> None:
-    assert not good(sign(authority, public, HOST, "host db1", NOW), public, authority, terms)
-    assert good(sign(authority, public, terms, "host db1", NOW), public, authority, terms)
+    assert not is_accepted(sign(authority, public, HOST, "host db1", NOW), public, authority, terms)
+    assert is_accepted(sign(authority, public, terms, "host db1", NOW), public, authority, terms)
 
 
 def test_another_key_or_authority_needs_a_new_certificate(authority: str, public: str) -> None:
     certificate = sign(authority, public, HOST, "host db1", NOW)
-    assert not good(certificate, new_keypair("")[1], authority)
-    assert not good(certificate, public, ssh_private_key())
+    assert not is_accepted(certificate, new_keypair("")[1], authority)
+    assert not is_accepted(certificate, public, ssh_private_key())
 
 
 def test_a_forged_certificate_is_refused(authority: str, public: str) -> None:
     kind, data, *rest = sign(authority, public, HOST, "host db1", NOW).split()
     forged = data[:-12] + ("A" if data[-12] != "A" else "B") + data[-11:]
-    assert not good(" ".join([kind, forged, *rest]), public, authority)
+    assert not is_accepted(" ".join([kind, forged, *rest]), public, authority)
 
 
 @pytest.mark.parametrize("line", ["", "nonsense", "ssh-ed25519-cert-v01@openssh.com AAAA", "ssh-ed25519 !"])
 def test_an_invalid_certificate_is_renewed(authority: str, public: str, line: str) -> None:
-    assert not good(line, public, authority)
-    assert not good(public, public, authority)
+    assert not is_accepted(line, public, authority)
+    assert not is_accepted(public, public, authority)
 
 
 def test_invalid_keys_are_refused(authority: str) -> None:
     with pytest.raises(ClusterError, match="not a public key"):
         sign(authority, "nonsense", HOST, "host db1", NOW)
     with pytest.raises(ClusterError, match="not an ed25519 private key"):
-        public_line("nonsense", "")
+        public_key_line("nonsense", "")
 
 
 def test_a_certificate_without_principals_is_refused(authority: str, public: str) -> None:
@@ -167,31 +169,31 @@ def test_the_authority_is_created_once_and_renews_certificates(secrets: Secrets,
     assert SshAuthority(secrets, "shop").certificate(first, public, HOST, "host db1", NOW) == first
     later = cluster.certificate(first, public, HOST, "host db1", NOW + timedelta(days=70))
     assert later != first
-    assert is_current(later, public, cluster.public("host"), HOST, NOW + timedelta(days=70))
+    assert is_current(later, public, cluster.public_key("host"), HOST, NOW + timedelta(days=70))
     assert secrets.names() == ["ssh_host_authority"]
 
 
 def test_hosts_and_users_have_different_authorities(secrets: Secrets) -> None:
     cluster = SshAuthority(secrets, "shop")
     private, publics = cluster.operator_key()
-    assert cluster.public("host") != cluster.public("user")
-    assert publics == [public_line(private, "operator of shop")]
+    assert cluster.public_key("host") != cluster.public_key("user")
+    assert publics == [public_key_line(private, "operator of shop")]
     assert secrets.names() == ["operator_key", "ssh_host_authority", "ssh_user_authority"]
 
 
 def test_both_keys_are_trusted_during_a_rotation(secrets: Secrets, public: str) -> None:
     cluster = SshAuthority(secrets, "shop")
-    before, certificate = cluster.public("host"), cluster.certificate("", public, HOST, "host db1")
+    before, certificate = cluster.public_key("host"), cluster.certificate("", public, HOST, "host db1")
     secrets.advance("ssh_host_authority", ssh_private_key)
-    assert cluster.publics("host")[0] == before
-    assert len(cluster.publics("host")) == 2
+    assert cluster.public_keys("host")[0] == before
+    assert len(cluster.public_keys("host")) == 2
     assert cluster.certificate(certificate, public, HOST, "host db1") == certificate
     secrets.advance("ssh_host_authority", ssh_private_key)
-    assert cluster.publics("host")[1] == before
+    assert cluster.public_keys("host")[1] == before
     renewed = cluster.certificate(certificate, public, HOST, "host db1")
     assert renewed != certificate
     secrets.advance("ssh_host_authority", ssh_private_key)
-    assert before not in cluster.publics("host")
+    assert before not in cluster.public_keys("host")
     assert cluster.certificate(renewed, public, HOST, "host db1") == renewed
 
 

@@ -1,4 +1,4 @@
-"""The TLS authority: its certificates according to openssl, and their renewal."""
+"""Tests for the certificates of the TLS authority and their renewal. openssl verifies the certificates."""
 
 import ssl
 import subprocess
@@ -13,19 +13,19 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.security.certificates.authority import (
-    ISSUING_LIFE,
+    ISSUING_LIFETIME,
     Authority,
     Scope,
     Terms,
-    is_due,
-    new_issuing,
-    new_root,
-    private_text,
+    is_due_for_renewal,
+    new_issuing_ca,
+    new_root_ca,
+    private_key_pem,
+    renewal_reason,
     sign,
-    why_renew,
-    why_unusable,
+    unusable_reason,
 )
-from cluster_cli.services.certificates.reading import describe, read_chain, to_text
+from cluster_cli.services.certificates.reading import describe, read_chain, to_pem
 
 NOW = datetime(2026, 3, 1, 12, 0, tzinfo=UTC)
 DAY = timedelta(days=1)
@@ -43,18 +43,18 @@ def request(key: ec.EllipticCurvePrivateKey = KEY) -> str:
     return builder.sign(key, SHA256()).public_bytes(Encoding.PEM).decode()
 
 
-def public(key: ec.EllipticCurvePrivateKey = KEY) -> str:
+def public_key_pem(key: ec.EllipticCurvePrivateKey = KEY) -> str:
     return key.public_key().public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
 
 
 @pytest.fixture(scope="module")
 def root() -> Authority:
-    return new_root("shop", NOW)
+    return new_root_ca("shop", NOW)
 
 
 @pytest.fixture(scope="module")
 def issuing(root: Authority) -> Authority:
-    return new_issuing(root, "shop", SCOPE, NOW)
+    return new_issuing_ca(root, "shop", SCOPE, NOW)
 
 
 @pytest.fixture(scope="module")
@@ -62,59 +62,57 @@ def chain(issuing: Authority) -> str:
     return sign(issuing, request(), TERMS, NOW)
 
 
-def openssl_verifies(chain: str, root: Authority, folder: Path, *words: str, at: datetime = NOW) -> str:
-    (folder / "root.pem").write_text(to_text([root.root]))
+def openssl_verify(chain: str, root: Authority, folder: Path, *args: str, at: datetime = NOW) -> str:
+    (folder / "root.pem").write_text(to_pem([root.root]))
     (folder / "chain.pem").write_text(chain)
-    done = subprocess.run(
+    process = subprocess.run(
         ["openssl", "verify", "-x509_strict", "-attime", str(int(at.timestamp())), "-CAfile", folder / "root.pem"]
-        + ["-untrusted", folder / "chain.pem", *words, folder / "chain.pem"],
+        + ["-untrusted", folder / "chain.pem", *args, folder / "chain.pem"],
         capture_output=True,
         text=True,
         check=False,
     )
-    return done.stdout + done.stderr
+    return process.stdout + process.stderr
 
 
 def test_openssl_accepts_the_chain(chain: str, root: Authority, tmp_path: Path) -> None:
-    words = ("-purpose", "sslserver", "-verify_hostname", "lb1.shop.internal")
-    assert openssl_verifies(chain, root, tmp_path, *words).endswith("OK\n")
-    assert openssl_verifies(chain, root, tmp_path, "-verify_ip", "10.0.0.11").endswith("OK\n")
+    args = ("-purpose", "sslserver", "-verify_hostname", "lb1.shop.internal")
+    assert openssl_verify(chain, root, tmp_path, *args).endswith("OK\n")
+    assert openssl_verify(chain, root, tmp_path, "-verify_ip", "10.0.0.11").endswith("OK\n")
 
 
 def test_openssl_refuses_other_names_times_and_purposes(chain: str, root: Authority, tmp_path: Path) -> None:
     refused = "error"
-    assert refused in openssl_verifies(chain, root, tmp_path, "-verify_hostname", "evil.example.com")
-    assert refused in openssl_verifies(chain, root, tmp_path, "-purpose", "sslclient")
-    assert refused in openssl_verifies(chain, root, tmp_path, at=NOW + 91 * DAY)
+    assert refused in openssl_verify(chain, root, tmp_path, "-verify_hostname", "evil.example.com")
+    assert refused in openssl_verify(chain, root, tmp_path, "-purpose", "sslclient")
+    assert refused in openssl_verify(chain, root, tmp_path, at=NOW + 91 * DAY)
 
 
 def test_openssl_refuses_another_root(chain: str, tmp_path: Path) -> None:
-    assert "error" in openssl_verifies(chain, new_root("shop", NOW), tmp_path)
+    assert "error" in openssl_verify(chain, new_root_ca("shop", NOW), tmp_path)
 
 
 @pytest.mark.parametrize("names", [{"evil.example.com"}, {"lb2"}, {"shop.internal.example.com"}])
-def test_openssl_refuses_what_the_issuing_authority_may_not_certify(
+def test_openssl_refuses_names_outside_the_scope(
     issuing: Authority, root: Authority, names: set[str], tmp_path: Path
 ) -> None:
     outside = sign(issuing, request(), Terms(frozenset(names), frozenset(), "server", 90 * DAY), NOW)
-    assert "permitted subtree violation" in openssl_verifies(outside, root, tmp_path)
+    assert "permitted subtree violation" in openssl_verify(outside, root, tmp_path)
 
 
 def test_openssl_refuses_addresses_outside_the_scope(issuing: Authority, root: Authority, tmp_path: Path) -> None:
     outside = sign(issuing, request(), Terms(frozenset(), frozenset({"10.0.1.1"}), "server", 90 * DAY), NOW)
-    assert "permitted subtree violation" in openssl_verifies(outside, root, tmp_path)
+    assert "permitted subtree violation" in openssl_verify(outside, root, tmp_path)
 
 
 def test_an_issuing_authority_cannot_create_another(issuing: Authority, root: Authority, tmp_path: Path) -> None:
-    lower = new_issuing(issuing, "lower", SCOPE, NOW)
-    below = sign(lower, request(), TERMS, NOW) + to_text([issuing.certificate])
-    assert "path length constraint exceeded" in openssl_verifies(below, root, tmp_path)
+    subordinate = new_issuing_ca(issuing, "lower", SCOPE, NOW)
+    deep_chain = sign(subordinate, request(), TERMS, NOW) + to_pem([issuing.certificate])
+    assert "path length constraint exceeded" in openssl_verify(deep_chain, root, tmp_path)
 
 
-def test_a_certificate_has_the_given_terms_and_ignores_what_the_node_asks_for(
-    chain: str, issuing: Authority
-) -> None:
-    certificate, above = read_chain(chain)
+def test_a_certificate_has_the_given_terms_instead_of_the_requested_names(chain: str, issuing: Authority) -> None:
+    certificate, issuer = read_chain(chain)
     description = describe(certificate)
     assert (description.names, description.addresses, description.usage) == (
         TERMS.names,
@@ -122,7 +120,7 @@ def test_a_certificate_has_the_given_terms_and_ignores_what_the_node_asks_for(
         "server",
     )
     assert (description.begins, description.ends) == (NOW - timedelta(minutes=5), NOW + 90 * DAY)
-    assert above == issuing.certificate
+    assert issuer == issuing.certificate
     usage = certificate.extensions.get_extension_for_class(x509.KeyUsage).value
     assert usage.digital_signature
     assert not usage.key_cert_sign
@@ -139,25 +137,25 @@ def test_a_request_not_signed_by_its_key_is_refused(issuing: Authority) -> None:
         sign(issuing, "\n".join(lines), TERMS, NOW)
 
 
-def test_authority_is_read_as_it_was_written(issuing: Authority) -> None:
-    assert Authority.read(issuing.text(), "test") == issuing
+def test_an_authority_survives_a_round_trip(issuing: Authority) -> None:
+    assert Authority.read(issuing.to_pem(), "test") == issuing
 
 
-def test_authority_with_the_key_of_another_is_refused(issuing: Authority) -> None:
-    other = private_text(ec.generate_private_key(ec.SECP256R1())) + to_text(issuing.chain)
+def test_an_authority_with_a_mismatched_key_is_refused(issuing: Authority) -> None:
+    other = private_key_pem(ec.generate_private_key(ec.SECP256R1())) + to_pem(issuing.chain)
     with pytest.raises(ClusterError, match="does not match its certificate"):
         Authority.read(other, "test")
 
 
 def test_a_fresh_certificate_is_kept(chain: str, issuing: Authority) -> None:
-    assert why_renew(chain, public(), issuing, TERMS, NOW) == ""
-    assert why_renew(chain, public(), issuing, TERMS, NOW + 59 * DAY) == ""
+    assert renewal_reason(chain, public_key_pem(), issuing, TERMS, NOW) == ""
+    assert renewal_reason(chain, public_key_pem(), issuing, TERMS, NOW + 59 * DAY) == ""
 
 
 @pytest.mark.parametrize(
     ("changed", "days", "why"),
     [
-        ({}, 61, "it is in the last third of its life"),
+        ({}, 61, "it is in the last third of its lifetime"),
         ({}, 91, "it has expired"),
         ({"names": frozenset({"lb1"})}, 0, "its names or its usage changed"),
         ({"addresses": frozenset()}, 0, "its names or its usage changed"),
@@ -169,74 +167,76 @@ def test_a_renewal_has_a_reason(
     chain: str, issuing: Authority, changed: dict[str, object], days: int, why: str
 ) -> None:
     terms = Terms(**{**vars(TERMS), **changed})
-    assert why_renew(chain, public(), issuing, terms, NOW + days * DAY) == why
+    assert renewal_reason(chain, public_key_pem(), issuing, terms, NOW + days * DAY) == why
 
 
-def test_renewed_for_another_key_or_authority(chain: str, root: Authority, issuing: Authority) -> None:
+def test_a_certificate_is_renewed_for_another_key_or_authority(
+    chain: str, root: Authority, issuing: Authority
+) -> None:
     other_key = ec.generate_private_key(ec.SECP256R1())
-    assert why_renew(chain, public(other_key), issuing, TERMS, NOW) == "it is for another key"
-    assert why_renew(chain, "", issuing, TERMS, NOW) == "it is for another key"
-    other = new_issuing(root, "shop", SCOPE, NOW)
-    assert why_renew(chain, public(), other, TERMS, NOW) == "another CA signed it"
-    leaf = to_text(read_chain(chain)[:1])
-    assert why_renew(leaf, public(), issuing, TERMS, NOW) == "another CA signed it"
-    assert why_renew("", public(), issuing, TERMS, NOW) == "there is none"
-    assert why_renew("nonsense", public(), issuing, TERMS, NOW) == "it cannot be read"
+    assert renewal_reason(chain, public_key_pem(other_key), issuing, TERMS, NOW) == "it is for another key"
+    assert renewal_reason(chain, "", issuing, TERMS, NOW) == "it is for another key"
+    other = new_issuing_ca(root, "shop", SCOPE, NOW)
+    assert renewal_reason(chain, public_key_pem(), other, TERMS, NOW) == "another CA signed it"
+    leaf = to_pem(read_chain(chain)[:1])
+    assert renewal_reason(leaf, public_key_pem(), issuing, TERMS, NOW) == "another CA signed it"
+    assert renewal_reason("", public_key_pem(), issuing, TERMS, NOW) == "there is none"
+    assert renewal_reason("nonsense", public_key_pem(), issuing, TERMS, NOW) == "it cannot be read"
 
 
-def test_a_certificate_that_ends_with_its_authority_is_kept(issuing: Authority) -> None:
-    late = NOW + ISSUING_LIFE - 30 * DAY
+def test_a_certificate_that_expires_with_its_authority_is_kept(issuing: Authority) -> None:
+    late = NOW + ISSUING_LIFETIME - 30 * DAY
     chain = sign(issuing, request(), TERMS, late)
     assert describe(read_chain(chain)[0]).ends == issuing.certificate.not_valid_after_utc
-    assert why_renew(chain, public(), issuing, TERMS, late + 25 * DAY) == ""
+    assert renewal_reason(chain, public_key_pem(), issuing, TERMS, late + 25 * DAY) == ""
 
 
 def test_an_issuing_authority_is_due_in_the_last_third_of_its_life(issuing: Authority) -> None:
-    assert not is_due(issuing, NOW + 400 * DAY)
-    assert is_due(issuing, NOW + 500 * DAY)
+    assert not is_due_for_renewal(issuing, NOW + 400 * DAY)
+    assert is_due_for_renewal(issuing, NOW + 500 * DAY)
 
 
 def test_an_issuing_authority_is_usable_until_it_expires_or_its_scope_changes(
     root: Authority, issuing: Authority
 ) -> None:
-    def why(scope: Scope = SCOPE, above: x509.Certificate | None = root.certificate, days: int = 0) -> str:
-        return why_unusable(issuing, above, scope, NOW + days * DAY)
+    def reason(scope: Scope = SCOPE, parent: x509.Certificate | None = root.certificate, days: int = 0) -> str:
+        return unusable_reason(issuing, parent, scope, NOW + days * DAY)
 
-    assert why() == why(above=None) == why(days=500) == ""
-    assert why(Scope(frozenset({"web.shop.internal"}), frozenset({"10.0.0.5/32"}))) == ""
-    assert why(days=731) == "it has expired"
+    assert reason() == reason(parent=None) == reason(days=500) == ""
+    assert reason(Scope(frozenset({"web.shop.internal"}), frozenset({"10.0.0.5/32"}))) == ""
+    assert reason(days=731) == "it has expired"
     assert (
-        why(Scope(frozenset({"lb9"}), frozenset({"10.1.0.0/24"})))
+        reason(Scope(frozenset({"lb9"}), frozenset({"10.1.0.0/24"})))
         == "it is not allowed to certify 10.1.0.0/24, lb9"
     )
-    assert why(above=new_root("shop", NOW).certificate) == "another root signed it"
+    assert reason(parent=new_root_ca("shop", NOW).certificate) == "another root signed it"
 
 
 def test_a_client_with_only_our_root_refuses_the_server_of_another(tmp_path: Path) -> None:
-    """A real handshake in memory."""
+    """This test performs a real TLS handshake in memory."""
     now = datetime.now(UTC)
-    own, foreign = new_root("shop", now), new_root("shop", now)
-    for authority, believed in ((own, True), (foreign, False)):
+    own, foreign = new_root_ca("shop", now), new_root_ca("shop", now)
+    for authority, is_trusted in ((own, True), (foreign, False)):
         (tmp_path / "server.pem").write_text(
-            sign(new_issuing(authority, "shop", SCOPE, now), request(), TERMS, now) + private_text(KEY)
+            sign(new_issuing_ca(authority, "shop", SCOPE, now), request(), TERMS, now) + private_key_pem(KEY)
         )
-        assert handshake(tmp_path / "server.pem", to_text([own.root])) is believed
+        assert handshake_succeeds(tmp_path / "server.pem", to_pem([own.root])) is is_trusted
 
 
-def handshake(server_file: Path, trusted: str) -> bool:
+def handshake_succeeds(server_file: Path, trusted: str) -> bool:
     """Return whether a client that trusts these certificates accepts the server."""
     server, client = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     server.load_cert_chain(server_file)
     client.load_verify_locations(cadata=trusted)
-    wires = ssl.MemoryBIO(), ssl.MemoryBIO()
-    ends = (
-        client.wrap_bio(wires[0], wires[1], server_hostname="lb1"),
-        server.wrap_bio(wires[1], wires[0], server_side=True),
+    buffers = ssl.MemoryBIO(), ssl.MemoryBIO()
+    peers = (
+        client.wrap_bio(buffers[0], buffers[1], server_hostname="lb1"),
+        server.wrap_bio(buffers[1], buffers[0], server_side=True),
     )
     done = [False, False]
     for turn in range(12):
         try:
-            ends[turn % 2].do_handshake()
+            peers[turn % 2].do_handshake()
             done[turn % 2] = True
         except ssl.SSLWantReadError:
             continue

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.security.certificates.cluster_certificates import problems_of_files
+from cluster_cli.security.certificates.cluster_certificates import certificate_file_problems
 
 TOPOLOGY = """
 name: shop
@@ -21,6 +21,6 @@ def test_an_unreadable_file_is_reported_with_its_cause_and_the_next_step(tmp_pat
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
     (tmp_path / "shop.der").write_bytes(b"\x30\x82\xff")
     (tmp_path / "shop.key").touch()
-    problem = next(problems_of_files(Workspace.open(tmp_path)))
+    problem = next(certificate_file_problems(Workspace.open(tmp_path)))
     assert "shop.der (it is not text)" in problem.message
     assert "correct `certificate` and `key` in the topology" in problem.hint

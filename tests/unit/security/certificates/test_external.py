@@ -1,4 +1,4 @@
-"""Certificates that the operator supplies: their errors are reported before any change."""
+"""Problems with certificates that the operator supplies are reported before any change."""
 
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -6,15 +6,15 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.security.certificates.authority import Authority, Scope, Terms, new_issuing, new_root, sign
+from cluster_cli.security.certificates.authority import Authority, Scope, Terms, new_issuing_ca, new_root_ca, sign
 from cluster_cli.security.certificates.external import (
     ExternalCertificate,
     certificate_from_files,
     certificate_problems,
 )
 from cluster_cli.security.secrets.vault import VaultKey, encrypt
-from cluster_cli.services.certificates.reading import covers, describe, read_chain, to_text
-from tests.unit.security.certificates.test_authority import KEY, private_text, request
+from cluster_cli.services.certificates.reading import covers, describe, read_chain, to_pem
+from tests.unit.security.certificates.test_authority import KEY, private_key_pem, request
 
 NOW = datetime(2026, 3, 1, tzinfo=UTC)
 SCOPE = Scope(frozenset({"example.com"}), frozenset({"10.0.0.0/24"}))
@@ -24,12 +24,12 @@ NAMES = ("www.example.com",)
 
 @pytest.fixture(scope="module")
 def issuing() -> Authority:
-    return new_issuing(new_root("example", NOW), "example", SCOPE, NOW)
+    return new_issuing_ca(new_root_ca("example", NOW), "example", SCOPE, NOW)
 
 
 @pytest.fixture(scope="module")
 def good(issuing: Authority) -> ExternalCertificate:
-    return ExternalCertificate(sign(issuing, request(), TERMS, NOW), private_text(KEY))
+    return ExternalCertificate(sign(issuing, request(), TERMS, NOW), private_key_pem(KEY))
 
 
 def test_a_valid_certificate_has_no_problems(good: ExternalCertificate) -> None:
@@ -42,23 +42,23 @@ def problems(external: ExternalCertificate, names: tuple[str, ...] = NAMES, now:
 
 
 def test_every_problem_of_a_certificate_is_reported(good: ExternalCertificate, issuing: Authority) -> None:
-    leaf, above = read_chain(good.chain)
+    leaf, issuer = read_chain(good.chain)
     other = ExternalCertificate(good.chain, issuing.key)
     assert problems(other) == [
         "the key does not belong to the certificate (set `key` to the file with the key of this certificate)"
     ]
     assert problems(good, now=NOW + timedelta(days=91)) == [
-        "the certificate expired on 2026-05-30 (get a new one from its issuer)"
+        "the certificate expired on 2026-05-30 (get a new certificate from its issuer)"
     ]
     assert problems(good, now=NOW - timedelta(days=1)) == [
         "the certificate is not valid before 2026-02-28 (use the previous one until then)"
     ]
     assert problems(good, ("shop.example.com",)) == [
-        "the certificate is not for shop.example.com "
+        "the certificate is not valid for shop.example.com "
         "(correct `names`, or get a certificate for all of them from its issuer)"
     ]
-    crossed = ExternalCertificate(to_text([leaf, issuing.root, above]), good.key)
-    assert "the chain is not in order" in problems(crossed)[0]
+    misordered = ExternalCertificate(to_pem([leaf, issuing.root, issuer]), good.key)
+    assert "the chain is not in order" in problems(misordered)[0]
 
 
 def test_certificate_and_key_are_read_from_files(good: ExternalCertificate, tmp_path: Path) -> None:
@@ -68,13 +68,13 @@ def test_certificate_and_key_are_read_from_files(good: ExternalCertificate, tmp_
     assert certificate_from_files(certificate, key, "shop") == good
 
 
-def test_an_encrypted_key_is_opened_with_the_key_of_the_secrets(
+def test_an_encrypted_key_is_decrypted_with_the_vault_key(
     good: ExternalCertificate, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
     certificate, key = tmp_path / "www.pem", tmp_path / "www.key"
     certificate.write_text(good.chain)
-    key.write_bytes(encrypt(good.key.encode(), VaultKey.of("shop").existing_or_new()))
+    key.write_bytes(encrypt(good.key.encode(), VaultKey.for_cluster("shop").read_or_create()))
     assert certificate_from_files(certificate, key, "shop") == good
 
 
@@ -90,7 +90,7 @@ def test_invalid_certificate_files_are_refused(good: ExternalCertificate, tmp_pa
         certificate_from_files(certificate, key, "shop")
 
 
-def test_names_with_a_star_cover_one_label(issuing: Authority) -> None:
+def test_a_wildcard_covers_one_label(issuing: Authority) -> None:
     terms = Terms(frozenset({"*.example.com"}), frozenset(), "server", timedelta(days=90))
     description = describe(read_chain(sign(issuing, request(), terms, NOW))[0])
     assert covers(description, "www.example.com")

@@ -1,4 +1,4 @@
-"""The authority in the secrets: created once, renewed in time, and usable without the key of its root."""
+"""The TLS authority is stored in the secrets. It is created once, renewed in time, and needs no online root."""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -10,7 +10,7 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.secret_names import TLS_ISSUING, TLS_ROOT
 from cluster_cli.security.certificates import offline_root, tls_authority
-from cluster_cli.security.certificates.authority import ISSUING_LIFE, ROOT_LIFE, Authority, Scope
+from cluster_cli.security.certificates.authority import ISSUING_LIFETIME, ROOT_LIFETIME, Authority, Scope
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
 from cluster_cli.security.secrets.store import Secrets
 
@@ -42,7 +42,7 @@ def test_the_authority_is_created_once(authority: TlsAuthority) -> None:
 
 def test_concurrent_calls_create_one_authority(authority: TlsAuthority) -> None:
     with ThreadPoolExecutor(4) as pool:
-        assert len({issuing.text() for issuing in pool.map(lambda _: authority.issuing(), range(4))}) == 1
+        assert len({issuing.to_pem() for issuing in pool.map(lambda _: authority.issuing(), range(4))}) == 1
 
 
 def test_a_plan_stores_nothing(authority: TlsAuthority) -> None:
@@ -52,7 +52,7 @@ def test_a_plan_stores_nothing(authority: TlsAuthority) -> None:
 
 def test_a_renewal_keeps_the_root(authority: TlsAuthority) -> None:
     first = authority.issuing()
-    later = authority.issuing(NOW + ISSUING_LIFE * 0.7)
+    later = authority.issuing(NOW + ISSUING_LIFETIME * 0.7)
     wider = replace(authority, scope=WIDER).issuing()
     assert len({first.key, later.key, wider.key}) == 3
     assert first.root == later.root == wider.root
@@ -63,7 +63,7 @@ def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthor
     assert authority.secrets.names() == [TLS_ISSUING]
     assert authority.root_key_is_offline()
     assert authority.issuing().key
-    assert authority.issuing(NOW + ISSUING_LIFE * 0.7).key
+    assert authority.issuing(NOW + ISSUING_LIFETIME * 0.7).key
     assert root_file.read_bytes().startswith(b"$ANSIBLE_VAULT")
     assert root_file.stat().st_mode & 0o077 == 0
 
@@ -86,8 +86,8 @@ def test_the_warning_asks_for_the_root_key_only_if_it_is_offline(
 ) -> None:
     authority.issuing()
     assert authority.warning() == ""
-    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ISSUING_LIFE * 0.7)
-    assert authority.warning().endswith("; cluster up renews it")
+    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ISSUING_LIFETIME * 0.7)
+    assert authority.warning().endswith("; `cluster up` renews it")
     offline_root.take_offline(authority, tmp_path / "root.key", PASSPHRASE)
     assert "bring the root CA's key online" in authority.warning()
 
@@ -97,9 +97,9 @@ def test_the_root_can_be_replaced_two_years_before_it_expires(
 ) -> None:
     """Following the advice of the warning creates a new root."""
     old = authority.issuing().root
-    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFE - ISSUING_LIFE - timedelta(days=1))
+    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - ISSUING_LIFETIME - timedelta(days=1))
     assert authority.root_warning() == ""
-    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFE - ISSUING_LIFE + timedelta(days=1))
+    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - ISSUING_LIFETIME + timedelta(days=1))
     assert "the root certificate expires on" in authority.warning()
     authority.secrets.update(lambda _: {TLS_ROOT: None, TLS_ISSUING: None})
     assert authority.issuing().root != old

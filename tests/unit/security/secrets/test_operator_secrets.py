@@ -46,11 +46,11 @@ VALID = {
 
 def problems(**changed: str | None) -> list[str]:
     """Return the errors for these changed or missing secrets."""
-    fresh = {name: Secret(value=value) for name, value in changed.items() if value is not None}
-    known = {name: each for name, each in (VALID | fresh).items() if changed.get(name, "") is not None}
+    replaced = {name: Secret(value=value) for name, value in changed.items() if value is not None}
+    secrets = {name: item for name, item in (VALID | replaced).items() if changed.get(name, "") is not None}
     return [
-        f"{'.'.join(map(str, each.path))}: {each.message}"
-        for each in secret_problems(parse(TOPOLOGY), known, "edit")
+        f"{'.'.join(map(str, item.path))}: {item.message}"
+        for item in secret_problems(parse(TOPOLOGY), secrets, "edit")
     ]
 
 
@@ -82,11 +82,13 @@ backup:
 def test_access_keys_of_buckets_are_checked() -> None:
     topology = parse(BUCKET)
     assert [name for _, name in secret_references(topology)] == ["s3_id", "s3_key"]
-    found = [str(each) for each in secret_problems(topology, {"s3_key": Secret(value="with a space")}, "edit")]
-    assert found == [
-        "backup.store.s3.access_key_id: there is no secret s3_id (add it: edit, a line `s3_id: ...`)",
+    messages = [
+        str(problem) for problem in secret_problems(topology, {"s3_key": Secret(value="with a space")}, "edit")
+    ]
+    assert messages == [
+        "backup.store.s3.access_key_id: there is no secret s3_id (run `edit`, and add the line `s3_id: ...`)",
         "backup.store.s3.secret_access_key: the secret s3_key is not an access key: it has a space, a quote, or "
-        "one of # ; % ` \\ (edit: enter it as the store issued it, on one line)",
+        "one of # ; % ` \\ (run `edit`, and enter the key as issued, on one line)",
     ]
     for value in ("AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY=", "backup:bak2", "x-y_z.~@"):
         assert (
@@ -107,15 +109,18 @@ def test_commands_stop_before_any_change(
 ) -> None:
     for kind in ("CONFIG", "STATE"):
         monkeypatch.setenv(f"XDG_{kind}_HOME", str(tmp_path / kind.lower()))
-    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # no container engine: a run that continued would report it
+    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # without podman, a run that continued would complain
     (tmp_path / "topology.yml").write_text(text)
     secrets = Secrets.open(tmp_path / "secrets.yml", "shop")
     secrets.ensure("word", lambda: "w")
-    done = fork_server.run([verb, tmp_path], os.environ)
-    assert done.returncode == 2, done.stderr
-    assert f"topology.yml:{line}:" in done.stderr
-    assert f"there is no secret {name} (add it: {secrets.edit}, a line `{name}: ...`)" in done.stderr
-    assert "podman" not in done.stderr
+    process = fork_server.run([verb, tmp_path], os.environ)
+    assert process.returncode == 2, process.stderr
+    assert f"topology.yml:{line}:" in process.stderr
+    assert (
+        f"there is no secret {name} (run `{secrets.edit_command}`, and add the line `{name}: ...`)"
+        in process.stderr
+    )
+    assert "podman" not in process.stderr
 
 
 def test_the_suggested_command_edits_the_secrets(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -123,9 +128,12 @@ def test_the_suggested_command_edits_the_secrets(tmp_path: Path, monkeypatch: py
     monkeypatch.setenv("EDITOR", "sed -i '$ a pager_token: typed'")
     secrets = Secrets.open(tmp_path / "secrets.yml", "shop")
     secrets.ensure("word", lambda: "w")
-    program, *words = secrets.edit.split()
-    subprocess.run([CLUSTER.with_name(program), *words], check=True)
-    assert {name: each.value for name, each in secrets.entries().items()} == {"pager_token": "typed", "word": "w"}
+    program, *args = secrets.edit_command.split()
+    subprocess.run([CLUSTER.with_name(program), *args], check=True)
+    assert {name: secret.value for name, secret in secrets.entries().items()} == {
+        "pager_token": "typed",
+        "word": "w",
+    }
 
 
 SHARE = """
@@ -141,7 +149,7 @@ shares:
 """
 
 
-def entry(principal: str) -> bytes:
+def keytab_entry(principal: str) -> bytes:
     """Return an entry of a keytab, with zeros in place of the key."""
     names, realm = principal.split("@")
     texts = b"".join(len(text).to_bytes(2) + text.encode() for text in (realm, *names.split("/")))
@@ -151,18 +159,22 @@ def entry(principal: str) -> bytes:
 
 def keytab_errors(content: bytes) -> list[str]:
     secret = Secret(value=base64.encodebytes(content).decode())  # with line breaks
-    return [each.message for each in secret_problems(parse(SHARE), {"key": secret}, "edit")]
+    return [problem.message for problem in secret_problems(parse(SHARE), {"key": secret}, "edit")]
 
 
 def test_a_keytab_needs_a_key_of_the_principal() -> None:
-    ours, other, deleted = entry("nfs/files@SHOP.TEST"), entry("alice@SHOP.TEST"), b"\xff\xff\xff\xfd..."
+    ours, other, deleted = (
+        keytab_entry("nfs/files@SHOP.TEST"),
+        keytab_entry("alice@SHOP.TEST"),
+        b"\xff\xff\xff\xfd...",
+    )
     assert keytab_errors(b"\5\2" + other + deleted + ours + ours) == []
     assert keytab_errors(b"\5\2" + other + other) == [
-        "the keytab key has no key of nfs/files@SHOP.TEST, only of alice@SHOP.TEST"
+        "the keytab key has no key for nfs/files@SHOP.TEST, only for alice@SHOP.TEST"
     ]
 
 
 def test_an_incomplete_keytab_is_refused() -> None:
-    whole = b"\5\2" + entry("nfs/files@SHOP.TEST")
-    for size in range(1, len(whole)):
-        assert keytab_errors(whole[:size]) == ["the secret key is not a keytab file in base64"]
+    keytab = b"\5\2" + keytab_entry("nfs/files@SHOP.TEST")
+    for size in range(1, len(keytab)):
+        assert keytab_errors(keytab[:size]) == ["the secret key is not a base64-encoded keytab file"]

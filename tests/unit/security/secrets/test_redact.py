@@ -13,10 +13,10 @@ from hypothesis import strategies as st
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import RunEnded, Step, TaskEnded
 from cluster_cli.base.keys import password, ssh_private_key
-from cluster_cli.security.access.ssh_authority import public_line, sign, user_terms
-from cluster_cli.security.secrets.redact import SHORTEST, SHORTEST_LINE, Redactor
+from cluster_cli.security.access.ssh_authority import public_key_line, sign, user_terms
+from cluster_cli.security.secrets.redact import MIN_LINE_LENGTH, MIN_SECRET_LENGTH, Redactor
 
-SECRETS = st.text(st.characters(codec="utf-8"), min_size=SHORTEST, max_size=80)
+SECRETS = st.text(st.characters(codec="utf-8"), min_size=MIN_SECRET_LENGTH, max_size=80)
 TEXTS = st.text(max_size=60)
 
 
@@ -36,8 +36,8 @@ def test_a_secret_in_a_text_is_replaced(secret: str, before: str, after: str) ->
 def test_a_secret_in_json_is_replaced(secret: str, before: str, after: str) -> None:
     redact = Redactor({"db": [secret]})
     for ascii_only in (True, False):
-        whole = json.dumps({"text": before + secret + after}, ensure_ascii=ascii_only)
-        assert "[secret db]" in redact(whole)
+        text = json.dumps({"text": before + secret + after}, ensure_ascii=ascii_only)
+        assert "[secret db]" in redact(text)
 
 
 @given(
@@ -52,9 +52,9 @@ def test_a_secret_in_base64_is_replaced_at_any_offset(secret: str, before: bytes
 @given(st.lists(SECRETS, min_size=2, max_size=5, unique=True), TEXTS)
 def test_several_secrets_are_replaced(secrets: list[str], between: str) -> None:
     assume(not any(secret in "[secret db]" for secret in secrets))
-    found = Redactor({"db": secrets})(between.join(secrets))
-    left = found.split("[secret db]")
-    assert not any(secret in part for secret in secrets for part in left)
+    redacted = Redactor({"db": secrets})(between.join(secrets))
+    parts = redacted.split("[secret db]")
+    assert not any(secret in part for secret in secrets for part in parts)
 
 
 def test_lines_of_a_key_are_replaced_except_its_begin_and_end_lines() -> None:
@@ -62,17 +62,17 @@ def test_lines_of_a_key_are_replaced_except_its_begin_and_end_lines() -> None:
     lines = key.splitlines()
     redacted = Redactor({"authority": [key]})("\n".join(f"+    {line}" for line in lines))
     assert lines[0] in redacted
-    assert not [line for line in lines[3:-1] if len(line) >= SHORTEST_LINE and line in redacted]
+    assert not [line for line in lines[3:-1] if len(line) >= MIN_LINE_LENGTH and line in redacted]
     assert redacted.count("[secret authority]") >= 3
 
 
 def test_public_keys_are_not_replaced() -> None:
     key = ssh_private_key()
     terms = user_terms(["admin"], 1)
-    certificate = sign(key, public_line(ssh_private_key(), "node"), terms, "node", datetime.now(UTC))
+    certificate = sign(key, public_key_line(ssh_private_key(), "node"), terms, "node", datetime.now(UTC))
     redact = Redactor({"authority": [key]})
     assert redact(certificate) == certificate
-    assert redact(public_line(key, "authority")) == public_line(key, "authority")
+    assert redact(public_key_line(key, "authority")) == public_key_line(key, "authority")
 
 
 def test_a_certificate_stored_with_its_key_is_not_replaced() -> None:
@@ -131,6 +131,6 @@ def test_short_secrets_are_not_replaced_in_words(short: str) -> None:
 def test_a_long_text_is_searched_quickly() -> None:
     redact = Redactor({f"s{n}": [password(), ssh_private_key()] for n in range(20)})
     text = "The quick brown fox jumps over the lazy dog.\n" * 20_000  # 0.9 MB
-    began = time.process_time()
+    start = time.process_time()
     assert redact(text) == text
-    assert time.process_time() - began < 3
+    assert time.process_time() - start < 3

@@ -14,7 +14,7 @@ from cluster_cli.security.secrets.vault import KEY_FILE_ENV
 
 
 class Killed(BaseException):
-    """The process is killed as by SIGKILL, without any cleanup."""
+    """Raised to simulate SIGKILL, which allows no cleanup."""
 
 
 @pytest.fixture(autouse=True)
@@ -26,12 +26,12 @@ def config(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.fixture
 def secrets(tmp_path: Path) -> Secrets:
-    found = Secrets.open(tmp_path / "shop" / "secrets.yml", "shop")
-    found.ensure("db", lambda: "the value")
-    return found
+    store = Secrets.open(tmp_path / "shop" / "secrets.yml", "shop")
+    store.ensure("db", lambda: "the value")
+    return store
 
 
-def key_of(config: Path) -> Path:
+def key_path(config: Path) -> Path:
     return config / "cluster" / "shop" / "vault-key"
 
 
@@ -40,27 +40,27 @@ def leftovers(folder: Path) -> set[str]:
 
 
 def test_rekey_keeps_the_values_and_disables_the_old_key(secrets: Secrets, config: Path) -> None:
-    old, sealed = key_of(config).read_text(), secrets.path.read_bytes()
-    assert rekey(secrets) == key_of(config)
+    old, encrypted = key_path(config).read_text(), secrets.path.read_bytes()
+    assert rekey(secrets) == key_path(config)
     assert secrets.get("db") == "the value"
-    assert key_of(config).read_text() != old
-    assert leftovers(key_of(config).parent) == {"vault-key"}
-    assert key_of(config).stat().st_mode & 0o777 == 0o600
-    key_of(config).write_text(old)
+    assert key_path(config).read_text() != old
+    assert leftovers(key_path(config).parent) == {"vault-key"}
+    assert key_path(config).stat().st_mode & 0o777 == 0o600
+    key_path(config).write_text(old)
     with pytest.raises(ClusterError, match="cannot be decrypted"):
         secrets.get("db")
-    secrets.path.write_bytes(sealed)
+    secrets.path.write_bytes(encrypted)
     assert secrets.get("db") == "the value"
 
 
 def test_other_files_with_an_old_key_stay_readable(secrets: Secrets, config: Path) -> None:
     """A certificate's private key can be encrypted with the old key, and there is no list of all such files."""
-    sealed = [secrets.seal.encrypt(b"first", Path("none"))]
+    encrypted = [secrets.encryptor.encrypt(b"first", Path("none"))]
     rekey(secrets)
-    sealed.append(secrets.seal.encrypt(b"second", Path("none")))
+    encrypted.append(secrets.encryptor.encrypt(b"second", Path("none")))
     rekey(secrets)
-    assert [secrets.seal.decrypt(each, Path("tls.key")) for each in sealed] == [b"first", b"second"]
-    old = list(key_of(config).parent.glob("vault-key.old-*"))
+    assert [secrets.encryptor.decrypt(item, Path("tls.key")) for item in encrypted] == [b"first", b"second"]
+    old = list(key_path(config).parent.glob("vault-key.old-*"))
     assert [path.stat().st_mode & 0o777 for path in old] == [0o600, 0o600]
 
 
@@ -69,14 +69,14 @@ def test_two_clusters_can_share_a_key_file(secrets: Secrets, monkeypatch: pytest
     key.write_text("my own key\n")
     monkeypatch.setenv(KEY_FILE_ENV, str(key))
     a, b = (Secrets.open(secrets.path.with_name(f"{name}.yml"), name) for name in "ab")
-    for each in (a, b):
-        each.ensure("db", lambda: "the value")
+    for item in (a, b):
+        item.ensure("db", lambda: "the value")
 
-    def killed(_: object) -> None:
+    def kill(_: object) -> None:
         raise Killed
 
     with monkeypatch.context() as patch:
-        patch.setattr(module, "install_new_key", killed)
+        patch.setattr(module, "install_new_key", kill)
         with pytest.raises(Killed):
             rekey(a)
     rekey(b)
@@ -85,65 +85,65 @@ def test_two_clusters_can_share_a_key_file(secrets: Secrets, monkeypatch: pytest
     assert (a.get("db"), b.get("db")) == ("the value", "the value")
 
 
-STEPS = ("replace", "encrypt", "decrypt", "install_new_key", "sync_directory", "opens")
+STEPS = ("replace", "encrypt", "decrypt", "install_new_key", "sync_directory", "can_decrypt")
 
 
-def killings(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+def kill_points(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Kill the process before and after each call that `rekey` makes, one point later each time."""
     real = {name: getattr(module, name) for name in STEPS}
-    for last in range(20):
+    for limit in range(20):
         calls = 0
 
-        def count(name: str, last: int = last):  # type: ignore[no-untyped-def]
-            def wrapped(*given):  # type: ignore[no-untyped-def]
+        def wrap(name: str, limit: int = limit):  # type: ignore[no-untyped-def]
+            def wrapped(*args):  # type: ignore[no-untyped-def]
                 nonlocal calls
                 for moment in ("before", "after"):
                     calls += 1
-                    if calls > last:
+                    if calls > limit:
                         raise Killed(name, moment)
                     if moment == "before":
-                        answer = real[name](*given)
-                return answer
+                        result = real[name](*args)
+                return result
 
             return wrapped
 
         for name in STEPS:
-            monkeypatch.setattr(module, name, count(name))
+            monkeypatch.setattr(module, name, wrap(name))
         yield
         for name in STEPS:
             monkeypatch.setattr(module, name, real[name])
 
 
 def test_a_kill_at_any_point_loses_nothing(secrets: Secrets, monkeypatch: pytest.MonkeyPatch) -> None:
-    killed = 0
-    for _ in killings(monkeypatch):
+    kills = 0
+    for _ in kill_points(monkeypatch):
         try:
             rekey(secrets)
         except Killed:
-            killed += 1
+            kills += 1
         monkeypatch.undo()
         monkeypatch.setenv("XDG_CONFIG_HOME", str(secrets.path.parents[1] / "config"))
         assert secrets.get("db") == "the value"
-        secrets.ensure(f"made{killed}", lambda: "in between")
+        secrets.ensure(f"made{kills}", lambda: "in between")
         assert secrets.get("db") == "the value"
-    assert killed > 8
+    assert kills > 8
     rekey(secrets)
-    assert secrets.get(f"made{killed}") == "in between"
-    assert leftovers(key_of(secrets.path.parents[1] / "config").parent) == {"vault-key"}
+    assert secrets.get(f"made{kills}") == "in between"
+    assert leftovers(key_path(secrets.path.parents[1] / "config").parent) == {"vault-key"}
 
 
 def test_an_interrupted_rekey_is_finished(secrets: Secrets, config: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def killed(_: object) -> None:
+    def kill(_: object) -> None:
         raise Killed
 
     with monkeypatch.context() as patch:
-        patch.setattr(module, "install_new_key", killed)
+        patch.setattr(module, "install_new_key", kill)
         with pytest.raises(Killed):
             rekey(secrets)
-    sealed, after = secrets.path.read_bytes(), key_of(config).with_name("vault-key.new").read_text()
+    encrypted, new_key = secrets.path.read_bytes(), key_path(config).with_name("vault-key.new").read_text()
     rekey(secrets)
-    assert secrets.path.read_bytes() == sealed
-    assert key_of(config).read_text() == after
+    assert secrets.path.read_bytes() == encrypted
+    assert key_path(config).read_text() == new_key
 
 
 def test_a_key_file_behind_a_link_is_replaced(secrets: Secrets, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -159,7 +159,7 @@ def test_a_key_file_behind_a_link_is_replaced(secrets: Secrets, monkeypatch: pyt
     assert Secrets.open(named.path, "shop").get("db") == "the value"
 
 
-def refusal(secrets: Secrets) -> str:
+def rekey_error(secrets: Secrets) -> str:
     with pytest.raises(ClusterError) as caught:
         rekey(secrets)
     assert caught.value.hint
@@ -172,18 +172,18 @@ def test_a_key_from_a_helper_program_cannot_be_replaced(secrets: Secrets, monkey
     helper.chmod(0o755)
     monkeypatch.setenv(KEY_FILE_ENV, str(helper))
     before = secrets.path.read_bytes()
-    assert "ansible-vault rekey" in refusal(Secrets.open(secrets.path, "shop"))
+    assert "ansible-vault rekey" in rekey_error(Secrets.open(secrets.path, "shop"))
     assert secrets.path.read_bytes() == before
 
 
 def test_missing_secrets_and_a_wrong_key_are_errors(secrets: Secrets, config: Path, tmp_path: Path) -> None:
-    assert "there are no secrets yet" in refusal(Secrets.open(tmp_path / "none.yml", "shop"))
-    key_of(config).write_text("another")
-    assert "cannot be decrypted" in refusal(secrets)
-    assert leftovers(key_of(config).parent) == {"vault-key"}
+    assert "there are no secrets yet" in rekey_error(Secrets.open(tmp_path / "none.yml", "shop"))
+    key_path(config).write_text("another")
+    assert "cannot be decrypted" in rekey_error(secrets)
+    assert leftovers(key_path(config).parent) == {"vault-key"}
 
 
 @pytest.mark.skipif(os.geteuid() == 0, reason="root may write anywhere")
 def test_an_unwritable_directory_is_an_error(secrets: Secrets, config: Path) -> None:
-    key_of(config).parent.chmod(0o500)
-    assert "the old key is still valid" in refusal(secrets)
+    key_path(config).parent.chmod(0o500)
+    assert "the old key is still valid" in rekey_error(secrets)

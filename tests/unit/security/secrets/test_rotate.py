@@ -1,4 +1,4 @@
-"""Secrets that can be rotated, and the step at which a rotation continues."""
+"""Tests for which secrets can be rotated, and for the step at which an interrupted rotation continues."""
 
 from pathlib import Path
 
@@ -9,11 +9,11 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.commands.show import rotation
-from cluster_cli.commands.show.secrets import rotation_words, secrets_document
+from cluster_cli.commands.show.secrets import rotation_note, secrets_document
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets import rotate
-from cluster_cli.security.secrets.declared import BY_NAME, needed_secrets
+from cluster_cli.security.secrets.declared import DECLARATIONS_BY_NAME, needed_secrets
 from cluster_cli.security.secrets.store import Secrets
 
 TOPOLOGY = """\
@@ -34,54 +34,59 @@ def workspace(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Workspace:
 
 @pytest.fixture
 def secrets(workspace: Workspace) -> Secrets:
-    found = Secrets.open(workspace.paths.secrets, "shop")
-    found.ensure_all({secret.name: secret.make for secret in needed_secrets(workspace.topology)})
-    return found
+    store = Secrets.open(workspace.paths.secrets, "shop")
+    store.ensure_all({secret.name: secret.generate for secret in needed_secrets(workspace.topology)})
+    return store
 
 
-def refusal(workspace: Workspace, name: str) -> str:
+def rotation_error(workspace: Workspace, name: str) -> str:
     with pytest.raises(ClusterError) as caught:
-        rotate.rotatable(workspace, name)
+        rotate.require_rotatable(workspace, name)
     assert caught.value.code == Exit.USAGE
     return str(caught.value)
 
 
 def test_a_mistyped_name_has_a_hint(workspace: Workspace) -> None:
-    assert 'did you mean "ntp_key"?' in refusal(workspace, "ntp_kye")
+    assert 'did you mean "ntp_key"?' in rotation_error(workspace, "ntp_kye")
 
 
 def test_an_unused_secret_is_refused(workspace: Workspace) -> None:
-    assert "nothing in this cluster uses stats_password" in refusal(workspace, "stats_password")
+    assert "nothing in this cluster uses stats_password" in rotation_error(workspace, "stats_password")
 
 
 def test_the_error_says_why_a_secret_cannot_be_rotated(
     workspace: Workspace, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     fixed = SecretDeclaration(
-        "root_key", "x", hexadecimal_key, lambda _: (), (), fixed="every node would have to be made anew"
+        "root_key",
+        "x",
+        hexadecimal_key,
+        lambda _: (),
+        (),
+        why_not_rotatable="every node would have to be made anew",
     )
-    monkeypatch.setitem(BY_NAME, "root_key", fixed)
-    assert "every node would have to be made anew" in refusal(workspace, "root_key")
+    monkeypatch.setitem(DECLARATIONS_BY_NAME, "root_key", fixed)
+    assert "every node would have to be made anew" in rotation_error(workspace, "root_key")
 
 
 def test_a_rotation_starts_continues_and_ends(workspace: Workspace, secrets: Secrets) -> None:
-    known = rotate.rotatable(workspace, "ntp_key")
+    declaration = rotate.require_rotatable(workspace, "ntp_key")
     before = secrets.get("ntp_key")
-    assert rotate.current_step(secrets, known) == "accept"
-    assert rotate.current_step(secrets, known) == "accept"  # interrupted, and repeated
+    assert rotate.current_step(secrets, declaration) == "accept"
+    assert rotate.current_step(secrets, declaration) == "accept"  # interrupted, and repeated
     assert secrets.get("ntp_key") == before
-    assert rotate.complete_step(secrets, known) == "use"
-    assert rotate.current_step(secrets, known) == "use"
-    assert rotate.complete_step(secrets, known) == "drop"
-    assert rotate.current_step(secrets, known) == "drop"
-    assert rotate.complete_step(secrets, known) is None
+    assert rotate.complete_step(secrets, declaration) == "use"
+    assert rotate.current_step(secrets, declaration) == "use"
+    assert rotate.complete_step(secrets, declaration) == "drop"
+    assert rotate.current_step(secrets, declaration) == "drop"
+    assert rotate.complete_step(secrets, declaration) is None
     assert secrets.get("ntp_key") != before
 
 
 def test_a_missing_secret_is_an_error(workspace: Workspace) -> None:
     secrets = Secrets.open(workspace.paths.secrets, "shop")
     with pytest.raises(ClusterError, match="no secret called 'ntp_key'"):
-        rotate.current_step(secrets, rotate.rotatable(workspace, "ntp_key"))
+        rotate.current_step(secrets, rotate.require_rotatable(workspace, "ntp_key"))
 
 
 def test_the_list_has_everything_except_the_values(workspace: Workspace, secrets: Secrets) -> None:
@@ -90,10 +95,10 @@ def test_the_list_has_everything_except_the_values(workspace: Workspace, secrets
     document = secrets_document(workspace.topology, secrets)
     rows = {row["name"]: row for row in document["secrets"]}
     assert rows["ntp_key"]["rotation"] == "accept"
-    assert rotation_words(rows["ntp_key"]).startswith("rotation in progress: accept the new value")
+    assert rotation_note(rows["ntp_key"]).startswith("rotation in progress: accept the new value")
     assert rows["mine"]["rotates"] is False
     assert rows["ssh_user_authority"]["stages"] == ["ssh_trust", "access"]
-    values = [text for secret in secrets.entries().values() for text in secret.texts]
+    values = [text for secret in secrets.entries().values() for text in secret.all_values]
     assert not [value for value in values if value in str(document)]
 
 
@@ -108,14 +113,14 @@ def test_the_old_value_can_be_kept_until_applications_changed(
 ) -> None:
     steps: list[str] = []
     monkeypatch.setattr(rotation, "rotate_step", lambda _, __, step, **___: steps.append(step) or Exit.OK)
-    words = ["secrets", "rotate", "ntp_key", "-C", str(workspace.paths.topology.parent)]
-    done = CliRunner().invoke(cluster, [*words, "--keep-old"], obj=Session())
-    assert "ntp_key has a new value, and the old one still works" in done.output
+    args = ["secrets", "rotate", "ntp_key", "-C", str(workspace.paths.topology.parent)]
+    result = CliRunner().invoke(cluster, [*args, "--keep-old"], obj=Session())
+    assert "ntp_key has a new value, and the old one still works" in result.output
     assert steps == ["accept", "use"]
-    assert len(secrets.entry("ntp_key").valid) == 2
-    assert CliRunner().invoke(cluster, words, obj=Session()).exit_code == 0
+    assert len(secrets.entry("ntp_key").accepted_values) == 2
+    assert CliRunner().invoke(cluster, args, obj=Session()).exit_code == 0
     assert steps == ["accept", "use", "use", "drop"]
 
 
-def test_a_password_that_cannot_be_rotated_has_a_next_step(workspace: Workspace) -> None:
-    assert "create another account" in refusal(workspace, "coordination_locks.shop")
+def test_the_error_for_a_password_that_cannot_be_rotated_has_a_hint(workspace: Workspace) -> None:
+    assert "create another account" in rotation_error(workspace, "coordination_locks.shop")

@@ -1,4 +1,4 @@
-"""Secrets in sops files: values pass through pipes, sops manages the keys, and its errors are shown."""
+"""Tests for secrets in sops files. Values pass through pipes, sops manages the keys, and its errors are shown."""
 
 import json
 import os
@@ -14,8 +14,8 @@ from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.security.secrets.rekey import rekey
 from cluster_cli.security.secrets.store import Secrets
 
-# Accepts the arguments of sops 3.9 (https://getsops.io/docs/), records them, and reverses the text.
-STAND_IN = """\
+# This fake accepts the arguments of sops 3.9 (https://getsops.io/docs/), records them, and reverses its input.
+FAKE_SOPS = """\
 #!{python}
 import json, pathlib, sys
 given = sys.stdin.buffer.read()
@@ -34,7 +34,7 @@ sys.stdout.buffer.write(given[::-1])
 
 @pytest.fixture
 def path(tmp_path: Path) -> Path:
-    """Create an empty file, which selects sops."""
+    """Create an empty secrets.sops.yml. Its existence makes the cluster use sops."""
     folder = tmp_path / "shop"
     folder.mkdir()
     (folder / "secrets.sops.yml").touch()
@@ -43,11 +43,11 @@ def path(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def calls(path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Put the stand-in into PATH, and return the file with its calls."""
+    """Put the fake sops into PATH, and return the file that records its calls."""
     log = tmp_path / "calls"
     program = tmp_path / "bin" / "sops"
     program.parent.mkdir()
-    program.write_text(STAND_IN.format(python=sys.executable, log=str(log), file=str(path)))
+    program.write_text(FAKE_SOPS.format(python=sys.executable, log=str(log), file=str(path)))
     program.chmod(0o755)
     monkeypatch.setenv("PATH", f"{program.parent}{os.pathsep}{os.environ['PATH']}")
     return log
@@ -68,19 +68,19 @@ def test_secrets_pass_through_pipes_only(path: Path, calls: Path) -> None:
     assert path.stat().st_mode & 0o777 == 0o600
     rows = [json.loads(line) for line in calls.read_text().splitlines()]
     assert "the value" not in calls.read_text()
-    assert {row["cwd"] for row in rows} == {str(path.parent)}  # directory in which .sops.yaml is searched
+    assert {row["cwd"] for row in rows} == {str(path.parent)}  # sops searches for .sops.yaml from here
     assert {file.name for file in path.parent.iterdir()} == {path.name, f".{path.name}.lock"}
 
 
-def test_a_secret_in_a_file_of_sops_can_be_rotated(path: Path, calls: Path) -> None:
+def test_a_secret_in_a_sops_file_can_be_rotated(path: Path, calls: Path) -> None:
     assert not calls.exists()
     secrets = Secrets.open(path, "shop")
     secrets.ensure("db", lambda: "first")
-    assert secrets.advance("db", lambda: "second").valid == {1: "first", 2: "second"}
-    assert secrets.texts() == {"db": ("first", "second"), "vault_key": ()}
+    assert secrets.advance("db", lambda: "second").accepted_values == {1: "first", 2: "second"}
+    assert secrets.values_to_redact() == {"db": ("first", "second"), "vault_key": ()}
 
 
-def refusal(path: Path) -> ClusterError:
+def open_error(path: Path) -> ClusterError:
     with pytest.raises(ClusterError) as caught:
         Secrets.open(path, "shop").names()
     assert caught.value.hint
@@ -90,21 +90,21 @@ def refusal(path: Path) -> ClusterError:
 def test_the_error_of_sops_is_shown(path: Path, calls: Path) -> None:
     Secrets.open(path, "shop").ensure("db", lambda: "the value")
     Path(f"{calls}.locked").touch()
-    assert "Failed to get the data key" in refusal(path).why
+    assert "Failed to get the data key" in open_error(path).why
 
 
 def test_a_missing_program_is_reported(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path.write_text("db: ENC[...]")
     monkeypatch.setenv("PATH", str(path.parent))
-    assert "install sops" in refusal(path).hint
+    assert "install sops" in open_error(path).hint
 
 
 def test_two_secrets_files_are_refused(path: Path) -> None:
     path.with_name("secrets.yml").touch()
-    assert "there are two secrets files" in refusal(path).what
+    assert "there are two secrets files" in open_error(path).what
 
 
-def test_rekey_is_refused_for_files_of_sops(path: Path, calls: Path) -> None:
+def test_rekey_is_refused_for_sops_files(path: Path, calls: Path) -> None:
     Secrets.open(path, "shop").ensure("db", lambda: "the value")
     assert calls.exists()
     with pytest.raises(ClusterError, match="encrypted with sops") as caught:
@@ -121,21 +121,21 @@ def real_sops(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     home = tmp_path / "gnupg"
     home.mkdir(mode=0o700)
     monkeypatch.setenv("GNUPGHOME", str(home))
-    make = ["gpg", "--batch", "--quiet", "--passphrase", "", "--quick-gen-key", "test@example.com"]
-    subprocess.run([*make, "default", "default", "never"], check=True, capture_output=True)
+    generate = ["gpg", "--batch", "--quiet", "--passphrase", "", "--quick-gen-key", "test@example.com"]
+    subprocess.run([*generate, "default", "default", "never"], check=True, capture_output=True)
     listed = subprocess.run(["gpg", "-k", "--with-colons"], check=True, capture_output=True, text=True).stdout
-    prints = next(line for line in listed.splitlines() if line.startswith("fpr")).split(":")[9]
-    monkeypatch.setenv("SOPS_PGP_FP", prints)
-    asked = subprocess.run([program, "--version"], check=True, capture_output=True, text=True)
-    version = asked.stdout + asked.stderr
+    fingerprint = next(line for line in listed.splitlines() if line.startswith("fpr")).split(":")[9]
+    monkeypatch.setenv("SOPS_PGP_FP", fingerprint)
+    process = subprocess.run([program, "--version"], check=True, capture_output=True, text=True)
+    version = process.stdout + process.stderr
     if " 1." in version:
-        old = tmp_path / "old" / "sops"
-        old.parent.mkdir()
-        old.write_text(
+        wrapper = tmp_path / "old" / "sops"
+        wrapper.parent.mkdir()
+        wrapper.write_text(
             f'#!/bin/sh\n[ "$1" = --decrypt ] || {{ shift 3; set -- --encrypt "$@"; }}\nexec {program} "$@"\n'
         )
-        old.chmod(0o755)
-        monkeypatch.setenv("PATH", f"{old.parent}{os.pathsep}{os.environ['PATH']}")
+        wrapper.chmod(0o755)
+        monkeypatch.setenv("PATH", f"{wrapper.parent}{os.pathsep}{os.environ['PATH']}")
     return version
 
 
@@ -147,6 +147,6 @@ def test_the_real_sops_encrypts_the_secrets(path: Path, real_sops: str) -> None:
     assert "ENC[AES256_GCM" in path.read_text()
     assert {name: Secrets.open(path, "shop").get(name) for name in values} == values
     secrets.advance("number", lambda: "4567")
-    assert Secrets.open(path, "shop").entry("number").valid == {1: "0123", 2: "4567"}
+    assert Secrets.open(path, "shop").entry("number").accepted_values == {1: "0123", 2: "4567"}
     path.write_text(path.read_text().replace("data:", "data:A", 1))
-    assert refusal(path).why
+    assert open_error(path).why

@@ -1,4 +1,4 @@
-"""The state of backups in `cluster status`, from the records of backup nodes."""
+"""`cluster status` derives the state of backups from the records of backup nodes."""
 
 import json
 
@@ -6,17 +6,17 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.commands.show.backups import document, status_lines
+from cluster_cli.commands.show.backups import backups_document, status_lines
 from cluster_cli.operations.backups.nodes import Selection
-from cluster_cli.operations.backups.recovery_sheet import COMMANDS
+from cluster_cli.operations.backups.recovery_sheet import ENGINE_STEPS
 from cluster_cli.operations.backups.restoring import RestoreRequest, node_request
 from cluster_cli.render.load import parse
-from cluster_cli.services.backup.status import described, problems
+from cluster_cli.services.backup.status import describe_backups, problems
 from cluster_cli.topology.model import Topology
 from tests.paths import ROOT
 
 NOW = 1_000_000.0
-REACHED = {"bak1": True, "bak2": True}
+REACHABLE = {"bak1": True, "bak2": True}
 
 
 @pytest.fixture(scope="module")
@@ -25,63 +25,68 @@ def topology() -> Topology:
 
 
 def records(**kinds: dict) -> Outcome:
-    known = {"main": kinds, "cluster": {"own": good(90_000_000)}}
-    return Outcome(0, json.dumps({"since": NOW - 400_000, "databases": known}), "")
+    databases = {"main": kinds, "cluster": {"own": success(90_000_000)}}
+    return Outcome(0, json.dumps({"since": NOW - 400_000, "databases": databases}), "")
 
 
-def good(age: float, **more: object) -> dict:
-    return {"good": {"at": NOW - age, "id": "x", "seconds": 2.0}, "bad": None, **more}
+def success(age: float, **fields: object) -> dict:
+    return {"good": {"at": NOW - age, "id": "x", "seconds": 2.0}, "bad": None, **fields}
 
 
-FRESH = records(copies=good(3600), binlogs=good(20), proof=good(7200))
+FRESH = records(copies=success(3600), binlogs=success(20), proof=success(7200))
 
 
-def test_fresh_backups_are_no_problem(topology: Topology) -> None:
-    found = described(topology, {"bak1": FRESH, "bak2": FRESH}, NOW)
-    assert {name: list(nodes) for name, nodes in found.items()} == {
+def test_fresh_backups_are_not_a_problem(topology: Topology) -> None:
+    status = describe_backups(topology, {"bak1": FRESH, "bak2": FRESH}, NOW)
+    assert {name: list(nodes) for name, nodes in status.items()} == {
         "main": ["bak1", "bak2"],
         "books": ["bak3"],
         "cluster": ["bak1", "bak2", "bak3"],
     }
-    assert found["main"]["bak1"]["proof"]["age_seconds"] == 7200
-    assert list(problems(topology, found, REACHED)) == []
+    assert status["main"]["bak1"]["proof"]["age_seconds"] == 7200
+    assert list(problems(topology, status, REACHABLE)) == []
 
 
-def test_a_database_without_backups_is_left_out() -> None:
+def test_a_database_without_backups_is_omitted() -> None:
     text = (ROOT / "tests/golden/inventories/backup.yml").read_text()
     topology = parse(text.replace("{nodes: [bak3]}", "{enabled: false}").replace(", bak3]", "]"))
-    assert list(described(topology, {}, NOW)) == ["main", "cluster"]
+    assert list(describe_backups(topology, {}, NOW)) == ["main", "cluster"]
 
 
 def test_old_and_failed_backups_are_reported(topology: Topology) -> None:
     old = records(
-        copies=good(3600), binlogs=good(2000), proof=good(260_000, bad={"at": NOW, "why": "rows differ"})
+        copies=success(3600), binlogs=success(2000), proof=success(260_000, bad={"at": NOW, "why": "rows differ"})
     )
-    found = described(topology, {"bak1": FRESH, "bak2": old}, NOW)
-    assert list(problems(topology, found, REACHED)) == [
+    status = describe_backups(topology, {"bak1": FRESH, "bak2": old}, NOW)
+    assert list(problems(topology, status, REACHABLE)) == [
         ("bak2: the binary logs of main were last fetched 33 min ago", "cluster backup run main"),
         ("bak2: the last restore test of main failed: rows differ", "cluster backup verify main"),
-        ("bak2: the last restore test of main is 3 d old", "cluster backup verify main"),
+        ("bak2: the last restore test of main was 3 d ago", "cluster backup verify main"),
     ]
-    assert list(problems(topology, found, {"bak1": True, "bak2": False})) == []
+    assert list(problems(topology, status, {"bak1": True, "bak2": False})) == []
 
 
 def test_missing_backups_are_reported_after_a_while(topology: Topology) -> None:
-    young = Outcome(0, json.dumps({"since": NOW - 600, "databases": {}}), "")
-    found = described(topology, {"bak1": young, "bak2": records()}, NOW)
-    texts = [each.text for each in problems(topology, found, REACHED)]
-    assert [each for each in texts if each.startswith("bak1")] == []
-    assert "bak2: no restore test of main was made yet" in texts
+    new_node = Outcome(0, json.dumps({"since": NOW - 600, "databases": {}}), "")
+    status = describe_backups(topology, {"bak1": new_node, "bak2": records()}, NOW)
+    texts = [item.text for item in problems(topology, status, REACHABLE)]
+    assert [item for item in texts if item.startswith("bak1")] == []
+    assert "bak2: no restore test of main has succeeded yet" in texts
 
 
 def test_old_and_failed_backups_of_files_are_reported() -> None:
     files = parse((ROOT / "tests/golden/inventories/backup-files.yml").read_text())
-    known = {"main": {kind: good(60) for kind in ("copies", "binlogs", "proof")}, "site": {"files": good(200_000)}}
-    known["cluster"] = {"own": good(60)}
-    known["mail"] = {"files": good(60, bad={"at": NOW, "why": "web1 does not answer"})}
-    found = described(files, {"bak1": Outcome(0, json.dumps({"since": 0, "databases": known}), "")}, NOW)
-    assert list(found["site"]["bak1"]) == ["files", "watched_seconds"]
-    assert list(problems(files, found, REACHED)) == [
+    databases = {
+        "main": {kind: success(60) for kind in ("copies", "binlogs", "proof")},
+        "site": {"files": success(200_000)},
+    }
+    databases["cluster"] = {"own": success(60)}
+    databases["mail"] = {"files": success(60, bad={"at": NOW, "why": "web1 does not answer"})}
+    status = describe_backups(
+        files, {"bak1": Outcome(0, json.dumps({"since": 0, "databases": databases}), "")}, NOW
+    )
+    assert list(status["site"]["bak1"]) == ["files", "watched_seconds"]
+    assert list(problems(files, status, REACHABLE)) == [
         ("bak1: the last backup of site is 2 d old", "cluster backup run site"),
         ("bak1: the last backup of mail failed: web1 does not answer", "cluster backup run mail"),
     ]
@@ -89,36 +94,36 @@ def test_old_and_failed_backups_of_files_are_reported() -> None:
 
 def test_own_files_can_be_missing_but_not_overdue(topology: Topology) -> None:
     """The cluster's own files are backed up only when they change."""
-    known = {"main": {kind: good(60) for kind in ("copies", "binlogs", "proof")}}
-    without = Outcome(0, json.dumps({"since": NOW - 400_000, "databases": known}), "")
-    found = described(topology, {"bak1": FRESH, "bak2": without}, NOW)
-    assert found["cluster"]["bak1"]["own"]["age_seconds"] == 90_000_000
-    assert list(problems(topology, found, REACHED)) == [
+    databases = {"main": {kind: success(60) for kind in ("copies", "binlogs", "proof")}}
+    without = Outcome(0, json.dumps({"since": NOW - 400_000, "databases": databases}), "")
+    status = describe_backups(topology, {"bak1": FRESH, "bak2": without}, NOW)
+    assert status["cluster"]["bak1"]["own"]["age_seconds"] == 90_000_000
+    assert list(problems(topology, status, REACHABLE)) == [
         (
-            "bak2: the cluster's own files were never backed up: cluster backup run cluster",
+            "bak2: the cluster's own files were never backed up; run `cluster backup run cluster`",
             "cluster backup run cluster",
         )
     ]
-    lines = [str(line) for line in status_lines({"cluster": found["cluster"]})]
+    lines = [str(line) for line in status_lines({"cluster": status["cluster"]})]
     assert lines[0] == "topology and secrets on bak1: backed up at the last change, 1042 d ago"
     assert lines[1] == "topology and secrets on bak2: no backup"
 
 
 @pytest.mark.parametrize("outcome", [Outcome(1, "", "no file"), Outcome(0, "nonsense", ""), Outcome(0, "[]", "")])
-def test_a_node_without_a_valid_answer_has_no_backups(topology: Topology, outcome: Outcome) -> None:
-    found = described(topology, {"bak1": outcome, "bak2": FRESH}, NOW)
-    assert found["main"]["bak1"]["copies"]["age_seconds"] is None
-    assert list(problems(topology, found, REACHED)) == []
+def test_a_node_without_a_valid_reply_has_no_backups(topology: Topology, outcome: Outcome) -> None:
+    status = describe_backups(topology, {"bak1": outcome, "bak2": FRESH}, NOW)
+    assert status["main"]["bak1"]["copies"]["age_seconds"] is None
+    assert list(problems(topology, status, REACHABLE)) == []
 
 
 def test_backups_of_a_tested_chain_are_marked_as_tested() -> None:
     rows = [{"id": name, "database": "main", "kind": "full", "at": 0.0} for name in ("a", "b")]
     proof = {"main": {"proof": {"good": {"chain": ["a"]}, "bad": {"why": "later"}}}}
-    found = document(
+    status = backups_document(
         "shop", {"bak1": {"backups": rows, "databases": proof}}, Selection(("main",)), {"main": ("bak1",)}
     )
-    row = found["nodes"]["bak1"]["databases"]["main"]
-    assert [each["proven"] for each in row["backups"]] == [True, False]
+    row = status["nodes"]["bak1"]["databases"]["main"]
+    assert [item["proven"] for item in row["backups"]] == [True, False]
     assert row["proof"]["failed"] == "later"
 
 
@@ -131,5 +136,5 @@ def test_a_point_in_time_is_a_time_or_a_gtid_position() -> None:
 
 
 def test_the_recovery_sheet_has_commands_for_both_engines() -> None:
-    assert "mariabackup --prepare" in COMMANDS["mariadb"]
-    assert "mysqlbinlog --exclude-gtids" in COMMANDS["mysql"]
+    assert "mariabackup --prepare" in ENGINE_STEPS["mariadb"]
+    assert "mysqlbinlog --exclude-gtids" in ENGINE_STEPS["mysql"]

@@ -1,9 +1,9 @@
-"""The state of caches from the answers of their nodes."""
+"""The state of a cache is derived from the replies of its nodes."""
 
 from typing import Any
 
 from cluster_cli.render.load import parse
-from cluster_cli.services.caches.status import described, problems, rows
+from cluster_cli.services.caches.status import describe_cache, problems, rows
 
 TOPOLOGY = parse("""
 name: shop
@@ -18,26 +18,26 @@ def server(*, primary: bool = False, linked: bool = True) -> dict[str, Any]:
     return {"primary": primary, "linked": linked, "used_bytes": 50, "limit_bytes": 100}
 
 
-def document(**found: Any) -> dict[str, Any]:
-    row = described(TOPOLOGY, TOPOLOGY.caches["sessions"], found)
-    return {"caches": {"sessions": row}, "nodes": {node: {"reachable": True} for node in found}}
+def document(**replies: Any) -> dict[str, Any]:
+    row = describe_cache(TOPOLOGY, TOPOLOGY.caches["sessions"], replies)
+    return {"caches": {"sessions": row}, "nodes": {node: {"reachable": True} for node in replies}}
 
 
 def test_a_healthy_cache_has_no_problems() -> None:
-    found = document(
+    status = document(
         c1={"server": server(), "sentinel": SENTINEL},
         c2={"server": server(primary=True), "sentinel": SENTINEL},
         c3={"server": server(), "sentinel": None},
     )
-    assert found["caches"]["sessions"]["primary"] == "c2"
-    assert list(problems(found)) == []
-    assert dict(rows(found["caches"]))["cache sessions"] == "c1 replica, c2 primary, c3 replica"
+    assert status["caches"]["sessions"]["primary"] == "c2"
+    assert list(problems(status)) == []
+    assert dict(rows(status["caches"]))["cache sessions"] == "c1 replica, c2 primary, c3 replica"
 
 
 def test_problems_name_what_is_missing() -> None:
-    found = document(c1={"server": server(linked=False), "sentinel": None}, c2={}, c3={})
-    assert [each.text for each in problems(found)] == [
-        "cache sessions: no node takes writes",
-        "cache sessions: its Sentinels have no majority, so there is no failover",
-        "c1: its server of cache sessions is not connected to the primary",
+    status = document(c1={"server": server(linked=False), "sentinel": None}, c2={}, c3={})
+    assert [problem.text for problem in problems(status)] == [
+        "cache sessions: no node accepts writes",
+        "cache sessions: its Sentinels have no majority, so it cannot fail over",
+        "c1: this replica of cache `sessions` is not connected to the primary",
     ]

@@ -1,4 +1,4 @@
-"""Certificates of nodes, their problems, and requests to an ACME service."""
+"""Tests for the certificates of nodes, their warnings, and requests to an ACME service."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -8,19 +8,19 @@ from josepy.jwk import JWKEC
 from josepy.util import ComparableECKey
 
 from cluster_cli.base.keys import ecdsa_private_key
-from cluster_cli.operations.acme_certificates import Wanted, is_due, requested_certificates
-from cluster_cli.operations.renewal import marked
+from cluster_cli.operations.acme_certificates import RequestedCertificate, is_due, requested_certificates
+from cluster_cli.operations.renewal import mark_for_renewal
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import parse
 from cluster_cli.security.certificates.acme_account import thumbprint
-from cluster_cli.security.certificates.acme_order import private_key
-from cluster_cli.security.certificates.authority import Scope, Terms, new_issuing, new_root, sign
-from cluster_cli.security.certificates.external import ExternalCertificate, acme_secret
+from cluster_cli.security.certificates.acme_order import load_private_key
+from cluster_cli.security.certificates.authority import Scope, Terms, new_issuing_ca, new_root_ca, sign
+from cluster_cli.security.certificates.external import ExternalCertificate, acme_secret_name
 from cluster_cli.services import SERVICES
-from cluster_cli.services.certificates.status import read_answer, row
-from cluster_cli.services.certificates.variables import scope
+from cluster_cli.services.certificates.status import certificate_row, parse_output
+from cluster_cli.services.certificates.variables import ca_scope
 from cluster_cli.services.load_balancer.variables import balancer_vars
 from tests.connections import ACCESS
 from tests.unit.security.certificates.test_authority import request
@@ -48,29 +48,29 @@ web: {shop: {nodes: [web1]}}
 
 
 def chain(names: set[str], days: int = 90) -> str:
-    authority = new_issuing(new_root("shop", NOW), "shop", Scope(frozenset(names), frozenset()), NOW)
+    authority = new_issuing_ca(new_root_ca("shop", NOW), "shop", Scope(frozenset(names), frozenset()), NOW)
     return sign(authority, request(), Terms(frozenset(names), frozenset(), "server", days * DAY), NOW)
 
 
 def test_a_node_without_tls_has_no_certificate() -> None:
     assert cluster_of(parse(TEXT)).certificates("web1") == ()
-    assert [each.name for each in cluster_of(parse(TEXT)).certificates("lb1")] == ["edge-secure", "edge-far"]
+    assert [cert.name for cert in cluster_of(parse(TEXT)).certificates("lb1")] == ["edge-secure", "edge-far"]
 
 
 def test_every_node_has_a_certificate_for_audit() -> None:
     topology = parse(TEXT + "audit: {collectors: [web1]}\n")
-    (found,) = cluster_of(topology).certificates("web1")
-    assert (found.name, found.usage) == ("audit", "both")
+    (certificate,) = cluster_of(topology).certificates("web1")
+    assert (certificate.name, certificate.usage) == ("audit", "both")
 
 
 def test_the_scope_covers_all_declared_certificates() -> None:
-    found = scope(parse(TEXT), SERVICES)
-    assert found == {"names": ["lb1", "shop.internal", "www.example.com"], "networks": ["10.0.0.0/24"]}
+    result = ca_scope(parse(TEXT), SERVICES)
+    assert result == {"names": ["lb1", "shop.internal", "www.example.com"], "networks": ["10.0.0.0/24"]}
 
 
 def test_nodes_without_certificates_do_not_change_the_scope() -> None:
     grown = TEXT.replace("nodes:\n", "nodes:\n  web2: {address: 10.0.0.22}\n", 1)
-    assert scope(parse(grown), SERVICES) == scope(parse(TEXT), SERVICES)
+    assert ca_scope(parse(grown), SERVICES) == ca_scope(parse(TEXT), SERVICES)
 
 
 def test_frontends_have_their_redirects_and_acme_challenges() -> None:
@@ -91,48 +91,48 @@ def test_frontends_have_their_redirects_and_acme_challenges() -> None:
     ],
 )
 def test_a_certificate_that_expires_soon_has_a_warning(days: int, warning: str) -> None:
-    assert row("lb1", "edge-secure", chain({"lb1"}), NOW + days * DAY)["warning"] == warning
+    assert certificate_row("lb1", "edge-secure", chain({"lb1"}), NOW + days * DAY)["warning"] == warning
 
 
 def test_a_short_lived_certificate_has_a_warning_in_the_last_sixth_of_its_life() -> None:
     short = chain({"lb1"}, days=6)
-    assert row("lb1", "x", short, NOW + 4 * DAY)["warning"] == ""
-    assert "it expires in 0.9 days" in row("lb1", "x", short, NOW + 5.1 * DAY)["warning"]
+    assert certificate_row("lb1", "x", short, NOW + 4 * DAY)["warning"] == ""
+    assert "it expires in 0.9 days" in certificate_row("lb1", "x", short, NOW + 5.1 * DAY)["warning"]
 
 
 def test_a_missing_certificate_has_a_warning() -> None:
-    found = row("lb1", "x", "", NOW)
-    assert (found["expires"], found["warning"]) == (None, "it is missing; next: cluster up --node lb1")
+    status = certificate_row("lb1", "x", "", NOW)
+    assert (status["expires"], status["warning"]) == (None, "it is missing; next: cluster up --node lb1")
 
 
-def test_the_answer_of_a_node_is_parsed() -> None:
+def test_the_reply_of_a_node_is_parsed() -> None:
     text = chain({"lb1"})
-    assert read_answer(f"== edge-secure\n{text}== audit\n") == {"edge-secure": text, "audit": ""}
+    assert parse_output(f"== edge-secure\n{text}== audit\n") == {"edge-secure": text, "audit": ""}
 
 
 def test_only_selected_certificates_are_marked_for_renewal() -> None:
     before = render(parse(TEXT), ACCESS)
-    after: Inventory = marked(before, (), ("edge-far",))
+    after: Inventory = mark_for_renewal(before, (), ("edge-far",))
     rows = {row["name"]: row["renew"] for row in after.host("lb1").vars["certificates_wanted"]}
     assert rows == {"edge-secure": False, "edge-far": True}
     assert after.host("web1") == before.host("web1")
-    assert marked(before, ("web1",), ()).host("lb1") == before.host("lb1")
+    assert mark_for_renewal(before, ("web1",), ()).host("lb1") == before.host("lb1")
 
 
 def test_acme_certificates_have_the_public_names() -> None:
-    assert requested_certificates(parse(TEXT)) == (Wanted("edge-secure", ("www.example.com",)),)
-    assert acme_secret("edge-secure") == "acme_edge_secure"
+    assert requested_certificates(parse(TEXT)) == (RequestedCertificate("edge-secure", ("www.example.com",)),)
+    assert acme_secret_name("edge-secure") == "acme_edge_secure"
 
 
 def test_acme_certificates_are_ordered_when_they_are_due() -> None:
-    given = ExternalCertificate(chain({"www.example.com"}), "")
+    current = ExternalCertificate(chain({"www.example.com"}), "")
     assert is_due(None, ("www.example.com",), NOW)
-    assert not is_due(given, ("www.example.com",), NOW + 59 * DAY)
-    assert is_due(given, ("www.example.com",), NOW + 61 * DAY)
-    assert is_due(given, ("www.example.com", "shop.example.com"), NOW)
+    assert not is_due(current, ("www.example.com",), NOW + 59 * DAY)
+    assert is_due(current, ("www.example.com",), NOW + 61 * DAY)
+    assert is_due(current, ("www.example.com", "shop.example.com"), NOW)
 
 
 def test_the_thumbprint_matches_that_of_the_library() -> None:
     key = ecdsa_private_key()
-    theirs = JWKEC(key=ComparableECKey(private_key(key)))
-    assert thumbprint(key) == b64encode(theirs.thumbprint()).decode()
+    library_key = JWKEC(key=ComparableECKey(load_private_key(key)))
+    assert thumbprint(key) == b64encode(library_key.thumbprint()).decode()

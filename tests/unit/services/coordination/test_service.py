@@ -1,4 +1,4 @@
-"""Ports of coordination services."""
+"""Tests for the ports of coordination services."""
 
 from cluster_cli.render.load import parse
 from cluster_cli.services.coordination.service import listeners
@@ -14,6 +14,10 @@ coordination:
 
 
 def test_a_former_member_stays_reachable_for_members_but_not_for_clients() -> None:
-    """Its firewall changes before its successor joins."""
-    found = [each for each in listeners(parse(TOPOLOGY)) if each.node == "former"]
-    assert {(each.port, each.is_managed) for each in found} == {(2380, False), (2888, False), (3888, False)}
+    """The firewall of the former member is reconfigured before its successor joins."""
+    former = [listener for listener in listeners(parse(TOPOLOGY)) if listener.node == "former"]
+    assert {(listener.port, listener.is_managed) for listener in former} == {
+        (2380, False),
+        (2888, False),
+        (3888, False),
+    }

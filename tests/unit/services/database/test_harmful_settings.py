@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster_cli.services.database.harmful_settings import harm
+from cluster_cli.services.database.harmful_settings import rejection_reason
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ from cluster_cli.services.database.harmful_settings import harm
     ],
 )
 def test_harmful_settings_are_refused(name: str, value: object) -> None:
-    assert harm(name, value)
+    assert rejection_reason(name, value)
 
 
 @pytest.mark.parametrize(
@@ -57,4 +57,4 @@ def test_harmful_settings_are_refused(name: str, value: object) -> None:
     ],
 )
 def test_harmless_settings_are_accepted(name: str, value: object) -> None:
-    assert harm(name, value) == ""
+    assert rejection_reason(name, value) == ""

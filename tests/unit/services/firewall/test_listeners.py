@@ -1,4 +1,4 @@
-"""Access to the ports of nodes, from the topology to the rules of the firewall."""
+"""The firewall rules for the ports of each node are derived from the topology."""
 
 from ipaddress import IPv4Network
 
@@ -26,9 +26,9 @@ NODES = "nodes: {lb1: {}, lb2: {}, web1: {}}\n"
 
 def sources(text: str, node: str, rule: str) -> list[str]:
     """Return the sources of a node's rule."""
-    found = {each["name"]: each for each in rules(cluster_of(parse(text)), node)}
-    assert rule in found, sorted(found)
-    return list(found[rule]["sources"])
+    by_name = {row["name"]: row for row in rules(cluster_of(parse(text)), node)}
+    assert rule in by_name, sorted(by_name)
+    return list(by_name[rule]["sources"])
 
 
 def test_ssh_of_a_lab_is_open_to_its_host_and_nodes() -> None:
@@ -43,8 +43,8 @@ def test_ssh_is_open_to_the_network_or_to_named_operators() -> None:
 
 
 def test_only_ssh_has_a_connection_limit() -> None:
-    found = {each["name"]: each["limited"] for each in rules(cluster_of(parse(LAB + NODES + PAIR)), "lb1")}
-    assert {name for name, limited in found.items() if limited} == {"tcp_22"}
+    by_name = {item["name"]: item["limited"] for item in rules(cluster_of(parse(LAB + NODES + PAIR)), "lb1")}
+    assert {name for name, limited in by_name.items() if limited} == {"tcp_22"}
 
 
 def test_a_web_server_behind_load_balancers_is_open_to_them_and_operators() -> None:
@@ -66,16 +66,16 @@ def test_a_web_server_is_open_to_web_servers_that_forward_to_it() -> None:
 @pytest.mark.parametrize("url", ["http://web1:99999", "http://web1:0", "http://[", "http://elsewhere"])
 def test_an_upstream_outside_the_cluster_opens_no_port(url: str) -> None:
     text = f"{LAB}{NODES}web: {{shop: {{nodes: [lb1], upstream: '{url}'}}}}\n"
-    assert [each["name"] for each in rules(cluster_of(parse(text)), "web1")] == ["tcp_22"]
+    assert [item["name"] for item in rules(cluster_of(parse(text)), "web1")] == ["tcp_22"]
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
 def test_the_port_of_an_application_on_the_same_node_is_declared_and_stays_closed(host: str) -> None:
     """Even if the application listens on all addresses, the firewall blocks its port."""
     topology = parse(f"{LAB}{NODES}web: {{shop: {{nodes: [web1], upstream: 'http://{host}:3000'}}}}\n")
-    (listener,) = [each for each in cluster_of(topology).listeners() if each.port == 3000]
+    (listener,) = [item for item in cluster_of(topology).listeners() if item.port == 3000]
     assert (listener.node, listener.is_managed) == ("web1", False)
-    assert "tcp_3000" not in {each["name"] for each in rules(cluster_of(topology), "web1")}
+    assert "tcp_3000" not in {item["name"] for item in rules(cluster_of(topology), "web1")}
 
 
 def test_an_application_on_another_node_is_open_to_the_web_servers() -> None:
@@ -92,7 +92,7 @@ def test_an_upstream_is_managed_only_if_it_is_a_service_of_the_cluster() -> None
 
 
 def test_backends_of_applications_are_found() -> None:
-    """A backend leads to an application if no cluster service uses its port, or if it checks the upstream."""
+    """A backend is an application if no cluster service uses its port, or if its check reaches the upstream."""
     upstream = "web: {shop: {nodes: [web1], upstream: 'http://127.0.0.1:3000'}}\n"
     plain = LAB + NODES + PAIR.replace("web: {shop: {nodes: [web1]}}\n", upstream)
     checked = plain.replace("port: 80}}", "port: 80, check: {path: /api}}}")
@@ -105,32 +105,32 @@ def test_an_external_backend_is_open_to_its_load_balancers() -> None:
     text = (LAB + NODES + PAIR).replace("web: {shop: {nodes: [web1]}}\n", "")
     assert sources(text, "web1", "tcp_80") == ["10.89.50.11/32", "10.89.50.12/32"]
     assert not any(
-        each.is_managed for each in cluster_of(parse(text)).listeners() if each.node == "web1" and each.port == 80
+        item.is_managed for item in cluster_of(parse(text)).listeners() if item.node == "web1" and item.port == 80
     )
 
 
 def test_a_frontend_on_a_virtual_ip_is_open_only_there() -> None:
-    found = {each["name"]: each["addresses"] for each in rules(cluster_of(parse(LAB + NODES + PAIR)), "lb2")}
-    assert found["tcp_80_10.89.50.100"] == ["10.89.50.100"]
-    assert "tcp_80" not in found
+    by_name = {item["name"]: item["addresses"] for item in rules(cluster_of(parse(LAB + NODES + PAIR)), "lb2")}
+    assert by_name["tcp_80_10.89.50.100"] == ["10.89.50.100"]
+    assert "tcp_80" not in by_name
 
 
 def test_only_peers_can_send_vrrp_advertisements() -> None:
-    found = {each["name"]: each for each in rules(cluster_of(parse(LAB + NODES + PAIR)), "lb2")}
-    assert found["vrrp"]["sources"] == ["10.89.50.11/32"]
-    assert found["vrrp"]["addresses"] == ["10.89.50.12", "224.0.0.18"]
-    assert "vrrp" not in {each["name"] for each in rules(cluster_of(parse(LAB + NODES + PAIR)), "web1")}
+    by_name = {item["name"]: item for item in rules(cluster_of(parse(LAB + NODES + PAIR)), "lb2")}
+    assert by_name["vrrp"]["sources"] == ["10.89.50.11/32"]
+    assert by_name["vrrp"]["addresses"] == ["10.89.50.12", "224.0.0.18"]
+    assert "vrrp" not in {item["name"] for item in rules(cluster_of(parse(LAB + NODES + PAIR)), "web1")}
 
 
 def test_loopback_listeners_need_no_rule() -> None:
     text = LAB + NODES + PAIR.replace("port: 80}}", "port: 80, sticky: source}}")
     local = {
-        each.port
-        for each in cluster_of(parse(text)).listeners()
-        if each.node == "lb1" and each.address == LOOPBACK
+        item.port
+        for item in cluster_of(parse(text)).listeners()
+        if item.node == "lb1" and item.address == LOOPBACK
     }
     assert local == {8404, 10024}
-    assert not {each["port"] for each in rules(cluster_of(parse(text)), "lb1")} & {10024}
+    assert not {item["port"] for item in rules(cluster_of(parse(text)), "lb1")} & {10024}
 
 
 def test_additional_ports_are_merged() -> None:
@@ -138,7 +138,7 @@ def test_additional_ports_are_merged() -> None:
     text += "    - {port: 9000, sources: [10.0.0.0/9, 10.128.0.0/9], nodes: [web1]}\n"
     assert sources(text, "web1", "tcp_9000") == ["10.0.0.0/8"]
     assert sources(text, "lb1", "udp_53") == [str(IPv4Network("0.0.0.0/0"))]
-    assert "tcp_9000" not in {each["name"] for each in rules(cluster_of(parse(text)), "lb1")}
+    assert "tcp_9000" not in {item["name"] for item in rules(cluster_of(parse(text)), "lb1")}
 
 
 @pytest.mark.parametrize(
@@ -148,8 +148,8 @@ def test_additional_ports_are_merged() -> None:
 def test_only_nodes_with_replication_reset_stale_connections(mode: str, node: str, addresses: list[str]) -> None:
     nodes = ", ".join(f"{name}: {{address: 10.0.0.{number}}}" for number, name in enumerate("abcd", 1))
     topology = parse(f"{EXISTING}nodes: {{{nodes}}}\ndatabases: {{main: {{mode: {mode}, nodes: [a, b, c]}}}}\n")
-    found = firewall_vars(cluster_of(topology), node).get("firewall_resets", [])
-    assert found == [{"address": address, "port": 3306} for address in addresses]
+    resets = firewall_vars(cluster_of(topology), node).get("firewall_resets", [])
+    assert resets == [{"address": address, "port": 3306} for address in addresses]
 
 
 def test_a_disabled_firewall_has_no_rules() -> None:

@@ -1,4 +1,4 @@
-"""Times of security updates: redundant nodes take turns within the window."""
+"""Security updates are scheduled so that redundant nodes take turns within the update window."""
 
 from collections import Counter
 from itertools import combinations
@@ -12,11 +12,11 @@ from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services import SERVICES
 from cluster_cli.services.hardening import updates
 from cluster_cli.services.hardening.updates import (
-    MINUTES_A_DAY,
-    SHORTEST,
+    MIN_SLOT_MINUTES,
+    MINUTES_PER_DAY,
     Slot,
-    clock,
-    the_window_holds_every_turn,
+    time_of_day,
+    window_fits_all_slots,
     window_minutes,
 )
 from cluster_cli.topology.model import Topology
@@ -37,40 +37,40 @@ def topology(groups: list[list[str]], **settings: Any) -> Topology:
     )
 
 
-def turns(made: Topology) -> dict[str, int]:
-    return updates.turns(made, SERVICES)
+def turns(cluster: Topology) -> dict[str, int]:
+    return updates.slot_numbers(cluster, SERVICES)
 
 
-def slots(made: Topology) -> dict[str, Slot]:
-    return updates.slots(made, SERVICES)
+def slots(cluster: Topology) -> dict[str, Slot]:
+    return updates.slots(cluster, SERVICES)
 
 
-def overlap(one: Slot, other: Slot) -> bool:
+def overlaps(one: Slot, other: Slot) -> bool:
     return one.begin < other.end and other.begin < one.end
 
 
-@given(groups=GROUPS, span=st.integers(180, MINUTES_A_DAY))
+@given(groups=GROUPS, span=st.integers(180, MINUTES_PER_DAY))
 def test_redundant_nodes_are_never_updated_at_once(groups: list[list[str]], span: int) -> None:
-    made = topology(groups, span=f"{span}m")
-    found = slots(made)
-    assert found.keys() == made.nodes.keys()
-    for group in (each.nodes for each in cluster_of(made).members()):
-        assert [pair for pair in combinations(group, 2) if overlap(found[pair[0]], found[pair[1]])] == []
+    cluster = topology(groups, span=f"{span}m")
+    by_node = slots(cluster)
+    assert by_node.keys() == cluster.nodes.keys()
+    for group in (members.nodes for members in cluster_of(cluster).members()):
+        assert [pair for pair in combinations(group, 2) if overlaps(by_node[pair[0]], by_node[pair[1]])] == []
 
 
-@given(groups=GROUPS, span=st.integers(15, MINUTES_A_DAY))
+@given(groups=GROUPS, span=st.integers(15, MINUTES_PER_DAY))
 def test_every_slot_is_in_the_window_and_leaves_time_for_a_reboot(groups: list[list[str]], span: int) -> None:
     for slot in slots(topology(groups, span=f"{span}m")).values():
         assert 0 <= slot.begin < slot.end <= span
         if slot.length > 1:  # a window too short for its turns is refused
-            assert 0 < slot.working < slot.length
+            assert 0 < slot.update_minutes < slot.length
 
 
-@given(groups=GROUPS, span=st.integers(15, MINUTES_A_DAY))
+@given(groups=GROUPS, span=st.integers(15, MINUTES_PER_DAY))
 def test_a_valid_window_gives_every_node_enough_time(groups: list[list[str]], span: int) -> None:
-    made = topology(groups, span=f"{span}m")
-    fits = all(slot.length >= SHORTEST for slot in slots(made).values())
-    assert fits is (list(the_window_holds_every_turn(cluster_of(made))) == [])
+    cluster = topology(groups, span=f"{span}m")
+    fits = all(slot.length >= MIN_SLOT_MINUTES for slot in slots(cluster).values())
+    assert fits is (list(window_fits_all_slots(cluster_of(cluster))) == [])
 
 
 def test_independent_nodes_update_at_the_same_time() -> None:
@@ -82,7 +82,7 @@ def test_turns_follow_the_order_of_the_file() -> None:
 
 
 def test_balancers_backends_and_time_servers_are_redundant_too() -> None:
-    made = Topology.model_validate(
+    cluster = Topology.model_validate(
         {
             "name": "shop",
             "nodes": {name: {"address": f"10.0.0.{10 + number}"} for number, name in enumerate(NAMES)},
@@ -96,50 +96,50 @@ def test_balancers_backends_and_time_servers_are_redundant_too() -> None:
             },
         }
     )
-    found = turns(made)
-    assert all(found[one] != found[other] for one, other in (("n0", "n1"), ("n2", "n3"), ("n0", "n4")))
+    by_node = turns(cluster)
+    assert all(by_node[one] != by_node[other] for one, other in (("n0", "n1"), ("n2", "n3"), ("n0", "n4")))
 
 
 def test_update_times_continue_after_midnight() -> None:
-    made = topology([["n0", "n1"]], start="23:00", span="4h")
-    assert window_minutes(made) == 240
-    assert [clock(made, slot.begin) for slot in list(slots(made).values())[:2]] == ["23:00", "01:00"]
+    cluster = topology([["n0", "n1"]], start="23:00", span="4h")
+    assert window_minutes(cluster) == 240
+    assert [time_of_day(cluster, slot.begin) for slot in list(slots(cluster).values())[:2]] == ["23:00", "01:00"]
 
 
 def test_too_short_a_window_is_reported_with_the_required_length() -> None:
-    problem = next(the_window_holds_every_turn(cluster_of(topology([["n0", "n1", "n2"]], span="30m"))))
+    problem = next(window_fits_all_slots(cluster_of(topology([["n0", "n1", "n2"]], span="30m"))))
     assert "45" in problem.message
     assert problem.hint == "set `span: 45m` or more"
 
 
 @pytest.mark.parametrize("number", [17, 40, 200])
 def test_any_number_of_web_servers_fits_the_default_window(number: int) -> None:
-    """Many servers need no setting for updates, and three quarters of them always serve."""
-    names = [f"web{each}" for each in range(number)]
-    made = Topology.model_validate(
+    """The default settings work for large pools. At least three quarters of the servers are always in service."""
+    names = [f"web{index}" for index in range(number)]
+    cluster = Topology.model_validate(
         {
             "name": "shop",
-            "nodes": {name: {"address": f"10.0.0.{each + 1}"} for each, name in enumerate(names)},
+            "nodes": {name: {"address": f"10.0.0.{index + 1}"} for index, name in enumerate(names)},
             "web": {"shop": {"nodes": names}},
         }
     )
-    assert list(the_window_holds_every_turn(cluster_of(made))) == []
-    assert max(Counter(turns(made).values()).values()) <= number / 4
+    assert list(window_fits_all_slots(cluster_of(cluster))) == []
+    assert max(Counter(turns(cluster).values()).values()) <= number / 4
 
 
 def test_databases_are_updated_one_at_a_time() -> None:
     """At most one node of a database is down at a time, even with a short window."""
-    names = [f"db{each}" for each in range(9)]
-    made = Topology.model_validate(
+    names = [f"db{index}" for index in range(9)]
+    cluster = Topology.model_validate(
         {
             "name": "shop",
-            "nodes": {name: {"address": f"10.0.0.{each + 1}"} for each, name in enumerate(names)},
+            "nodes": {name: {"address": f"10.0.0.{index + 1}"} for index, name in enumerate(names)},
             "databases": {"main": {"engine": "mariadb", "nodes": names}},
             "hardening": {"updates": {"span": "1h"}},
         }
     )
-    assert sorted(turns(made).values()) == list(range(9))
+    assert sorted(turns(cluster).values()) == list(range(9))
 
 
 def test_a_short_window_is_valid_without_updates() -> None:
-    assert list(the_window_holds_every_turn(cluster_of(topology([["n0", "n1"]], span="15m", enabled=False)))) == []
+    assert list(window_fits_all_slots(cluster_of(topology([["n0", "n1"]], span="15m", enabled=False)))) == []

@@ -1,4 +1,4 @@
-"""The configuration files that the roles of load balancers write, rendered by Ansible without a node."""
+"""Render the configuration files of the load balancer roles with Ansible's templating, without a node."""
 
 from pathlib import Path
 from typing import Any
@@ -15,31 +15,36 @@ FILES = {"haproxy": ("haproxy.cfg",), "nginx": ("nginx.conf",), "keepalived": ("
 LOADER = DataLoader()
 
 
-def written(topology: Path) -> dict[str, str]:
+def render_files(topology: Path) -> dict[str, str]:
     """Return the files of the first node of a load balancer, by name."""
-    found = load(topology)
-    node = next(iter(found.load_balancers.values())).nodes[0]
-    host = render(found, NO_PATHS).host(node)
+    loaded = load(topology)
+    node = next(iter(loaded.load_balancers.values())).nodes[0]
+    host = render(loaded, NO_PATHS).host(node)
     roles = [role for role in FILES if role in host.groups]
-    return {file: rendered(role, file, host.vars) for role in roles for file in FILES[role]}
+    return {file: render_template(role, file, host.vars) for role in roles for file in FILES[role]}
 
 
-def rendered(role: str, file: str, variables: dict[str, Any]) -> str:
+def render_template(role: str, file: str, variables: dict[str, Any]) -> str:
     """Return a file of a role, rendered with the `variables` of a node."""
-    known = {**defined(role, "defaults"), **defined(role, "vars"), **variables, **from_node(variables)}
+    merged = {
+        **role_variables(role, "defaults"),
+        **role_variables(role, "vars"),
+        **variables,
+        **runtime_variables(variables),
+    }
     text = trust_as_template((ROOT / f"roles/{role}/templates/{file}.j2").read_text(encoding="utf-8"))
-    return str(Templar(LOADER, known).template(text, escape_backslashes=False, overrides={"trim_blocks": True}))
+    return str(Templar(LOADER, merged).template(text, escape_backslashes=False, overrides={"trim_blocks": True}))
 
 
-def defined(role: str, kind: str) -> dict[str, Any]:
+def role_variables(role: str, kind: str) -> dict[str, Any]:
     """Return the variables that a role defines in `kind`, which is "defaults" or "vars"."""
     path = ROOT / f"roles/{role}/{kind}/main.yml"
     return dict(LOADER.load_from_file(str(path), trusted_as_template=True))
 
 
-def from_node(variables: dict[str, Any]) -> dict[str, Any]:
+def runtime_variables(variables: dict[str, Any]) -> dict[str, Any]:
     """Return the variables that roles get at run time from a Debian 12 node and from the secrets."""
-    addresses = [each["address"] for each in variables.get("keepalived_instances", ()) if "address" in each]
+    addresses = [vip["address"] for vip in variables.get("keepalived_instances", ()) if "address" in vip]
     return {
         "inventory_hostname": "node",
         "ansible_facts": {"hostname": "node"},
@@ -56,12 +61,12 @@ def block(text: str, head: str) -> list[str]:
     """Return the lines of the section or block whose first line is `head`, with their indentation removed."""
     lines = text.splitlines()
     start = next((i for i, line in enumerate(lines) if line.strip() == head), len(lines))
-    found = []
+    body = []
     for line in lines[start + 1 :]:
         if line.strip() and indentation(line) <= indentation(lines[start]):
             break
-        found.append(line.strip())
-    return found
+        body.append(line.strip())
+    return body
 
 
 def indentation(line: str) -> int:

@@ -1,4 +1,4 @@
-"""Configurations of public projects, written as topologies: the roles write files with the same behaviour.
+"""Configurations of public projects are written as topologies. The rendered files must behave the same.
 
 tests/configurations has a directory for each one. Its expected.yml lists the required lines by file and section.
 tests/e2e/test_configurations.py applies them to nodes.
@@ -9,7 +9,7 @@ import yaml
 
 from tests.paths import ROOT
 
-from .role_files import block, written
+from .role_files import block, render_files
 
 FOLDER = ROOT / "tests/configurations"
 NAMES = sorted(path.parent.name for path in FOLDER.glob("*/topology.yml"))
@@ -18,7 +18,7 @@ NAMES = sorted(path.parent.name for path in FOLDER.glob("*/topology.yml"))
 @pytest.mark.parametrize("name", NAMES)
 def test_files_have_the_behaviour_of_the_source(name: str) -> None:
     expected = yaml.safe_load((FOLDER / name / "expected.yml").read_text(encoding="utf-8"))
-    files = written(FOLDER / name / "topology.yml")
+    files = render_files(FOLDER / name / "topology.yml")
     missing = [
         f"{file}, {head}: {line}"
         for file, blocks in expected.items()
@@ -32,6 +32,6 @@ def test_files_have_the_behaviour_of_the_source(name: str) -> None:
 def test_all_configurations_have_the_same_nodes() -> None:
     """All configurations are applied to one lab, and a running lab cannot change its networks."""
     common = ("name", "provider", "network", "networks", "nodes")
-    found = [yaml.safe_load((FOLDER / name / "topology.yml").read_text(encoding="utf-8")) for name in NAMES]
-    assert len(found) >= 10
-    assert all(each[key] == found[0][key] for each in found for key in common)
+    topologies = [yaml.safe_load((FOLDER / name / "topology.yml").read_text(encoding="utf-8")) for name in NAMES]
+    assert len(topologies) >= 10
+    assert all(topology[key] == topologies[0][key] for topology in topologies for key in common)

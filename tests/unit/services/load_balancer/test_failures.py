@@ -1,10 +1,10 @@
-"""Which events a load balancer counts as a failure of a server."""
+"""Tests for the events that a load balancer counts as a failure of a server."""
 
 from pathlib import Path
 
 import pytest
 
-from .role_files import written
+from .role_files import render_files
 
 TOPOLOGY = """
 name: shop
@@ -25,37 +25,39 @@ load_balancers:
 """
 
 
-def lines(folder: Path, engine: str, more: str = "") -> list[str]:
-    """Return the lines of the configuration file, with `more` as further fields of the backend `pages`."""
-    (folder / "topology.yml").write_text(TOPOLOGY.format(engine=engine, more=more))
-    (text,) = written(folder / "topology.yml").values()
+def config_lines(folder: Path, engine: str, extra: str = "") -> list[str]:
+    """Return the lines of the configuration file, with `extra` as further fields of the backend `pages`."""
+    (folder / "topology.yml").write_text(TOPOLOGY.format(engine=engine, more=extra))
+    (text,) = render_files(folder / "topology.yml").values()
     return [line.strip() for line in text.splitlines()]
 
 
 @pytest.mark.parametrize("more", ["", "server_timeout: 9s"])
 def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: Path, more: str) -> None:
     """nginx counts every retried request as a failure, and then sends that server no requests at all."""
-    found = {line.partition("next_upstream ")[2] for line in lines(tmp_path, "nginx", more)} - {
+    conditions = {line.partition("next_upstream ")[2] for line in config_lines(tmp_path, "nginx", more)} - {
         "",
         "on;",
-    }  # on: mode tcp
-    assert found == {"error timeout http_502;"}
+    }  # "on;" belongs to the backend in TCP mode
+    assert conditions == {"error timeout http_502;"}
 
 
 def test_haproxy_closes_connections_to_unresponsive_servers(tmp_path: Path) -> None:
-    """haproxy 2.6 ignores tcp-ut in `default-server`. After a reload, nothing else ends these connections."""
-    found = [
-        line.split()[1] for line in lines(tmp_path, "haproxy") if line.startswith("server ") and " tcp-ut " in line
+    """haproxy 2.6 ignores tcp-ut in `default-server`. After a reload, nothing else closes these connections."""
+    servers = [
+        line.split()[1]
+        for line in config_lines(tmp_path, "haproxy")
+        if line.startswith("server ") and " tcp-ut " in line
     ]
-    assert found == ["app1", "app2", "app1", "app2", "app1"]
+    assert servers == ["app1", "app2", "app1", "app2", "app1"]
 
 
 def test_clients_cannot_use_all_connections_of_haproxy(tmp_path: Path) -> None:
     """Otherwise, a load balancer at its connection limit fails its health check and gives up its virtual IP."""
-    found = lines(tmp_path, "haproxy")
-    most, each = (int(line.split()[1]) for line in found if line.startswith("maxconn "))
-    together = {int(line.split()[-2]) for line in found if line.startswith("tcp-request connection reject ")}
-    assert found.count("tcp-request connection set-var(sess.clients) fe_conn(web)") == 3
-    assert each == 4000
-    assert all(each < limit < most for limit in together)
-    assert together
+    config = config_lines(tmp_path, "haproxy")
+    global_max, frontend_max = (int(line.split()[1]) for line in config if line.startswith("maxconn "))
+    client_limits = {int(line.split()[-2]) for line in config if line.startswith("tcp-request connection reject ")}
+    assert config.count("tcp-request connection set-var(sess.clients) fe_conn(web)") == 3
+    assert frontend_max == 4000
+    assert all(frontend_max < limit < global_max for limit in client_limits)
+    assert client_limits

@@ -1,8 +1,8 @@
-"""Rate limits of haproxy's frontends."""
+"""Tests for the rate limits of haproxy's frontends."""
 
 from pathlib import Path
 
-from .role_files import block, written
+from .role_files import block, render_files
 
 TOPOLOGY = """
 name: shop
@@ -21,11 +21,11 @@ load_balancers:
 def configuration(folder: Path, frontend: str, backend: str) -> str:
     """Return haproxy.cfg for a frontend and a backend with the same name, and with these further fields."""
     (folder / "topology.yml").write_text(TOPOLOGY.format(frontend=frontend, backend=backend))
-    return written(folder / "topology.yml")["haproxy.cfg"]
+    return render_files(folder / "topology.yml")["haproxy.cfg"]
 
 
-def test_the_table_of_a_limit_does_not_have_the_name_of_another_table(tmp_path: Path) -> None:
-    """A table has the name of its section, and haproxy refuses two tables with one name."""
+def test_the_stick_table_of_a_limit_has_a_unique_name(tmp_path: Path) -> None:
+    """A stick table is named after its section, and haproxy refuses two tables with the same name."""
     text = configuration(tmp_path, "", "sticky: source")
     assert "http-request track-sc0 src table _limit_shop" in block(text, "frontend shop")
     assert not any(line.startswith("stick-table") for line in block(text, "frontend shop"))

@@ -1,4 +1,4 @@
-"""Which changed files make a load balancer reload."""
+"""Tests for the files that make a load balancer reload when they change."""
 
 import pytest
 import yaml
@@ -7,7 +7,7 @@ from tests.paths import ROOT
 
 
 @pytest.mark.parametrize("role", ["haproxy", "nginx"])
-def test_a_new_authority_of_a_backend_causes_a_reload(role: str) -> None:
+def test_a_new_ca_certificate_of_a_backend_causes_a_reload(role: str) -> None:
     """Both programs read CA certificates only when they load their configuration."""
     (task,) = yaml.safe_load((ROOT / f"roles/{role}/tasks/service.yml").read_text(encoding="utf-8"))
-    assert f"__{role}_authorities" in task["cluster.core.service_config"]["config"]
+    assert f"__{role}_ca_directory" in task["cluster.core.service_config"]["config"]

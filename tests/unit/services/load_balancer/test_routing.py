@@ -1,8 +1,8 @@
-"""The backend of each request, as the engines choose it from the computed hosts."""
+"""Routes are converted to a table of hosts, from which haproxy and nginx choose the backend of a request."""
 
 import pytest
 
-from cluster_cli.services.load_balancer.routing import hosts
+from cluster_cli.services.load_balancer.routing import host_entries
 from cluster_cli.topology.frontends import Frontend
 
 ROUTES = [
@@ -13,15 +13,15 @@ ROUTES = [
 ]
 
 
-def chosen(host: str, path: str) -> str:
-    """Return the backend as nginx finds it: the most specific name, then the first path that matches."""
+def choose_backend(host: str, path: str) -> str:
+    """Return the backend that nginx chooses. It takes the most specific name, then the first matching path."""
     frontend = Frontend.model_validate({"bind": 80, "backend": "rest", "routes": ROUTES})
-    for row in hosts(frontend, {}):
+    for row in host_entries(frontend, {}):
         names = row["names"]
         if names and not any(host == name or (name[0] == "*" and host.endswith(name[1:])) for name in names):
             continue
-        matching = (each for each in row["paths"] if f"{path}/".startswith(each["path"].rstrip("/") + "/"))
-        return next((str(each["backend"]) for each in matching), "rest")
+        matching = (route for route in row["paths"] if f"{path}/".startswith(route["path"].rstrip("/") + "/"))
+        return next((str(route["backend"]) for route in matching), "rest")
     return "rest"
 
 
@@ -40,18 +40,20 @@ def chosen(host: str, path: str) -> str:
     ],
 )
 def test_most_specific_route_applies(host: str, path: str, backend: str) -> None:
-    assert chosen(host, path) == backend
+    assert choose_backend(host, path) == backend
 
 
 def test_host_names_with_the_same_paths_are_grouped() -> None:
     routes = [{"hosts": ["b.org", "a.org"], "backend": "one"}, {"hosts": ["c.org"], "backend": "two"}]
     frontend = Frontend.model_validate({"bind": 80, "backend": "rest", "routes": routes})
-    assert [row["names"] for row in hosts(frontend, {})] == [["c.org"], ["a.org", "b.org"], []]
+    assert [row["names"] for row in host_entries(frontend, {})] == [["c.org"], ["a.org", "b.org"], []]
 
 
-def test_names_have_their_certificate() -> None:
+def test_each_host_name_gets_its_certificate() -> None:
     frontend = Frontend.model_validate({"bind": 443, "backend": "rest", "routes": ROUTES[:1]})
-    found = {
-        name: row.get("certificate") for row in hosts(frontend, {"*.example.com": "wild"}) for name in row["names"]
+    certificates = {
+        name: row.get("certificate")
+        for row in host_entries(frontend, {"*.example.com": "wild"})
+        for name in row["names"]
     }
-    assert found == {"www.example.com": "wild", "*.example.com": "wild"}
+    assert certificates == {"www.example.com": "wild", "*.example.com": "wild"}

@@ -1,10 +1,10 @@
-"""The client of a gRPC call can stay silent for longer than other clients before it is disconnected."""
+"""The client of a gRPC call can stay idle for longer than other clients before it is disconnected."""
 
 from pathlib import Path
 
 import pytest
 
-from .role_files import block, written
+from .role_files import block, render_files
 
 TOPOLOGY = """
 name: calls
@@ -25,16 +25,16 @@ load_balancers:
 
 def files(folder: Path, engine: str) -> dict[str, str]:
     (folder / "topology.yml").write_text(TOPOLOGY.format(engine=engine))
-    return written(folder / "topology.yml")
+    return render_files(folder / "topology.yml")
 
 
-def test_haproxy_waits_for_clients_of_frontends_with_calls(tmp_path: Path) -> None:
+def test_haproxy_has_a_longer_client_timeout_on_grpc_frontends(tmp_path: Path) -> None:
     text = files(tmp_path, "haproxy")["haproxy.cfg"]
     assert "timeout client 7200000ms" in block(text, "frontend web")
     assert not any(line.startswith("timeout client") for line in block(text, "frontend plain"))
 
 
 @pytest.mark.parametrize(("path", "waits"), [('~ "^/calls/"', True), ("/", False)])
-def test_nginx_waits_for_clients_of_calls(tmp_path: Path, path: str, waits: bool) -> None:
-    found = block(files(tmp_path, "nginx")["nginx.conf"], f"location {path} {{")
-    assert ("client_body_timeout 7200000ms;" in found) is waits
+def test_nginx_has_a_longer_client_timeout_on_grpc_locations(tmp_path: Path, path: str, waits: bool) -> None:
+    location = block(files(tmp_path, "nginx")["nginx.conf"], f"location {path} {{")
+    assert ("client_body_timeout 7200000ms;" in location) is waits

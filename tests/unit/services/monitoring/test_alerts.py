@@ -1,4 +1,4 @@
-"""Alert rules of a topology: each has a description and a case, and belongs to an existing service."""
+"""Each alert rule is documented, has a test case, and belongs to a service in the topology."""
 
 import json
 import re
@@ -7,16 +7,16 @@ import pytest
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
-from cluster_cli.services.monitoring.alerts import groups
+from cluster_cli.services.monitoring.alerts import rule_groups
 from tests.e2e.support import alert_cases
 
 ROOT = alert_cases.CHECKOUT
-ALL = alert_cases.all_rules()
-RULES = [rule for rule in ALL if "alert" in rule]
+ALL_RULES = alert_cases.all_rules()
+RULES = [rule for rule in ALL_RULES if "alert" in rule]
 SMALL = "name: s\nprovider: podman\nnetwork: {subnet: 192.0.2.0/24}\nnodes: {a: {}}\n"
 
 
-def names(text: str) -> set[str]:
+def alert_names(text: str) -> set[str]:
     return {rule["alert"] for rule in alert_cases.rules(parse(text)) if "alert" in rule}
 
 
@@ -25,33 +25,33 @@ def test_every_rule_has_a_case_and_every_case_a_rule() -> None:
 
 
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule["alert"])
-def test_every_rule_is_explained(rule: dict) -> None:  # type: ignore[type-arg]
+def test_every_rule_has_a_runbook(rule: dict) -> None:  # type: ignore[type-arg]
     page, anchor = rule["annotations"]["runbook"].split("#")
     headings = re.findall(r"^## (\w+)$", (ROOT / page).read_text(encoding="utf-8"), re.MULTILINE)
     assert anchor in {heading.lower() for heading in headings}
     assert rule["annotations"]["summary"]
 
 
-def test_every_explained_alert_exists() -> None:
+def test_every_documented_alert_exists() -> None:
     page = (ROOT / "docs/how-to/alerts.md").read_text(encoding="utf-8")
     assert set(re.findall(r"^## (\w+)$", page, re.MULTILINE)) == {rule["alert"] for rule in RULES}
 
 
 def test_a_cluster_without_monitoring_has_no_rules() -> None:
-    assert groups(cluster_of(parse(SMALL))) == []
+    assert rule_groups(cluster_of(parse(SMALL))) == []
 
 
 def test_missing_services_have_no_alerts() -> None:
-    found = names(SMALL + "monitoring: {nodes: [a]}\n")
-    assert "NodeDown" in found
-    assert not found & {"VirtualIpUnheld", "BackendEmpty", "DatabaseNoWriter", "BackupOld", "AlertmanagersApart"}
-    assert not found & {
+    alerts = alert_names(SMALL + "monitoring: {nodes: [a]}\n")
+    assert "NodeDown" in alerts
+    assert not alerts & {"VirtualIpUnheld", "BackendEmpty", "DatabaseNoWriter", "BackupOld", "AlertmanagersApart"}
+    assert not alerts & {
         "DatabaseConnectionsEndSoon",
         "FrontendSessionsEndSoon",
         "ReplicationDrifting",
         "TrafficUnusual",
     }
-    assert {"DiskFillsSoon", "InodesFillSoon"} <= found
+    assert {"DiskFillsSoon", "InodesFillSoon"} <= alerts
 
 
 SAME_NAMES = """name: s
@@ -78,30 +78,30 @@ def test_backups_of_files_have_alerts_without_databases() -> None:
     text = SMALL.replace("{a: {}}", "{a: {}, b: {}}") + "monitoring: {nodes: [a]}\n"
     text += "backup: {nodes: [a], files: {site: {nodes: [b], paths: [/srv/www]}}}\n"
     assert all(rule["expr"] for rule in alert_cases.rules(parse(text)))
-    assert {"FilesOld", "FilesMissing", "OwnFilesMissing"} <= names(text)
-    assert not names(text) & {"BackupOld", "CopyMissing"}
+    assert {"FilesOld", "FilesMissing", "OwnFilesMissing"} <= alert_names(text)
+    assert not alert_names(text) & {"BackupOld", "CopyMissing"}
 
 
 def test_recording_rules_precede_their_use() -> None:
-    recorded = {rule["record"] for rule in ALL if "record" in rule}
-    known: set[str] = set()
-    for rule in ALL:
-        asked = set(re.findall(r"proxy:\w+:\w+", rule["expr"]))
-        assert asked <= known, rule
-        known |= {rule["record"]} & recorded if "record" in rule else set()
+    recorded = {rule["record"] for rule in ALL_RULES if "record" in rule}
+    defined: set[str] = set()
+    for rule in ALL_RULES:
+        used = set(re.findall(r"proxy:\w+:\w+", rule["expr"]))
+        assert used <= defined, rule
+        defined |= {rule["record"]} & recorded if "record" in rule else set()
     assert len(recorded) == 12
 
 
 def test_warnings_use_the_configured_forecast() -> None:
-    found = alert_cases.rules(parse(SMALL + "monitoring: {nodes: [a], thresholds: {ahead: 48h}}\n"))
-    rule = next(rule for rule in found if rule["alert"] == "DiskFillsSoon")
+    rules = alert_cases.rules(parse(SMALL + "monitoring: {nodes: [a], thresholds: {ahead: 48h}}\n"))
+    rule = next(rule for rule in rules if rule["alert"] == "DiskFillsSoon")
     assert "[43200s], 172800) < 0" in rule["expr"]
     assert rule["annotations"]["summary"] == "<mountpoint> on <instance> will be full in 48 h at the current rate"
 
 
 def test_ansible_finds_nothing_to_template() -> None:
-    assert "{{" not in json.dumps(groups(cluster_of(alert_cases.topology())))
-    assert "{%" not in json.dumps(groups(cluster_of(alert_cases.topology())))
+    assert "{{" not in json.dumps(rule_groups(cluster_of(alert_cases.topology())))
+    assert "{%" not in json.dumps(rule_groups(cluster_of(alert_cases.topology())))
 
 
 def test_urgent_alerts_fire_sooner() -> None:

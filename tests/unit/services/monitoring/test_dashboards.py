@@ -16,15 +16,15 @@ from cluster_cli.render.load import parse
 from cluster_cli.services.monitoring import alerts, dashboards, health
 from cluster_cli.services.monitoring.dashboards import DASHBOARDS, grafana_json
 from cluster_cli.services.monitoring.dashboards.panel import WIDTH, Dashboard
-from cluster_cli.services.monitoring.dashboards.parts import parts
+from cluster_cli.services.monitoring.dashboards.parts import optional_parts
 from cluster_cli.topology.model import Topology
 from cluster_node.node_exporter.metrics import HELP
 from tests.paths import ROOT
 
 HERE = Path(__file__).parent
 GOLDEN = ROOT / "tests/golden/inventories"
-GRAFANAS_OWN = {"__rate_interval", "__range"}
-WORDS = {"and", "or", "unless", "bool", "by", "on", "group_left", "vector"}
+GRAFANA_VARIABLES = {"__rate_interval", "__range"}
+KEYWORDS = {"and", "or", "unless", "bool", "by", "on", "group_left", "vector"}
 
 
 def topology(name: str) -> Topology:
@@ -41,19 +41,19 @@ def metrics(expr: str) -> set[str]:
     bare = re.sub(r'"[^"]*"', "", expr)
     bare = re.sub(r"\{[^}]*\}|\[[^\]]*\]", "", bare)
     bare = re.sub(r"\b(by|on|group_left) \([^)]*\)", "", bare)
-    return {name for name in re.findall(r"[a-zA-Z_:][\w:]*(?!\w*\s*\()", bare) if name not in WORDS}
+    return {name for name in re.findall(r"[a-zA-Z_:][\w:]*(?!\w*\s*\()", bare) if name not in KEYWORDS}
 
 
 def known_metrics() -> set[str]:
     """Return all known metrics: of Debian's exporters, of the cluster's programs, and of recording rules."""
-    found = set((HERE / "exporter_metrics.txt").read_text(encoding="utf-8").splitlines()[1:])
-    found |= {f"cluster_{name}" for name in HELP}
-    kept = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "cluster_node/backup").glob("*.py"))
-    found |= {f"cluster_backup_{name}" for name in ("bytes", "stored_bytes", "duration_seconds") if name in kept}
-    found |= set(re.findall(r"cluster_backup_[a-z_]+[a-z]", kept))
-    everything = topology("monitoring")
-    groups = [*alerts.groups(cluster_of(everything)), *health.rules(cluster_of(everything))]
-    return found | {"ALERTS"} | {rule["record"] for group in groups for rule in group["rules"] if "record" in rule}
+    names = set((HERE / "exporter_metrics.txt").read_text(encoding="utf-8").splitlines()[1:])
+    names |= {f"cluster_{name}" for name in HELP}
+    source = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "cluster_node/backup").glob("*.py"))
+    names |= {f"cluster_backup_{name}" for name in ("bytes", "stored_bytes", "duration_seconds") if name in source}
+    names |= set(re.findall(r"cluster_backup_[a-z_]+[a-z]", source))
+    full = topology("monitoring")
+    groups = [*alerts.rule_groups(cluster_of(full)), *health.rule_groups(cluster_of(full))]
+    return names | {"ALERTS"} | {rule["record"] for group in groups for rule in group["rules"] if "record" in rule}
 
 
 def test_metrics_are_found_in_promql() -> None:
@@ -63,22 +63,22 @@ def test_metrics_are_found_in_promql() -> None:
 
 @pytest.mark.parametrize("dashboard", DASHBOARDS, ids=lambda each: each.name)
 def test_every_metric_of_a_dashboard_exists(dashboard: Dashboard) -> None:
-    asked = {name for expr in queries(dashboard) for name in metrics(expr)}
-    asked |= {variable.metric for variable in dashboard.variables}
-    assert asked - known_metrics() == set()
+    used = {name for expr in queries(dashboard) for name in metrics(expr)}
+    used |= {variable.metric for variable in dashboard.variables}
+    assert used - known_metrics() == set()
 
 
 @pytest.mark.parametrize("dashboard", DASHBOARDS, ids=lambda each: each.name)
 def test_dashboards_use_all_their_variables(dashboard: Dashboard) -> None:
     used = {name for expr in queries(dashboard) for name in re.findall(r"\$([a-z_]+)", expr)}
-    assert used - GRAFANAS_OWN == {variable.name for variable in dashboard.variables}
+    assert used - GRAFANA_VARIABLES == {variable.name for variable in dashboard.variables}
 
 
 def test_dashboards_have_a_module_of_their_name_and_a_unique_uid() -> None:
-    for each in DASHBOARDS:
-        assert getattr(import_module(f"{dashboards.__name__}.{each.name}"), each.name.upper()) is each
-        assert re.fullmatch(r"cluster-[a-z_]{1,32}", each.uid), "Grafana takes 40 characters"
-    for values in zip(*((each.name, each.uid, each.title) for each in DASHBOARDS), strict=True):
+    for item in DASHBOARDS:
+        assert getattr(import_module(f"{dashboards.__name__}.{item.name}"), item.name.upper()) is item
+        assert re.fullmatch(r"cluster-[a-z_]{1,32}", item.uid), "Grafana accepts at most 40 characters"
+    for values in zip(*((item.name, item.uid, item.title) for item in DASHBOARDS), strict=True):
         assert len(set(values)) == len(DASHBOARDS)
 
 
@@ -95,26 +95,26 @@ def test_dashboards_have_the_format_of_grafana(dashboard: Dashboard) -> None:
     document = json.loads(dashboard_files()[f"{dashboard.name}.json"])
     assert document["uid"] == dashboard.uid
     assert 36 <= document["schemaVersion"] <= 41, (
-        "data sources by uid since 36; a number Grafana has not come to is refused"
+        "data sources have a uid since version 36, and Grafana refuses versions newer than its own"
     )
-    assert "id" not in document, "Grafana numbers them itself"
+    assert "id" not in document, "Grafana assigns the id itself"
     numbers = [panel["id"] for panel in document["panels"]]
     assert len(set(numbers)) == len(numbers)
-    assert not overlapping([panel["gridPos"] for panel in document["panels"]])
+    assert not invalid_cells([panel["gridPos"] for panel in document["panels"]])
     for panel in document["panels"]:
-        assert panel["type"] in {"row", *grafana_json.KINDS.values()}
+        assert panel["type"] in {"row", *grafana_json.PANEL_TYPES.values()}
         assert all(target["datasource"]["uid"] == "${datasource}" for target in panel.get("targets", ()))
-        letters = [target["refId"] for target in panel.get("targets", ())]
-        assert letters == sorted(set(letters))
+        ref_ids = [target["refId"] for target in panel.get("targets", ())]
+        assert ref_ids == sorted(set(ref_ids))
 
 
-def overlapping(places: list[dict[str, int]]) -> list[tuple[Any, ...]]:
+def invalid_cells(positions: list[dict[str, int]]) -> list[tuple[Any, ...]]:
     """Return the cells of the grid that two panels use, or that are outside of it."""
     cells = [
         (x, y)
-        for place in places
-        for x in range(place["x"], place["x"] + place["w"])
-        for y in range(place["y"], place["y"] + place["h"])
+        for position in positions
+        for x in range(position["x"], position["x"] + position["w"])
+        for y in range(position["y"], position["y"] + position["h"])
     ]
     return [cell for cell, count in Counter(cells).items() if count > 1 or cell[0] >= WIDTH]
 
@@ -126,24 +126,31 @@ def test_panels_have_unique_titles_and_descriptions(dashboard: Dashboard) -> Non
     for panel in dashboard.panels():
         assert panel.description.endswith("."), panel.title
         assert panel.queries, panel.title
-        assert not panel.may_be_empty.endswith("."), panel.title
+        assert not panel.empty_reason.endswith("."), panel.title
 
 
 def test_a_cluster_gets_the_dashboards_for_its_parts() -> None:
     assert dashboards.dashboards(topology("monitoring")) == DASHBOARDS
-    few = {each.name for each in dashboards.dashboards(topology("addresses-handed-out"))}
-    assert {"overview", "nodes", "watchers"} <= few
-    assert not few & {"databases", "galera", "backups", "clients"}
+    names = {item.name for item in dashboards.dashboards(topology("addresses-handed-out"))}
+    assert {"overview", "nodes", "watchers"} <= names
+    assert not names & {"databases", "galera", "backups", "clients"}
 
 
-def test_parts_follow_from_the_topology() -> None:
-    assert parts(topology("monitoring")) >= {"haproxy", "virtual_ips", "probes", "galera", "replication", "backup"}
-    assert "logs" not in parts(topology("backup"))
-    assert "logs" in parts(topology("logs"))
+def test_parts_are_derived_from_the_topology() -> None:
+    assert optional_parts(topology("monitoring")) >= {
+        "haproxy",
+        "virtual_ips",
+        "probes",
+        "galera",
+        "replication",
+        "backup",
+    }
+    assert "logs" not in optional_parts(topology("backup"))
+    assert "logs" in optional_parts(topology("logs"))
 
 
 def test_descending_limits_make_low_values_bad() -> None:
-    panel = next(each for each in dashboards.nodes.NODES.panels() if each.title == "Running units")
+    panel = next(item for item in dashboards.nodes.NODES.panels() if item.title == "Running units")
     assert grafana_json.thresholds(panel)["steps"] == [
         {"color": "red", "value": None},
         {"color": "orange", "value": 0.5},

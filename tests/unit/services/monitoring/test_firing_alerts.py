@@ -1,4 +1,4 @@
-"""Answers of Alertmanagers in `cluster alerts` and `cluster status`."""
+"""`cluster alerts` and `cluster status` show the alerts that the Alertmanagers report."""
 
 import json
 from typing import Any
@@ -17,32 +17,32 @@ def alert(name: str, severity: str = "critical", **status: Any) -> dict[str, Any
     }
 
 
-def answer(*alerts: dict[str, Any]) -> Outcome:
+def response(*alerts: dict[str, Any]) -> Outcome:
     return Outcome(0, json.dumps(alerts), "")
 
 
 def test_an_alert_from_two_alertmanagers_is_listed_once() -> None:
-    found = firing_alerts({"mon1": answer(alert("NodeDown")), "mon2": answer(alert("NodeDown"))})
-    assert [(row["name"], row["told_by"]) for row in found] == [("NodeDown", ["mon1", "mon2"])]
-    assert found[0]["since"] == "2026-11-27T14:03:27+00:00"
-    assert found[0]["labels"] == {"instance": "db1"}
+    rows = firing_alerts({"mon1": response(alert("NodeDown")), "mon2": response(alert("NodeDown"))})
+    assert [(row["name"], row["told_by"]) for row in rows] == [("NodeDown", ["mon1", "mon2"])]
+    assert rows[0]["since"] == "2026-11-27T14:03:27+00:00"
+    assert rows[0]["labels"] == {"instance": "db1"}
 
 
 def test_critical_alerts_come_first_and_only_these_are_problems() -> None:
-    found = firing_alerts({"mon1": answer(alert("ClockOff", "warning"), alert("NodeDown"))})
-    assert [row["name"] for row in found] == ["NodeDown", "ClockOff"]
-    assert list(problems(found)) == [("alert NodeDown: NodeDown of db1", "cluster alerts")]
+    rows = firing_alerts({"mon1": response(alert("ClockOff", "warning"), alert("NodeDown"))})
+    assert [row["name"] for row in rows] == ["NodeDown", "ClockOff"]
+    assert list(problems(rows)) == [("alert NodeDown: NodeDown of db1", "cluster alerts")]
 
 
 def test_silenced_and_inhibited_alerts_are_not_reported_as_problems() -> None:
     silenced = alert("A", state="suppressed", silencedBy=["x"])
     inhibited = alert("B", state="suppressed", inhibitedBy=["y"])
-    found = firing_alerts({"mon1": answer(silenced, inhibited)})
-    assert [row["state"] for row in found] == ["silenced", "inhibited"]
-    assert list(problems(found)) == []
+    rows = firing_alerts({"mon1": response(silenced, inhibited)})
+    assert [row["state"] for row in rows] == ["silenced", "inhibited"]
+    assert list(problems(rows)) == []
 
 
-def test_invalid_answers_of_alertmanagers_are_ignored() -> None:
+def test_invalid_responses_of_alertmanagers_are_ignored() -> None:
     assert (
         firing_alerts(
             {"mon1": Outcome(1, "", "no"), "mon2": Outcome(0, "<html>", ""), "mon3": Outcome(0, "{}", "")}

@@ -20,13 +20,13 @@ shares: {uploads: {nodes: [fs1, fs2, fs3], mount: {path: /srv/uploads, nodes: [f
 
 
 def test_files_at_a_mount_point_stop_the_run(tmp_path: Path) -> None:
-    """The program runs here, as it would on the node."""
+    """The test runs the node's check program on the local machine."""
     (tmp_path / "photo.jpg").touch()
     text, arguments = PRECHECK.request(TOPOLOGY, "fs1")
-    words = [sys.executable, "-", arguments[0].replace("/srv/uploads", str(tmp_path))]
-    done = subprocess.run(words, input=text, capture_output=True, text=True, check=True)
+    command = [sys.executable, "-", arguments[0].replace("/srv/uploads", str(tmp_path))]
+    process = subprocess.run(command, input=text, capture_output=True, text=True, check=True)
     with pytest.raises(ClusterError, match="a share cannot be mounted on fs1") as raised:
-        PRECHECK.check(TOPOLOGY, {"fs1": json.loads(done.stdout)}, {})
+        PRECHECK.check(TOPOLOGY, {"fs1": json.loads(process.stdout)}, {})
     assert f"fs1: {tmp_path} has files that the share would hide: photo.jpg" in str(raised.value.why)
 
 

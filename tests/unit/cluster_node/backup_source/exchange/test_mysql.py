@@ -11,12 +11,12 @@ from cluster_node.backup_source.exchange import mysql, service
 from cluster_node.base.errors import RefusedError
 
 A = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
-USED = f"{A}:1-2000000"
+USED_GTIDS = f"{A}:1-2000000"
 GROUP = (mysql.GROUP_UNIT,)
 
 
 class Server(mysql.MySQL):
-    """A running server.
+    """A fake MySQL server that is running.
 
     Attributes:
         missing: The part of USED that the server does not have.
@@ -31,7 +31,7 @@ class Server(mysql.MySQL):
         super().__init__(data)
         self.statements: list[str] = []
 
-    def helpers(self) -> tuple[str, ...]:
+    def helper_units(self) -> tuple[str, ...]:
         return self.group
 
     def sql(self, statements: str) -> str:
@@ -53,14 +53,14 @@ class Server(mysql.MySQL):
 
 @pytest.fixture
 def server(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Server:
-    monkeypatch.setattr(service, "state", lambda _: "active")
-    monkeypatch.setattr(mysql, "NO_REPLICATION", str(tmp_path / "barrier"))
-    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{USED}\n"))
+    monkeypatch.setattr(service, "unit_state", lambda _: "active")
+    monkeypatch.setattr(mysql, "NO_REPLICATION_FILE", str(tmp_path / "barrier"))
+    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{USED_GTIDS}\n"))
     (tmp_path / "mysql.ibd").write_text("restored")
     return Server(str(tmp_path))
 
 
-def test_first_node_of_a_group_stays_closed_and_uses_new_gtids(server: Server) -> None:
+def test_first_node_of_a_group_stays_read_only_and_uses_new_gtids(server: Server) -> None:
     server.group = GROUP
     server.start_as_first()
     log = server.log()
@@ -77,7 +77,7 @@ def test_first_node_does_not_replicate(server: Server) -> None:
     assert "disable_member_action" not in server.log()
 
 
-def test_gtids_are_marked_once(server: Server) -> None:
+def test_gtids_are_marked_as_executed_only_once(server: Server) -> None:
     server.missing = ""
     server.reserve_gtids()
     assert "gtid_purged" not in server.log()
@@ -112,12 +112,12 @@ def test_settings_of_the_copied_server_are_removed_once(
     assert "REPLICA" not in server.log()
 
 
-def test_another_position_is_an_error(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_unexpected_position_is_an_error(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
     expect_position(monkeypatch)
     server.exact = False
     with pytest.raises(RefusedError, match=f"but was restored to {A}:1-342"):
         server.prepare_to_join()
-    assert not Path(server.settled_file).exists()
+    assert not Path(server.prepared_marker).exists()
 
 
 def test_copy_of_another_node_is_detected(server: Server, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

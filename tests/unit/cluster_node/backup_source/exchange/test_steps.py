@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from cluster_node.backup_source.exchange import data_directory, service, steps
-from cluster_node.backup_source.exchange.data_directory import RECEIVED, DataDirectory
+from cluster_node.backup_source.exchange.data_directory import RECEIVED_FILE, DataDirectory
 from cluster_node.backup_source.exchange.main import ENGINES
 from cluster_node.backup_source.exchange.steps import Steps
 from cluster_node.base.errors import RefusedError
@@ -24,7 +24,7 @@ NEW = {"ibdata1": "new", "mysql/user": "new", "shop/row.ibd": "new"}
 
 
 class KilledError(BaseException):
-    """The program is killed."""
+    """Simulates that the program is killed."""
 
 
 @pytest.fixture(params=["mariadb", "mysql"])
@@ -35,10 +35,10 @@ def engine(request: pytest.FixtureRequest) -> str:
 @pytest.fixture(params=[False, True], ids=["a folder", "a mount point"])
 def node(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, engine: str) -> Steps:
     """Return a node with old data and a stopped server."""
-    monkeypatch.setattr(steps, "NOTE", str(tmp_path / "restore.json"))
+    monkeypatch.setattr(steps, "NOTE_FILE", str(tmp_path / "restore.json"))
     monkeypatch.setattr(steps, "systemctl", lambda *_: None)
     monkeypatch.setattr(steps, "run", lambda *_: "mariadbd  Ver 10.11.1")
-    monkeypatch.setattr(service, "state", lambda _: "inactive")
+    monkeypatch.setattr(service, "unit_state", lambda _: "inactive")
     for module in (steps, data_directory):
         monkeypatch.setattr(module.pwd, "getpwnam", lambda _: pwd.getpwuid(os.getuid()))
     server = ENGINES[engine](str(tmp_path / "mysql"))
@@ -56,42 +56,44 @@ def write(folder: Path, files: dict[str, str]) -> None:
 
 def receive(node: Steps) -> None:
     """Create a complete restored copy."""
-    write(Path(node.data.beside("incoming")), {**NEW, RECEIVED: "{}"})
+    write(Path(node.data.restore_path("incoming")), {**NEW, RECEIVED_FILE: "{}"})
 
 
-def current(node: Steps) -> dict[str, str]:
+def current_files(node: Steps) -> dict[str, str]:
     """Return the files that the server would use."""
-    return files(Path(node.data.path), node)
+    return read_files(Path(node.data.path), node)
 
 
-def aside(node: Steps, name: str) -> dict[str, str]:
-    """Return the files beside the data."""
-    return files(Path(node.data.beside(name)), node)
+def aside_files(node: Steps, name: str) -> dict[str, str]:
+    """Return the files in the named directory beside the data directory."""
+    return read_files(Path(node.data.restore_path(name)), node)
 
 
-def files(folder: Path, node: Steps) -> dict[str, str]:
+def read_files(folder: Path, node: Steps) -> dict[str, str]:
     return {
         str(path.relative_to(folder)): path.read_text()
         for path in folder.rglob("*")
-        if path.is_file() and path.name != RECEIVED and node.engine.aside not in path.relative_to(folder).parts
+        if path.is_file()
+        and path.name != RECEIVED_FILE
+        and node.engine.aside not in path.relative_to(folder).parts
     }
 
 
 def kill_after(renames: int) -> Callable[[str, str], None]:
     """Return a replacement for `os.rename` that raises KilledError after `renames` calls."""
-    left, rename = [renames], os.rename
+    remaining, rename = [renames], os.rename
 
     def limited(source: str, target: str) -> None:
-        if left[0] == 0:
+        if remaining[0] == 0:
             raise KilledError
-        left[0] -= 1
+        remaining[0] -= 1
         rename(source, target)
 
     return limited
 
 
 def kill_at_each_rename(monkeypatch: pytest.MonkeyPatch, step: Callable[[], Any]) -> Iterator[int]:
-    """Repeat a step that is killed at its first rename, at its second, ..., until it ends."""
+    """Run a step repeatedly until it completes. Kill it at its first rename, then at its second, and so on."""
     for point in count():
         with monkeypatch.context() as patch:
             patch.setattr(os, "rename", kill_after(point))
@@ -105,43 +107,43 @@ def kill_at_each_rename(monkeypatch: pytest.MonkeyPatch, step: Callable[[], Any]
 
 def test_data_is_replaced_and_the_replacement_undone(node: Steps) -> None:
     receive(node)
-    assert node.put()["aside"] == node.data.beside("before")
-    assert (current(node), aside(node, "before")) == (NEW, OLD)
-    node.put()  # a repetition changes nothing
-    assert (current(node), aside(node, "before")) == (NEW, OLD)
+    assert node.replace_data()["aside"] == node.data.restore_path("before")
+    assert (current_files(node), aside_files(node, "before")) == (NEW, OLD)
+    node.replace_data()  # a repetition changes nothing
+    assert (current_files(node), aside_files(node, "before")) == (NEW, OLD)
     for _ in range(2):
-        node.back()
-        assert (current(node), aside(node, "undone")) == (OLD, NEW)
-    node.forget()
-    assert current(node) == OLD
-    assert not Path(node.data.beside("undone")).exists()
+        node.undo_replace()
+        assert (current_files(node), aside_files(node, "undone")) == (OLD, NEW)
+    node.delete_kept_data()
+    assert current_files(node) == OLD
+    assert not Path(node.data.restore_path("undone")).exists()
 
 
 def test_without_a_copy_the_data_directory_is_empty(node: Steps) -> None:
-    node.put()
-    assert current(node) == {}
+    node.replace_data()
+    assert current_files(node) == {}
     write(Path(node.data.path), NEW)  # from another node
-    node.back()
-    assert (current(node), aside(node, "undone")) == (OLD, NEW)
+    node.undo_replace()
+    assert (current_files(node), aside_files(node, "undone")) == (OLD, NEW)
 
 
 def test_node_without_data_gets_the_copy(node: Steps) -> None:
     """Undoing the restore then leaves the node without data again."""
-    if node.data.mounted:
+    if node.data.is_mounted:
         for path in Path(node.data.path).iterdir():
-            if path.name not in node.engine.fixed:
+            if path.name not in node.engine.never_moved:
                 shutil.rmtree(path) if path.is_dir() else path.unlink()
     else:
         shutil.rmtree(node.data.path)
     receive(node)
     assert node.state()["before"] is False
-    node.put()
-    assert current(node) == NEW
+    node.replace_data()
+    assert current_files(node) == NEW
     assert node.state()["before"] is True
     assert node.state()["own"] is True
     assert node.state()["version"] == "10.11.1"
-    node.back()
-    assert (current(node), aside(node, "undone")) == ({}, NEW)
+    node.undo_replace()
+    assert (current_files(node), aside_files(node, "undone")) == ({}, NEW)
 
 
 @pytest.mark.parametrize("group", ["", "e17933a0-eb61-11f1-88da-abb6e7012816"])
@@ -157,10 +159,10 @@ def test_position_of_a_copy_is_stored(
     monkeypatch.setattr(steps.sys, "stdin", io.StringIO(text))
     node.write_position()
     if engine == "mysql":  # MySQL stores the position in the data itself
-        assert aside(node, "incoming") == NEW
+        assert aside_files(node, "incoming") == NEW
         return
-    node.put()
-    position = current(node)
+    node.replace_data()
+    position = current_files(node)
     assert position["binlog.state"] == "9-1-4\n9-7-15\n"
     if not group:
         assert "grastate.dat" not in position
@@ -185,10 +187,10 @@ def test_unreadable_files_have_no_size(node: Steps, monkeypatch: pytest.MonkeyPa
 def test_killed_steps_can_be_repeated(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
     """Each repetition continues from the state that the previous one left."""
     receive(node)
-    assert list(kill_at_each_rename(monkeypatch, node.put))
-    assert (current(node), aside(node, "before")) == (NEW, OLD)
-    assert list(kill_at_each_rename(monkeypatch, node.back))
-    assert (current(node), aside(node, "undone")) == (OLD, NEW)
+    assert list(kill_at_each_rename(monkeypatch, node.replace_data))
+    assert (current_files(node), aside_files(node, "before")) == (NEW, OLD)
+    assert list(kill_at_each_rename(monkeypatch, node.undo_replace))
+    assert (current_files(node), aside_files(node, "undone")) == (OLD, NEW)
 
 
 @pytest.mark.parametrize("point", range(9))
@@ -197,14 +199,14 @@ def test_killed_replacement_can_be_undone(node: Steps, monkeypatch: pytest.Monke
     with monkeypatch.context() as patch:
         patch.setattr(os, "rename", kill_after(point))
         with suppress(KilledError):
-            node.put()
-    node.back()
-    assert current(node) == OLD
+            node.replace_data()
+    node.undo_replace()
+    assert current_files(node) == OLD
 
 
 def test_partly_deleted_data_is_not_used_again(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
     receive(node)
-    node.put()
+    node.replace_data()
 
     def kill(folder: str, **_: object) -> None:
         if Path(folder).is_dir():
@@ -213,39 +215,39 @@ def test_partly_deleted_data_is_not_used_again(node: Steps, monkeypatch: pytest.
     with monkeypatch.context() as patch:
         patch.setattr(shutil, "rmtree", kill)
         with pytest.raises(KilledError):
-            node.forget()
-    node.back()
-    assert current(node) == NEW
-    node.forget()
+            node.delete_kept_data()
+    node.undo_replace()
+    assert current_files(node) == NEW
+    node.delete_kept_data()
     assert [path.name for path in Path(node.data.path).parent.iterdir() if "deleted" in path.name] == []
 
 
 def test_data_of_a_running_server_is_not_replaced(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(service, "state", lambda _: "active")
+    monkeypatch.setattr(service, "unit_state", lambda _: "active")
     receive(node)
-    for step in (node.put, node.back):
-        with pytest.raises(RefusedError, match="its server is active"):
+    for step in (node.replace_data, node.undo_replace):
+        with pytest.raises(RefusedError, match="the server is active"):
             step()
-    assert current(node) == OLD
+    assert current_files(node) == OLD
 
 
 def test_incomplete_copy_is_not_used(node: Steps) -> None:
-    write(Path(node.data.beside("incoming")), NEW)
+    write(Path(node.data.restore_path("incoming")), NEW)
     with pytest.raises(RefusedError, match=r"9 bytes were received, but 10 were sent"):
-        node.received("10")
-    assert not node.data.is_received(node.data.beside("incoming"))
+        node.mark_received("10")
+    assert not node.data.is_received(node.data.restore_path("incoming"))
 
 
-def test_missing_space_is_reported_first(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_lack_of_space_is_reported_in_advance(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
     usage = shutil.disk_usage(node.data.path)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: usage._replace(free=300 << 20))
-    node.room(str(40 << 20))
+    node.check_space(str(40 << 20))
     with pytest.raises(RefusedError, match="free another 57 MB"):
-        node.room(str(100 << 20))
+        node.check_space(str(100 << 20))
 
 
 def test_note_is_stored(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
     assert node.state()["note"] is None
     monkeypatch.setattr(steps.sys, "stdin", io.StringIO('{"phase": "restoring"}'))
-    node.note()
+    node.store_note()
     assert node.state()["note"] == {"phase": "restoring"}

@@ -17,7 +17,7 @@ NEW = {"ibdata1": "new", "mysql/user": "new", "shop/row.ibd": "new", "cluster-co
 
 
 class KilledError(BaseException):
-    """The program is killed here."""
+    """Simulates that the program is killed."""
 
 
 @pytest.fixture
@@ -28,7 +28,7 @@ def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(os, "chown", lambda *_: None)
     (tmp_path / "lost+found").mkdir()
     write(tmp_path, OLD)
-    write(Path(put_in_place.incoming()), NEW)
+    write(Path(put_in_place.incoming_folder()), NEW)
     return tmp_path
 
 
@@ -54,24 +54,24 @@ def has_exactly(folder: Path, files: dict[str, str]) -> bool:
 
 
 def test_the_previous_data_is_kept(data: Path) -> None:
-    kept = Path(put_in_place.exchange(disposable=False, owner=OWNER))
+    kept = Path(put_in_place.replace_in_mount_point(disposable=False, owner=OWNER))
     assert has_exactly(data, NEW)
     assert has_exactly(kept.rename(data.parent / "kept"), OLD)
     assert (data / "lost+found").is_dir()
 
 
 def test_disposable_data_is_deleted(data: Path) -> None:
-    assert put_in_place.exchange(disposable=True, owner=OWNER) == ""
+    assert put_in_place.replace_in_mount_point(disposable=True, owner=OWNER) == ""
     assert has_exactly(data, NEW)
     assert list((data / "cluster-aside").iterdir()) == []
 
 
 def interrupt(steps: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """Replace the data, and kill the program after `steps` renames, or at the latest before its last step."""
-    left, rename = iter(range(steps)), os.rename
+    remaining, rename = iter(range(steps)), os.rename
 
     def limited(source: str, target: str) -> None:
-        if next(left, None) is None:
+        if next(remaining, None) is None:
             raise KilledError
         rename(source, target)
 
@@ -82,7 +82,7 @@ def interrupt(steps: int, monkeypatch: pytest.MonkeyPatch) -> None:
         patched.setattr(os, "rename", limited)
         patched.setattr(os, "rmdir", killed)
         with pytest.raises(KilledError):
-            put_in_place.exchange(disposable=False, owner=OWNER)
+            put_in_place.replace_in_mount_point(disposable=False, owner=OWNER)
 
 
 @pytest.mark.parametrize("steps", range(9))
@@ -97,11 +97,11 @@ def test_an_interruption_loses_no_data_and_no_server_can_start_from_partial_data
 @pytest.mark.parametrize("steps", range(9))
 def test_the_next_attempt_keeps_previous_data(data: Path, monkeypatch: pytest.MonkeyPatch, steps: int) -> None:
     interrupt(steps, monkeypatch)
-    shutil.rmtree(put_in_place.incoming())
-    write(Path(put_in_place.incoming()), NEW)
+    shutil.rmtree(put_in_place.incoming_folder())
+    write(Path(put_in_place.incoming_folder()), NEW)
     monkeypatch.setattr(put_in_place.time, "strftime", lambda _: "later")
     disposable = not (data / "mysql").is_dir() or (data / "cluster-copy.json").exists()
-    put_in_place.exchange(disposable, OWNER)
+    put_in_place.replace_in_mount_point(disposable, OWNER)
     assert has_exactly(data, NEW)
     [table] = data.rglob("only_here.ibd")
     assert has_exactly(table.parents[1].rename(data.parent / f"kept-{steps}"), OLD)
@@ -111,9 +111,9 @@ def test_the_next_attempt_overwrites_no_file_of_the_first(data: Path, monkeypatc
     interrupt(3, monkeypatch)
     write(data, {"ibdata1": "created since"})
     monkeypatch.setattr(put_in_place.time, "strftime", lambda _: "later")
-    put_in_place.exchange(disposable=True, owner=OWNER)
+    put_in_place.replace_in_mount_point(disposable=True, owner=OWNER)
     assert sorted(contents(data, "ibdata1")) == ["created since", "new", "old"]
 
 
 def test_the_size_excludes_replaced_data(data: Path) -> None:
-    assert old_data.size(str(data)) == sum(map(len, OLD.values()))
+    assert old_data.directory_size(str(data)) == sum(map(len, OLD.values()))

@@ -29,7 +29,7 @@ def restart(node: Node, monkeypatch: pytest.MonkeyPatch) -> Restart:
     monkeypatch.setattr(
         relay_log,
         "apply",
-        lambda start, files: applied.extend((start, Path(each).read_text()) for each in files) or "",
+        lambda start, files: applied.extend((start, Path(file).read_text()) for file in files) or "",
     )
 
     def run(server: Server) -> list[tuple[str, str]]:
@@ -47,7 +47,7 @@ def test_a_delayed_replica_keeps_its_delay(restart: Restart) -> None:
     assert server.executed == ["START SLAVE"]
 
 
-class Forgetful(Server):
+class RelayLogDeletingServer(Server):
     """A server that deletes its relay log when replication starts, as MariaDB does."""
 
     def execute(self, sql: str, *values: object) -> None:
@@ -57,13 +57,13 @@ class Forgetful(Server):
 
 
 def test_changes_that_the_source_does_not_send_again_are_applied(restart: Restart) -> None:
-    server = Forgetful(delay=3600, received=("7-1-4",))
+    server = RelayLogDeletingServer(delay=3600, received=("7-1-4",))
     assert restart(server) == [("7-1-2", "received")]
     assert server.executed == ["START SLAVE", "STOP SLAVE", "START SLAVE"]
 
 
 @pytest.mark.parametrize("delay", [3600, 0])
-def test_without_its_source_a_replica_applies_what_it_received(
+def test_a_replica_without_a_source_applies_its_relay_log(
     restart: Restart, monkeypatch: pytest.MonkeyPatch, delay: int
 ) -> None:
     monkeypatch.setattr(resume, "source_position", lambda _: None)

@@ -1,4 +1,4 @@
-"""The account for replication on MySQL gets its passwords and privileges."""
+"""MySQL's replication account gets its passwords and privileges."""
 
 from typing import Any
 
@@ -7,7 +7,7 @@ import pytest
 from cluster_node.replication.mysql import account
 from cluster_node.replication.settings import Settings
 
-BOTH = ("new", "old")
+PASSWORDS = ("new", "old")
 
 
 class Server:
@@ -26,17 +26,20 @@ class Server:
 
 
 def statements(
-    monkeypatch: pytest.MonkeyPatch, server: Server, accepted: tuple[str, ...], wanted: tuple[str, ...] = BOTH
+    monkeypatch: pytest.MonkeyPatch,
+    server: Server,
+    accepted: tuple[str, ...],
+    passwords: tuple[str, ...] = PASSWORDS,
 ) -> list[str]:
     """Return the first and the last word of each statement, and the password between them."""
-    monkeypatch.setattr(account, "accepts", lambda _, password: password in accepted)
-    settings = Settings("mysql", "db1", 3306, {}, "", "", "cluster_replication", wanted)
+    monkeypatch.setattr(account, "accepts_password", lambda _, password: password in accepted)
+    settings = Settings("mysql", "db1", 3306, {}, "", "", "cluster_replication", passwords)
     generated = account.replication_statements(server, settings)  # type: ignore[arg-type]
     return [f"{sql.split(' ')[0]} {' '.join(values[1:])} {sql.split(' ')[-1]}" for sql, *values in generated]
 
 
 def test_a_correct_account_is_not_changed(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert statements(monkeypatch, Server(), BOTH) == []
+    assert statements(monkeypatch, Server(), PASSWORDS) == []
     assert statements(monkeypatch, Server(two=False), ("new",), ("new",)) == []
 
 
@@ -53,10 +56,10 @@ def test_wrong_passwords_are_replaced(monkeypatch: pytest.MonkeyPatch, accepted:
 
 
 def test_an_outdated_second_password_is_removed(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert statements(monkeypatch, Server(), BOTH, ("new",)) == ["ALTER new %s", "ALTER  PASSWORD"]
+    assert statements(monkeypatch, Server(), PASSWORDS, ("new",)) == ["ALTER new %s", "ALTER  PASSWORD"]
 
 
 def test_wrong_privileges_are_replaced(monkeypatch: pytest.MonkeyPatch) -> None:
-    executed = statements(monkeypatch, Server(privileges="ALL PRIVILEGES"), BOTH)
-    assert [each.split(" ")[0] for each in executed] == ["REVOKE", "GRANT"]
-    assert statements(monkeypatch, Server(correct=False), BOTH)[0].endswith("UNLOCK")
+    executed = statements(monkeypatch, Server(privileges="ALL PRIVILEGES"), PASSWORDS)
+    assert [sql.split(" ")[0] for sql in executed] == ["REVOKE", "GRANT"]
+    assert statements(monkeypatch, Server(correct=False), PASSWORDS)[0].endswith("UNLOCK")

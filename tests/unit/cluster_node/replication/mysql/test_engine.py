@@ -16,7 +16,7 @@ def test_the_relay_log_is_kept_when_the_delay_changes() -> None:
     ]
 
 
-class Watched(Server):
+class RecordingServer(Server):
     """A server that records the state of both replication threads at each CHANGE statement."""
 
     def execute(self, sql: str, *values: object) -> None:
@@ -26,7 +26,7 @@ class Watched(Server):
 
 
 def test_the_relay_log_is_kept_when_the_delay_ends() -> None:
-    server = Watched(delay=3600)
+    server = RecordingServer(delay=3600)
     MYSQL.apply_without_delay(server)  # type: ignore[arg-type]
     changes = [index for index, sql in enumerate(server.executed) if sql.startswith("CHANGE")]
     assert [server.executed[index + 1] for index in changes] == ["No Yes", "Yes No"]

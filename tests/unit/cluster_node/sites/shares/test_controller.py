@@ -1,6 +1,6 @@
 """The controllers of a share's two sites and its witness, on simulated bricks and a simulated network.
 
-After every step, at most one site takes writes, and every file that was ever written exists or is saved.
+After every step, at most one site accepts writes, and every file that was ever written exists or is saved.
 """
 
 import random
@@ -10,14 +10,14 @@ import pytest
 
 from cluster_node.glusterfs.marks import Mark
 from cluster_node.sites import base_controller, store
-from cluster_node.sites.peers import FRESH_SECONDS, Answer
+from cluster_node.sites.peers import FRESH_SECONDS, Reply
 from cluster_node.sites.record import Record
 from cluster_node.sites.settings import SharePair
 from cluster_node.sites.shares import controller, decisions
 from cluster_node.sites.shares.worker import Result
 
 SITES = {"e1": "east", "e2": "east", "e3": "east", "w1": "west", "w2": "west", "w3": "west", "witness": ""}
-OTHER = {"east": "west", "west": "east"}
+OTHER_SITE = {"east": "west", "west": "east"}
 LEASE, STEP = 10, 0.5
 
 
@@ -32,7 +32,7 @@ class Volume:
 class Node:
     """A node, which also stands in for its brick, its worker, and its view of the other nodes."""
 
-    world: "World"
+    world: "Simulation"
     name: str
     record: Record = field(default_factory=lambda: Record("east"))
     running: bool = True
@@ -45,13 +45,13 @@ class Node:
 
     def fresh(self):
         oldest = self.world.now - FRESH_SECONDS
-        return {name: each for name, each in self.answers.items() if each.state and each.observed > oldest}
+        return {name: reply for name, reply in self.answers.items() if reply.state and reply.observed > oldest}
 
     def agreed(self, term):
-        return {name: each.asked for name, each in self.answers.items() if each.term == term}
+        return {name: reply.asked for name, reply in self.answers.items() if reply.term == term}
 
     def keep(self, record):
-        self.record = max(self.record, record, key=lambda each: each.order)
+        self.record = max(self.record, record, key=lambda candidate: candidate.order)
 
     def is_up(self):
         return True
@@ -75,14 +75,14 @@ class Node:
         self.wanted = job
 
 
-class World:
+class Simulation:
     def __init__(self, monkeypatch, seed=0):
-        self.now, self.cut, self.chance, self.written = 100.0, set(), random.Random(seed), set()
-        self.volumes = {site: Volume() for site in OTHER}
+        self.now, self.cut, self.rng, self.written = 100.0, set(), random.Random(seed), set()
+        self.volumes = {site: Volume() for site in OTHER_SITE}
         self.nodes = {name: Node(self, name) for name in SITES}
         self.node = None  # the node whose code runs now
         for module in (base_controller, controller):
-            monkeypatch.setattr(module, "clock", lambda: self.now)
+            monkeypatch.setattr(module, "seconds_since_boot", lambda: self.now)
         for part in ("Brick", "Worker"):
             monkeypatch.setattr(controller, part, lambda pair: self.nodes[pair.node])
         monkeypatch.setattr(store, "keep_newer", lambda _, record: self.node.keep(record))
@@ -102,12 +102,12 @@ class World:
         return one.running and other.running and (len(sites) == 1 or not sites & self.cut)
 
     def writable(self):
-        return [site for site in OTHER if sum(node.is_open for node in self.at(site)) >= 2]
+        return [site for site in OTHER_SITE if sum(node.is_open for node in self.at(site)) >= 2]
 
     def run(self, seconds):
         for _ in range(int(seconds / STEP)):
             self.now += STEP
-            for node in self.chance.sample(list(self.nodes.values()), len(self.nodes)):
+            for node in self.rng.sample(list(self.nodes.values()), len(self.nodes)):
                 self.step(node)
                 self.write()
 
@@ -117,21 +117,21 @@ class World:
             if other is not node and self.reaches(node, other):
                 other.keep(node.record)
                 node.keep(other.record)
-                node.answers[other.name] = Answer(self.now, other.latest[0], other.record.term, other.latest[1])
+                node.answers[other.name] = Reply(self.now, other.latest[0], other.record.term, other.latest[1])
         if node.running and SITES[node.name]:
             node.latest = self.now, self.controllers[node.name].check(node.record)
-            if node.wanted and self.chance.random() < 0.5:
+            if node.wanted and self.rng.random() < 0.5:
                 node.last = Result(node.wanted, 0.0, self.work(node, node.wanted))
 
     def work(self, node, job):
-        """Do what jobs.py does with rsync, and return the error."""
-        own, source = self.volumes[SITES[node.name]], self.volumes[OTHER[SITES[node.name]]]
+        """Simulate the rsync job in jobs.py. Return the error message, or "" on success."""
+        own, source = self.volumes[SITES[node.name]], self.volumes[OTHER_SITE[SITES[node.name]]]
         if not job.source:
-            own.mark = decisions.writers_mark(own.mark, job.record)
+            own.mark = decisions.new_writer_mark(own.mark, job.record)
             return ""
         if not self.reaches(node, self.nodes[job.source]) or not source.mark:
             return "no answer"
-        if not decisions.may_copy(own.mark, source.mark, OTHER[SITES[node.name]], job.record):
+        if not decisions.may_copy(own.mark, source.mark, OTHER_SITE[SITES[node.name]], job.record):
             return "other files"
         if decisions.may_have_own_files(own.mark, source.mark):
             own.saved |= own.files - source.files
@@ -143,10 +143,10 @@ class World:
         for site in self.writable():
             self.volumes[site].files.add(len(self.written))
             self.written.add(len(self.written))
-        assert sum(len(each.files | each.saved) for each in self.volumes.values()) >= len(self.written)
+        assert sum(len(volume.files | volume.saved) for volume in self.volumes.values()) >= len(self.written)
 
     def record(self):
-        return max((node.record for node in self.nodes.values()), key=lambda each: each.order)
+        return max((node.record for node in self.nodes.values()), key=lambda record: record.order)
 
     def switch(self, site):
         record = self.record().moved_to(site, 0)
@@ -155,7 +155,7 @@ class World:
         return record
 
     def promote(self, site):
-        """Do what the command does if the lease protects it."""
+        """Simulate the promotion of a site, which first waits for the other site's lease to expire."""
         self.nodes["witness"].keep(record := self.switch(site))
         self.run(LEASE + 3)
         for node in self.at(site):
@@ -167,17 +167,17 @@ class World:
         self.controllers[name] = self.controller(name)
 
     def assert_nothing_is_lost(self):
-        assert set().union(*(each.files | each.saved for each in self.volumes.values())) == self.written
+        assert set().union(*(volume.files | volume.saved for volume in self.volumes.values())) == self.written
 
 
 @pytest.fixture
 def world(monkeypatch):
-    found = World(monkeypatch)
-    found.run(10)
-    return found
+    simulation = Simulation(monkeypatch)
+    simulation.run(10)
+    return simulation
 
 
-def test_a_switch_and_back_saves_nothing(world):
+def test_switching_back_and_forth_sets_no_files_aside(world):
     for site in ("west", "east"):
         world.switch(site)
         world.run(10)
@@ -197,7 +197,7 @@ def test_a_site_that_returns_saves_exactly_the_files_that_the_other_one_lacks(wo
     assert (world.writable(), world.volumes["east"].saved) == (["west"], missing)
 
 
-def test_an_active_site_without_its_files_takes_no_writes_and_is_not_copied(world):
+def test_an_active_site_without_its_files_accepts_no_writes_and_is_not_copied(world):
     kept, world.written = set(world.volumes["west"].files), set()
     world.volumes["east"] = Volume()
     for node in world.at("east"):
@@ -207,7 +207,7 @@ def test_an_active_site_without_its_files_takes_no_writes_and_is_not_copied(worl
     assert world.nodes["e1"].latest[1].needs_copy
 
 
-def test_a_copy_that_was_final_in_an_earlier_move_is_not_final_now():
+def test_the_final_copy_of_an_earlier_switch_does_not_count():
     record = Record("west", term=7, moving=True)
     own, other = Mark("east", 0, "line", copied=1.0, final=5), Mark("east", 6, "line")
     assert not decisions.has_last_writes(own, other, record)
@@ -216,19 +216,19 @@ def test_a_copy_that_was_final_in_an_earlier_move_is_not_final_now():
 
 @pytest.mark.parametrize("seed", range(12))
 def test_random_faults_lose_no_file(monkeypatch, seed):
-    world = World(monkeypatch, seed)
+    world = Simulation(monkeypatch, seed)
     world.run(10)
-    chance = world.chance
+    rng = world.rng
     for _ in range(12):
-        site, fault = chance.choice(list(OTHER)), chance.choice(["cut", "heal", "restart", "switch", "promote"])
+        site, fault = rng.choice(list(OTHER_SITE)), rng.choice(["cut", "heal", "restart", "switch", "promote"])
         if fault in ("cut", "heal"):
             world.cut = {site} if fault == "cut" else set()
         elif fault == "restart":
-            for node in chance.sample(world.at(site), chance.randint(1, 3)):
+            for node in rng.sample(world.at(site), rng.randint(1, 3)):
                 world.restart(node.name)
         elif not world.record().alone:  # otherwise the command asks the operator to power the other site off
             getattr(world, fault)(site)
-        world.run(chance.choice([0.5, 1, 2, 15]))
+        world.run(rng.choice([0.5, 1, 2, 15]))
         world.assert_nothing_is_lost()
     world.cut = set()
     world.promote(world.record().active)

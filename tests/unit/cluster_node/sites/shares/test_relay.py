@@ -20,9 +20,9 @@ def test_both_sides_can_send_before_they_read():
         relaying.result(timeout=10)
 
 
-def test_a_silent_connection_can_be_given_up():
+def test_an_idle_connection_can_be_abandoned():
     one, other = socket.socketpair()
-    answers = iter([True, False])
+    results = iter([True, False])
     with one, other:
-        relay(one, other, lambda: next(answers))
-    assert list(answers) == []
+        relay(one, other, lambda: next(results))
+    assert list(results) == []

@@ -11,7 +11,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.security.certificates.authority import Authority, Scope, Terms, ends, sign, why_renew
+from cluster_cli.security.certificates.authority import Authority, Scope, Terms, expiry_time, renewal_reason, sign
 from cluster_cli.security.certificates.external import (
     ExternalCertificate,
     acme_certificate,
@@ -19,7 +19,7 @@ from cluster_cli.security.certificates.external import (
 )
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import describe, now, read_chain, split_names, to_text
+from cluster_cli.services.certificates.reading import describe, now, read_chain, split_names, to_pem
 
 FOLDER = "/etc/cluster/certificates"
 DEFAULTS = {"names": [], "addresses": [], "usage": "server", "source": "authority"}
@@ -32,13 +32,13 @@ class Change:
 
     Attributes:
         item: The entry of the certificate in the task's argument `wanted`.
-        why: The reason why it has to be installed.
-        given: The certificate and its key, if they come from files or ACME; None if the cluster issues it.
+        why: The reason for installing it.
+        external: The certificate and its key, if they come from files or ACME; None if the cluster issues it.
     """
 
     item: Item
     why: str
-    given: ExternalCertificate | None
+    external: ExternalCertificate | None
 
     @property
     def name(self) -> str:
@@ -47,7 +47,7 @@ class Change:
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """See the module's documentation. The action calls the node once, or up to three times for a change."""
+    """See the module's documentation. This action runs one module on the node, or up to three for a change."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
@@ -58,91 +58,93 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             return {"failed": True, "msg": str(error)}
 
     def _run(self) -> dict[str, Any]:
-        state = self._module("cluster.core.certificates", {**self._task.args, "look": True})
+        state = self._run_module("cluster.core.certificates", {**self._task.args, "look": True})
         if state.get("failed"):
             return state
-        issuing = self._issuing()
+        issuer = self._load_issuer()
         wanted = [DEFAULTS | item for item in self._task.args["wanted"]]
-        due = [change for item in wanted if (change := self._change(item, state, issuing))]
-        root = to_text([issuing.root])
+        changes = [change for item in wanted if (change := self._needed_change(item, state, issuer))]
+        root = to_pem([issuer.root])
         result = {
-            "changed": bool(due) or state["authority"] != root,
-            "issued": {change.name: change.why for change in due},
-            "diff": [self._diff(change, issuing) for change in due],
+            "changed": bool(changes) or state["authority"] != root,
+            "issued": {change.name: change.why for change in changes},
+            "diff": [self._diff(change, issuer) for change in changes],
         }
         if self._task.check_mode or not result["changed"]:
             return result
-        install = [*self._given_files(due), *self._issued(due, issuing)]
-        done = self._module(
+        install = [*self._external_certificates(changes), *self._issue_certificates(changes, issuer)]
+        install_result = self._run_module(
             "cluster.core.certificates", {**self._task.args, "install": install, "authority": root}
         )
-        return done if done.get("failed") else result
+        return install_result if install_result.get("failed") else result
 
-    def _issuing(self) -> Authority:
+    def _load_issuer(self) -> Authority:
         """Return the authority that signs certificates. In check mode, a missing one is created only in memory."""
         cluster, scope = self._vars["cluster_name"], self._task.args["scope"]
         self._secrets = Secrets.open(Path(self._vars["cluster_secrets"]), cluster)
-        wanted = Scope(frozenset(scope["names"]), frozenset(scope["networks"]))
-        return TlsAuthority(self._secrets, cluster, wanted, dry=bool(self._task.check_mode)).issuing()
+        wanted_scope = Scope(frozenset(scope["names"]), frozenset(scope["networks"]))
+        return TlsAuthority(self._secrets, cluster, wanted_scope, dry=bool(self._task.check_mode)).issuing()
 
-    def _change(self, item: Item, state: Item, issuing: Authority) -> Change | None:
-        """Return the change that a certificate needs, or None if the installed one is still good."""
-        given = self._given(item)
-        why = self._why(item, state["present"][item["name"]], given, issuing)
-        return Change(item, why, given) if why else None
+    def _needed_change(self, item: Item, state: Item, issuer: Authority) -> Change | None:
+        """Return the change that a certificate needs, or None if the installed one can be kept."""
+        external = self._load_external(item)
+        reason = self._replacement_reason(item, state["present"][item["name"]], external, issuer)
+        return Change(item, reason, external) if reason else None
 
-    def _given(self, item: Item) -> ExternalCertificate | None:
+    def _load_external(self, item: Item) -> ExternalCertificate | None:
         """Return a certificate from files or an ACME service, with its key. Return None for other certificates."""
         if item["source"] == "files":
             return certificate_from_files(Path(item["certificate"]), Path(item["key"]), self._vars["cluster_name"])
         return acme_certificate(self._secrets, item["name"]) if item["source"] == "acme" else None
 
-    def _why(self, item: Item, installed: Item, given: ExternalCertificate | None, issuing: Authority) -> str:
-        """Return why a certificate has to be replaced, or an empty string if the installed one is still good."""
+    def _replacement_reason(
+        self, item: Item, installed: Item, external: ExternalCertificate | None, issuer: Authority
+    ) -> str:
+        """Return why a certificate has to be replaced, or an empty string if the installed one can be kept."""
         if installed["certificate"] and not (installed["access_is_right"] and installed["combined_is_current"]):
-            return "its files have a wrong owner, mode or content"
-        if given:
-            same = (installed["certificate"], installed["public"]) == (given.chain, given.public)
-            return "" if same else "the provided certificate changed"
+            return "its files have the wrong owner, mode or content"
+        if external:
+            is_unchanged = (installed["certificate"], installed["public"]) == (external.chain, external.public_key)
+            return "" if is_unchanged else "the provided certificate changed"
         if item.get("renew"):
             return "its renewal was requested"
-        return why_renew(installed["certificate"], installed["public"], issuing, self._terms(item), now())
+        return renewal_reason(installed["certificate"], installed["public"], issuer, self._terms(item), now())
 
     def _terms(self, item: Item) -> Terms:
         names, addresses = split_names([*item["names"], *item["addresses"]])
         return Terms(names, addresses, item["usage"], timedelta(seconds=self._task.args["life_seconds"]))
 
-    def _given_files(self, due: Sequence[Change]) -> Iterator[Item]:
+    def _external_certificates(self, changes: Sequence[Change]) -> Iterator[Item]:
         """Yield the certificates from files and ACME services, with their keys."""
-        for change in due:
-            if change.given:
-                yield {"name": change.name, "certificate": change.given.chain, "key": change.given.key}
+        for change in changes:
+            if change.external:
+                yield {"name": change.name, "certificate": change.external.chain, "key": change.external.key}
 
-    def _issued(self, due: Sequence[Change], issuing: Authority) -> Iterator[Item]:
+    def _issue_certificates(self, changes: Sequence[Change], issuer: Authority) -> Iterator[Item]:
         """Yield new certificates from the cluster's authority. The node creates their private keys."""
-        wanted = {change.name: change for change in due if not change.given}
-        if not wanted:
+        to_issue = {change.name: change for change in changes if not change.external}
+        if not to_issue:
             return
-        created = self._module("cluster.core.signing_requests", {"names": list(wanted)})
-        if created.get("failed"):
-            raise ClusterError("the node cannot create private keys", why=str(created.get("msg", "")))
-        for name, request in created["requests"].items():
-            chain = sign(issuing, request, self._terms(wanted[name].item), now())
+        result = self._run_module("cluster.core.signing_requests", {"names": list(to_issue)})
+        if result.get("failed"):
+            raise ClusterError("the node cannot create private keys", why=str(result.get("msg", "")))
+        for name, request in result["requests"].items():
+            chain = sign(issuer, request, self._terms(to_issue[name].item), now())
             yield {"name": name, "certificate": chain}
 
-    def _diff(self, change: Change, issuing: Authority) -> Item:
+    def _diff(self, change: Change, issuer: Authority) -> Item:
         """Return the diff of a certificate: its names and expiry date, without the private key."""
-        item, verb = change.item, "installed" if change.given else "issued"
-        until = (
-            describe(read_chain(change.given.chain)[0]).ends
-            if change.given
-            else ends(issuing, now(), self._terms(item).life)
+        item, verb = change.item, "installed" if change.external else "issued"
+        expiry = (
+            describe(read_chain(change.external.chain)[0]).ends
+            if change.external
+            else expiry_time(issuer, now(), self._terms(item).life)
         )
-        tense = f"would be {verb}" if self._task.check_mode else verb
-        after = f"{tense} for {', '.join([*item['names'], *item['addresses']])} until {until:%Y-%m-%d}\n"
+        verb_phrase = f"would be {verb}" if self._task.check_mode else verb
+        after = f"{verb_phrase} for {', '.join([*item['names'], *item['addresses']])} until {expiry:%Y-%m-%d}\n"
         path = f"{FOLDER}/{change.name}/cert.pem"
         return {"before_header": path, "after_header": path, "before": f"{change.why}\n", "after": after}
 
-    def _module(self, name: str, args: Item) -> dict[str, Any]:
+    def _run_module(self, name: str, args: Item) -> dict[str, Any]:
         result: dict[str, Any] = self._execute_module(module_name=name, module_args=args, task_vars=self._vars)
         return result

@@ -24,89 +24,93 @@ class StepFailedError(Exception):
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Every node reports its state. Then it forms a new cluster with the others, starts on its data, or joins."""
+    """Each node reports its state, then forms a new cluster, starts with its own data, or joins a running one."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         self.task_vars, self.name = task_vars or {}, self._task.args["name"]
         self.messages = NodeMessages(f"{self.name}-{self._task._uuid}", self.task_vars)
         try:
-            return self._take_part()
-        except StepFailedError as failed:
+            return self._ensure_membership()
+        except StepFailedError as error:
             self.messages.publish("failed")
-            result: dict[str, Any] = failed.args[0]
+            result: dict[str, Any] = error.args[0]
             return result
         except Exception:  # the connection was lost; the other nodes must not wait for this one
             self.messages.publish("failed")
             raise
 
-    def _take_part(self) -> dict[str, Any]:
-        """Make this node a voting member, and correct the accounts and the members of the cluster."""
-        members, here = self._task.args["members"], NodeState(**self._step("look"))
-        self.messages.publish("state", json.dumps(here._asdict()))
+    def _ensure_membership(self) -> dict[str, Any]:
+        """Make this node a voting member, then update the accounts and the member list of the cluster."""
+        members, own_state = self._task.args["members"], NodeState(**self._run_step("look"))
+        self.messages.publish("state", json.dumps(own_state._asdict()))
         rows = self.messages.states(members, ANSWER_SECONDS)
         states = {node: NodeState(**row) for node, row in rows.items()}
-        former = any(state.former for state in states.values())
+        has_former_members = any(state.former for state in states.values())
         if self._task.check_mode:
-            return {"changed": not here.votes or former or bool(self._step("accounts").get("changes"))}
+            return {
+                "changed": not own_state.votes
+                or has_former_members
+                or bool(self._run_step("accounts").get("changes"))
+            }
         try:
-            new = is_new(states, members)
+            is_new_cluster = is_new(states, members)
         except UnknownStateError as error:
             return {"failed": True, "msg": str(error)}
-        if new:
-            self._step("begin")
-        elif here.holds and not here.votes:
-            self._step("start")
-        elif not here.votes:
+        if is_new_cluster:
+            self._run_step("begin")
+        elif own_state.holds and not own_state.votes:
+            self._run_step("start")
+        elif not own_state.votes:
             self._join(states)
         self.messages.publish("votes")
-        done = [*self._update_accounts(), *(self._remove_former_members(states) if former else [])]
-        return {"changed": bool(done) or not here.votes, "done": done}
+        changes = [*self._update_accounts(), *(self._remove_former_members(states) if has_former_members else [])]
+        return {"changed": bool(changes) or not own_state.votes, "done": changes}
 
     def _join(self, states: Mapping[str, NodeState]) -> None:
-        """Add this node to the cluster, once all nodes with data work and no other node is joining.
+        """Add this node to the cluster, once all nodes with data are voting and no other node is joining.
 
         First, every node that lost its data leaves the cluster, because no node can join while a member is
         missing.
         """
-        empty = {node for node, state in states.items() if not state.votes and not state.holds}
-        self.messages.wait_for("votes", states.keys() - empty, START_SECONDS)
-        self._in_turn("withdraw")
+        empty_nodes = {node for node, state in states.items() if not state.votes and not state.holds}
+        self.messages.wait_for("votes", states.keys() - empty_nodes, START_SECONDS)
+        self._run_step_locked("withdraw")
         self.messages.publish("withdrawn")
-        self.messages.wait_for("withdrawn", empty, START_SECONDS)
-        if aside := self._in_turn("join")["aside"]:
-            show_old_data(self.messages.node, aside)
+        self.messages.wait_for("withdrawn", empty_nodes, START_SECONDS)
+        if old_data_path := self._run_step_locked("join")["aside"]:
+            show_old_data(self.messages.node, old_data_path)
 
     def _update_accounts(self) -> list[str]:
-        """Create and correct the accounts, and return the changes. The first node to get here does it for all."""
+        """Create or update the accounts, and return the changes. Only the first node to get the lock does this."""
         with self.messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if self.messages.senders("accounts"):
                 return []
-            done: list[str] = self._step("accounts")["changes"]
+            changes: list[str] = self._run_step("accounts")["changes"]
             self.messages.publish("accounts")
-        return done
+        return changes
 
     def _remove_former_members(self, states: Mapping[str, NodeState]) -> list[str]:
         """Remove members that are not in the topology, provided that all other nodes vote.
 
-        The first node to get here removes them, and the later nodes find nothing left to do.
+        The first node to get the lock removes them, so the other nodes have nothing to do.
         """
         self.messages.wait_for("votes", states.keys(), JOIN_SECONDS)
         if self.messages.senders("failed"):
             return []
-        removed: list[str] = self._in_turn("trim")["removed"]
+        removed: list[str] = self._run_step_locked("trim")["removed"]
         if removed:
             show_note(self.messages.node, f"removed from {self.name}: {', '.join(removed)}")
         return [f"remove member {name}" for name in removed]
 
-    def _in_turn(self, step: str) -> dict[str, Any]:
+    def _run_step_locked(self, step: str) -> dict[str, Any]:
         """Run a step on the node while holding the lock that all nodes share. Raises StepFailedError."""
         with self.messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            return self._step(step)
+            return self._run_step(step)
 
-    def _step(self, step: str) -> dict[str, Any]:
+    def _run_step(self, step: str) -> dict[str, Any]:
         """Run a step on the node. Raises StepFailedError."""
         result = self._execute_module(
             module_name="cluster.core.coordination",
@@ -115,5 +119,5 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         )
         if result.get("failed") or result.get("unreachable"):
             raise StepFailedError(result)
-        answer: dict[str, Any] = result["answer"]
-        return answer
+        reply: dict[str, Any] = result["answer"]
+        return reply

@@ -14,14 +14,14 @@ NEW_CONNECTION = {"ansible_ssh_args": "-o ControlMaster=no -o ControlPath=none"}
 class ActionModule(GuardedChange):  # type: ignore[misc]
     """See the documentation of the module."""
 
-    WHAT = "firewall"
-    NEW = "the new rules"
-    REMEDY = "Check the allowed sources in `firewall` in the topology."
+    MODULE = "firewall"
+    NEW_STATE = "the new rules"
+    HINT = "Check the allowed sources in `firewall` in the topology."
 
-    def connect_again(self, task_vars: dict[str, Any] | None) -> bool:
+    def reconnect(self, task_vars: dict[str, Any] | None) -> bool:
         """Open a new SSH connection as a test. Ansible keeps its own connection, because reconnecting is slow.
 
-        The plugin is loaded by its full name, so that it is the OpenSSH plugin even if the tasks run with Mitogen.
+        The connection plugin is loaded by its full name, so that OpenSSH is used even if tasks run with Mitogen.
         """
         variables = (task_vars or {}) | NEW_CONNECTION
         names = [name for name in constants.config.get_plugin_vars("connection", "ssh") if name in variables]

@@ -12,8 +12,8 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.galera_plan import (
     NodeState,
     Plan,
-    conflict,
-    plan,
+    find_conflict,
+    plan_bootstrap,
     replaces_data,
 )
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
@@ -22,7 +22,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.progress import repor
 from cluster_cli.operations.existing import data_directory
 
 PROGRESS_SECONDS = 5
-REFORM_SECONDS = 30  # seconds in which a group can form again by itself after all nodes failed at once
+REGROUP_SECONDS = 30  # seconds in which a group can form again by itself after all nodes failed at once
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -31,46 +31,46 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         self.task_vars = task_vars or {}
-        lost = self._task.args.get("lost_nodes") or []
-        self.members: list[str] = [name for name in self._task.args["members"] if name not in lost]
+        lost_nodes = self._task.args.get("lost_nodes") or []
+        self.members: list[str] = [name for name in self._task.args["members"] if name not in lost_nodes]
         messages = NodeMessages(f"galera-{self._task.args['name']}", self.task_vars)
-        result = self._stable_state()
+        result = self._wait_for_stable_state()
         if "look" not in result:
             return self._give_up(messages, result)
-        look = result["look"]
-        data = {} if look.get("status") == "Primary" else self._data()
-        states = self._exchange_states(messages, "state", look | data)
-        if why := conflict(messages.node, states):
-            return self._refuse_to_join(messages, states, why)
+        own_state = result["look"]
+        data = {} if own_state.get("status") == "Primary" else self._inspect_data()
+        states = self._exchange_states(messages, "state", own_state | data)
+        if reason := find_conflict(messages.node, states):
+            return self._refuse_to_join(messages, states, reason)
         if self._group_is_down(states):
-            return self._form_group(messages, states, look, data)
-        return self._follow_plan(messages, states, look)
+            return self._form_group(messages, states, own_state, data)
+        return self._follow_plan(messages, states, own_state)
 
     def _give_up(self, messages: NodeMessages, result: dict[str, Any]) -> dict[str, Any]:
         """Tell the other nodes not to wait for this one, and return its failed result."""
         messages.publish("failed")
         return result
 
-    def _refuse_to_join(self, messages: NodeMessages, states: dict[str, NodeState], why: str) -> dict[str, Any]:
+    def _refuse_to_join(self, messages: NodeMessages, states: dict[str, NodeState], reason: str) -> dict[str, Any]:
         """Fail, because joining would destroy data that only this node has.
 
         If the data is from outside the cluster, Galera is also disabled on the node, so that it cannot join later.
         """
         messages.publish("failed")
         if states[messages.node].foreign and not self._task.check_mode:
-            self._call("disable_galera")
-        return {"failed": True, "msg": why}
+            self._run_step("disable_galera")
+        return {"failed": True, "msg": reason}
 
     def _group_is_down(self, states: dict[str, NodeState]) -> bool:
-        """Return whether all nodes answered, and none of them is in a working group."""
+        """Return whether all nodes responded, and none of them is in a working group."""
         return set(self.members) <= set(states) and all(state.status != "Primary" for state in states.values())
 
     def _form_group(
-        self, messages: NodeMessages, states: dict[str, NodeState], look: dict[str, Any], data: dict[str, Any]
+        self, messages: NodeMessages, states: dict[str, NodeState], own_state: dict[str, Any], data: dict[str, Any]
     ) -> dict[str, Any]:
         """Compare the positions of all nodes, and then start the group.
 
-        A server that runs is stopped first, because its position is unknown until then.
+        A running server is stopped first, because its position (seqno) is only known after it has stopped.
         """
         if self._task.check_mode:
             return {"changed": True}
@@ -78,9 +78,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             result = self._stop_server(states[messages.node])
             if "look" not in result:
                 return self._give_up(messages, result)
-            look = result["look"]
-        states = self._exchange_states(messages, "stopped", look | data)
-        return self._follow_plan(messages, states, look)
+            own_state = result["look"]
+        states = self._exchange_states(messages, "stopped", own_state | data)
+        return self._follow_plan(messages, states, own_state)
 
     def _stop_server(self, state: NodeState) -> dict[str, Any]:
         """Stop the server of this node.
@@ -88,32 +88,32 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         A server that runs without Galera is shut down cleanly. A server that waits for its group accepts no
         commands, so it is killed.
         """
-        return self._call("stop" if state.alone else "kill")
+        return self._run_step("stop" if state.alone else "kill")
 
     def _follow_plan(
-        self, messages: NodeMessages, states: dict[str, NodeState], look: dict[str, Any]
+        self, messages: NodeMessages, states: dict[str, NodeState], own_state: dict[str, Any]
     ) -> dict[str, Any]:
         """Start the server of this node, unless it is already running or the plan refuses the start."""
-        decision, state = plan(states, self.members), states[messages.node]
+        decision, state = plan_bootstrap(states, self.members), states[messages.node]
         if decision.refused:
-            if decision.unseen and not state.running and not self._task.check_mode:
-                aside = replaces_data(messages.node, states, "")
-                return self._join_unseen_group(messages.node, decision, aside=aside)
+            if decision.unreachable and not state.running and not self._task.check_mode:
+                move_aside = replaces_data(messages.node, states, "")
+                return self._join_unreachable_group(messages.node, decision, move_aside=move_aside)
             return {"failed": True, "msg": decision.refused}
         if state.running:
-            return {"changed": False, "look": look}
+            return {"changed": False, "look": own_state}
         if self._task.check_mode:
             return {"changed": True}
-        return self._start(messages, decision, aside=replaces_data(messages.node, states, decision.first))
+        return self._start(messages, decision, move_aside=replaces_data(messages.node, states, decision.first))
 
-    def _data(self) -> dict[str, Any]:
-        """Return what the data directory of a node outside the group contains."""
-        output = self._low_level_execute_command(data_directory.question())
+    def _inspect_data(self) -> dict[str, Any]:
+        """Describe the contents of the data directory of a node that is outside the group."""
+        output = self._low_level_execute_command(data_directory.report_command())
         if output["rc"] != 0:
             raise AnsibleActionFail(f"cannot read the data directory of this node: {output['stderr'].strip()}")
-        content = data_directory.answer(output["stdout"])
+        content = data_directory.parse_report(output["stdout"])
         return {
-            "data": "the data of a database" if content.joined else content.described,
+            "data": "the data of a database" if content.joined else content.schema_summary,
             "joined": content.joined,
         }
 
@@ -122,32 +122,32 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     ) -> dict[str, NodeState]:
         """Publish the state of this node, and return the states of all nodes."""
         messages.publish(message, json.dumps(state))
-        rows = messages.states(self.members, ANSWER_SECONDS + REFORM_SECONDS, message)
+        rows = messages.states(self.members, ANSWER_SECONDS + REGROUP_SECONDS, message)
         return {name: NodeState(**row) for name, row in rows.items()}
 
-    def _stable_state(self) -> dict[str, Any]:
-        """Return the state of this node. If it waits for its group, first give the group time to form.
+    def _wait_for_stable_state(self) -> dict[str, Any]:
+        """Return the state of this node. If the node is waiting for its group, first give it time to form.
 
         An inconsistent server never joins again by itself, so it is stopped. Its data is set aside when it joins.
         """
-        deadline = time.monotonic() + REFORM_SECONDS
+        deadline = time.monotonic() + REGROUP_SECONDS
         while True:
-            result = self._call("look")
+            result = self._run_step("look")
             state = result.get("look") or {}
             if state.get("status") == "Inconsistent":
-                return {"look": state | {"running": False}} if self._task.check_mode else self._call("stop")
+                return {"look": state | {"running": False}} if self._task.check_mode else self._run_step("stop")
             waiting = state.get("running") and not state.get("alone") and state.get("status") != "Primary"
             if not waiting or time.monotonic() > deadline:
                 return result
             time.sleep(1)
 
-    def _start(self, messages: NodeMessages, decision: Plan, *, aside: bool) -> dict[str, Any]:
+    def _start(self, messages: NodeMessages, decision: Plan, *, move_aside: bool) -> dict[str, Any]:
         """Start the group, or join it when no other node is joining.
 
-        If `aside` is true, old data is renamed first.
+        If `move_aside` is true, the old data directory is renamed first.
         """
-        first = decision.first == messages.node
-        if decision.first and not first:
+        is_first = decision.first == messages.node
+        if decision.first and not is_first:
             messages.wait_for("succeeded", {decision.first}, self._timeout)
         if decision.first in messages.senders("failed"):
             return {
@@ -156,15 +156,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             }
         with messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            verdict = "failed"
+            outcome = "failed"
             try:
-                step = "begin" if first else "join"
+                step = "begin" if is_first else "join"
                 result = self._wait_until_joined(
-                    messages.node, self._call(step, timeout=PROGRESS_SECONDS, aside=aside)
+                    messages.node, self._run_step(step, timeout=PROGRESS_SECONDS, aside=move_aside)
                 )
-                verdict = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
+                outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
             finally:
-                messages.publish(verdict)
+                messages.publish(outcome)
             return result
 
     def _wait_until_joined(self, node: str, result: dict[str, Any]) -> dict[str, Any]:
@@ -174,16 +174,16 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             show_old_data(node, result["aside"])
         while not result.get("failed") and not result["joined"]:
             if time.monotonic() > deadline:
-                return {"failed": True, "msg": f"the node did not have all data after {self._timeout} s"}
-            report_progress(node, f"joins its group, {result['megabytes']} MB received")
-            result = self._call("wait", timeout=PROGRESS_SECONDS)
+                return {"failed": True, "msg": f"the node was not synchronized after {self._timeout} s"}
+            report_progress(node, f"joining the group, {result['megabytes']} MB received")
+            result = self._run_step("wait", timeout=PROGRESS_SECONDS)
         return result
 
-    def _join_unseen_group(self, node: str, decision: Plan, *, aside: bool) -> dict[str, Any]:
-        """Try to join a group on the nodes that did not answer, in case one runs there. Never create a group."""
-        result = self._call("join", timeout=REFORM_SECONDS, aside=aside)
+    def _join_unreachable_group(self, node: str, decision: Plan, *, move_aside: bool) -> dict[str, Any]:
+        """Try to join a group on the unreachable nodes, in case one is running there. Never create a group."""
+        result = self._run_step("join", timeout=REGROUP_SECONDS, aside=move_aside)
         if result.get("failed") or not (result["joined"] or result["receiving"]):
-            self._call("kill", back=result.get("aside", ""))
+            self._run_step("kill", back=result.get("aside", ""))
             return {"failed": True, "msg": decision.refused}
         return self._wait_until_joined(node, result)
 
@@ -191,9 +191,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _timeout(self) -> int:
         return int(self._task.args.get("timeout", 86400))
 
-    def _call(self, step: str, **more: Any) -> dict[str, Any]:
+    def _run_step(self, step: str, **options: Any) -> dict[str, Any]:
         """Run the module on the node."""
-        arguments = {**self._task.args, "step": step, **more}
+        arguments = {**self._task.args, "step": step, **options}
         result: dict[str, Any] = self._execute_module(
             module_name="cluster.core.galera", module_args=arguments, task_vars=self.task_vars
         )

@@ -10,9 +10,9 @@ from ansible_collections.cluster.core.plugins.plugin_utils.group_replication_pla
     NodeState,
     Plan,
     copy_receivers,
-    data_conflict,
+    describe_conflict,
     extra_transactions,
-    plan,
+    plan_bootstrap,
 )
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
 
@@ -22,14 +22,14 @@ START_SECONDS = 120  # includes crash recovery
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Every node reports its state and computes the same plan. One starts the group, then the others join."""
+    """Every node reports its state and computes the same plan. One node starts the group, then the others join."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         self.task_vars = task_vars or {}
         self.members: list[str] = self._task.args["members"]
         messages = NodeMessages(f"group-{self._task.args['name']}", self.task_vars)
-        own_result = self._call("look")
+        own_result = self._run_step("look")
         if "look" not in own_result:
             messages.publish("failed")
             return own_result
@@ -37,18 +37,18 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             [Member(*member) for member in own_result["look"].pop("members")]
         )
         states = self._exchange_states(messages, own_result["look"])
-        decision = plan(states, self.members)
+        decision = plan_bootstrap(states, self.members)
         if decision.refused:
             return {"failed": True, "msg": decision.refused}
         state = states[messages.node]
         if state.state == "ONLINE":
             return own_result
         if not decision.first and state.foreign:
-            return {"failed": True, "msg": f"{messages.node} {data_conflict([messages.node])}"}
-        if not decision.first and (own := extra_transactions(state, states)):
+            return {"failed": True, "msg": f"{messages.node} {describe_conflict([messages.node])}"}
+        if not decision.first and (extra := extra_transactions(state, states)):
             return {
                 "failed": True,
-                "msg": f"{messages.node} has {len(own)} transactions that the group does not have: {own}. "
+                "msg": f"{messages.node} has {len(extra)} transactions that the group does not have: {extra}. "
                 f"It did not join, and its data was not changed. Next: cluster rejoin {messages.node} --dry-run",
             }
         if self._task.check_mode:
@@ -63,33 +63,33 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _start(self, messages: NodeMessages, decision: Plan, states: dict[str, NodeState]) -> dict[str, Any]:
         """Start the group, or join it once it is running. If the group has data, nodes without data clone it."""
-        first = decision.first == messages.node
-        if decision.first and not first:
+        is_first = decision.first == messages.node
+        if decision.first and not is_first:
             messages.wait_for("succeeded", {decision.first}, self._timeout)
             if decision.first not in messages.senders("succeeded"):
-                what = (
+                msg = (
                     f"the node did not join, because {decision.first} failed to start the group. "
-                    f"Solve the error of {decision.first}, then run the same command again"
+                    f"Fix the error on {decision.first}, then run the same command again"
                 )
-                return {"failed": True, "msg": what}
-        verdict, copied = "failed", copy_receivers(states, decision, self.members)
+                return {"failed": True, "msg": msg}
+        outcome, receivers = "failed", copy_receivers(states, decision, self.members)
         # Nodes clone one after another, because a donor serves one node at a time, and a rejected node retries for
         # minutes.
-        if messages.node in copied:
-            ahead = {name for name in copied[: copied.index(messages.node)] if name in messages.nodes}
-            messages.wait_for("succeeded", ahead, self._timeout)
+        if messages.node in receivers:
+            predecessors = {name for name in receivers[: receivers.index(messages.node)] if name in messages.nodes}
+            messages.wait_for("succeeded", predecessors, self._timeout)
         try:
-            result = self._call("begin" if first else "join", copy=messages.node in copied)
-            verdict = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
+            result = self._run_step("begin" if is_first else "join", copy=messages.node in receivers)
+            outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
         finally:
-            messages.publish(verdict)
+            messages.publish(outcome)
         return result
 
     @property
     def _timeout(self) -> int:
         return int(self._task.args.get("timeout", 3600))
 
-    def _call(self, step: str, *, copy: bool = False) -> dict[str, Any]:
+    def _run_step(self, step: str, *, copy: bool = False) -> dict[str, Any]:
         """Run the module on the node."""
         result: dict[str, Any] = self._execute_module(
             module_name="cluster.core.group_replication",

@@ -8,6 +8,6 @@ from ansible_collections.cluster.core.plugins.plugin_utils.guarded_change import
 class ActionModule(GuardedChange):  # type: ignore[misc]
     """See the documentation of the module."""
 
-    WHAT = "network"
-    NEW = "the new interfaces"
-    REMEDY = "Check `interfaces` and `routes` of the node in the topology."
+    MODULE = "network"
+    NEW_STATE = "the new interfaces"
+    HINT = "Check `interfaces` and `routes` of the node in the topology."

@@ -1,4 +1,4 @@
-"""Install missing packages. If all are installed, this takes one fast command."""
+"""Install missing packages. If none is missing, only one fast command runs on the node."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _installed_versions(self, names: Sequence[str]) -> dict[str, str]:
-        """Return the versions of those packages that are installed."""
+        """Return the version of each package in `names` that is installed."""
         output = self._low_level_execute_command(shlex.join([*dpkg.QUERY, *names]))
         if output["rc"] not in (0, NOT_FOUND):
-            why = output["stderr"].strip() or f"dpkg-query exited with code {output['rc']}"
-            raise AnsibleActionFail(f"cannot list the packages of this node: {why}")
-        return dict(dpkg.versions(output["stdout"]))
+            reason = output["stderr"].strip() or f"dpkg-query exited with code {output['rc']}"
+            raise AnsibleActionFail(f"cannot list the packages of this node: {reason}")
+        return dict(dpkg.parse_versions(output["stdout"]))

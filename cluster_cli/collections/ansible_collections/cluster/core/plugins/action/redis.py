@@ -6,7 +6,7 @@ import json
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.plugin_utils.first_primary import UnknownPrimaryError, first_primary
+from ansible_collections.cluster.core.plugins.plugin_utils.first_primary import UnknownPrimaryError, choose_primary
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
 
 
@@ -17,7 +17,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         super().run(tmp, task_vars)
         name, servers = self._task.args["name"], self._task.args["servers"]
         messages = NodeMessages(f"cache-{name}", task_vars or {})
-        result = self._call(task_vars, "look")
+        result = self._run_step(task_vars, "look")
         if "answer" not in result:
             messages.publish("failed")
             return result
@@ -27,12 +27,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         if self._task.check_mode:
             return {"changed": True}
         try:
-            chosen = first_primary(messages.states(servers, ANSWER_SECONDS), servers)
+            primary = choose_primary(messages.states(servers, ANSWER_SECONDS), servers)
         except UnknownPrimaryError as error:
             return {"failed": True, "msg": str(error)}
-        return self._call(task_vars, "create", chosen)
+        return self._run_step(task_vars, "create", primary)
 
-    def _call(self, task_vars: dict[str, Any] | None, *step: str) -> dict[str, Any]:
+    def _run_step(self, task_vars: dict[str, Any] | None, *step: str) -> dict[str, Any]:
         """Run a step on the node."""
         result: dict[str, Any] = self._execute_module(
             module_name="cluster.core.redis",

@@ -6,9 +6,13 @@ import json
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages, wait
+from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import (
+    ANSWER_SECONDS,
+    NodeMessages,
+    wait_until,
+)
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note, show_old_data
-from ansible_collections.cluster.core.plugins.plugin_utils.replication_successor import Successor, successor
+from ansible_collections.cluster.core.plugins.plugin_utils.replication_successor import Successor, choose_successor
 
 from cluster_cli.services.database.replication_node import NodeState
 from cluster_cli.services.database.replication_plan import (
@@ -17,11 +21,11 @@ from cluster_cli.services.database.replication_plan import (
     REFUSE,
     STAY,
     Plan,
-    plan,
+    make_plan,
 )
 
-CATCH_UP_SECONDS = 5  # time limit for the new primary to apply the last writes; meanwhile, no node takes writes
-OPEN_SECONDS = 600  # time limit for the new primary to report whether it takes writes
+CATCH_UP_SECONDS = 5  # time limit for the new primary to apply the last writes; writes are blocked meanwhile
+PROMOTION_SECONDS = 600  # time limit for the new primary to report whether it accepts writes
 START_SECONDS = 1800  # includes crash recovery
 
 
@@ -32,7 +36,7 @@ class StepFailedError(Exception):
     def certainly_failed(self) -> bool:
         """Return whether the step is known to have failed, because the program on the node gave a reason.
 
-        If no reason was given, the step might have succeeded: perhaps the connection was lost before the answer.
+        Without a reason, the step might have succeeded, and the connection might have been lost before the reply.
         """
         return bool(self.args[0].get("refused"))
 
@@ -45,39 +49,45 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self.task_vars = task_vars or {}
         self.members: list[str] = self._task.args["members"]
         self.messages = self._messages_for("replication")
-        self.done: list[str] = []
+        self.changes: list[str] = []
         try:
             if "delay" in self._task.args:
                 return self._set_delay()
             return self._move_primary() if "replace_primary" in self._task.args else self._set_up()
-        except StepFailedError as failed:
-            self.messages.publish("failed", str(failed.args[0].get("msg", "")))
-            result: dict[str, Any] = failed.args[0]
+        except StepFailedError as failure:
+            self.messages.publish("failed", str(failure.args[0].get("msg", "")))
+            result: dict[str, Any] = failure.args[0]
             return result
         except Exception as error:  # the connection was lost; the other nodes must not wait for this one
             self.messages.publish("failed", str(error) or repr(error))
             raise
 
-    def _messages_for(self, what: str) -> NodeMessages:
-        """Return the messages for this task. Their name includes the task ID: a play can apply the role twice."""
-        return NodeMessages(f"{what}-{self._task.args['name']}-{self._task._uuid}", self.task_vars)
+    def _messages_for(self, topic: str) -> NodeMessages:
+        """Return the messages of this task. They are keyed by task ID, because a play can apply the role twice."""
+        return NodeMessages(f"{topic}-{self._task.args['name']}-{self._task._uuid}", self.task_vars)
 
     def _set_up(self) -> dict[str, Any]:
         """Report the state of this node, compute the plan, and carry out this node's part."""
-        own_state = self._started_state()
+        own_state = self._start_and_read_state()
         states = self._exchange_states(own_state)
-        decision = plan(states, self.members)
+        decision = make_plan(states, self.members)
         if decision.refused:
             return {"failed": True, "msg": decision.refused}
         node = self.messages.node
-        part = decision.parts.get(node)
+        part = decision.actions.get(node)
         if part and part.kind == REFUSE:
-            self.messages.publish("failed", part.why)
-            return {"failed": True, "msg": f"{node} was not changed: {part.why}"}
+            self.messages.publish("failed", part.reason)
+            return {"failed": True, "msg": f"{node} was not changed: {part.reason}"}
         if self._task.check_mode:
-            opens = decision.opens or states[node].foreign
-            changes = opens if node == decision.primary else bool(part and part.kind in (ATTACH, COPY))
-            return {"changed": changes, "primary": decision.primary, "delays": own_state.get("stale_delay", False)}
+            enables_writes = decision.enables_writes or states[node].foreign
+            would_change = (
+                enables_writes if node == decision.primary else bool(part and part.kind in (ATTACH, COPY))
+            )
+            return {
+                "changed": would_change,
+                "primary": decision.primary,
+                "delays": own_state.get("stale_delay", False),
+            }
         if node == decision.primary:
             self._act_as_primary(decision, states)
         else:
@@ -85,87 +95,89 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             self._act_as_replica(decision)
         must_set_delay = bool(own_state.get("stale_delay") or (part and part.kind in (ATTACH, COPY)))
         return {
-            "changed": bool(self.done),
+            "changed": bool(self.changes),
             "primary": decision.primary,
-            "done": self.done,
+            "done": self.changes,
             "delays": must_set_delay,
         }
 
     def _set_delay(self) -> dict[str, Any]:
         """Set the replication delay of this node. The role does this when all accounts have been replicated."""
-        stale = self._step("look").get("stale_delay", False)
+        stale = self._run_step("look").get("stale_delay", False)
         if stale and not self._task.check_mode:
-            self._change("set the replication delay", "delay")
-        return {"changed": stale, "done": self.done}
+            self._apply_change("set the replication delay", "delay")
+        return {"changed": stale, "done": self.changes}
 
     def _move_primary(self) -> dict[str, Any]:
         """Switch over to another node if the current primary needs a restart."""
         self.messages = self._messages_for("replace-primary")
         needs_restart = bool(self._task.args["replace_primary"])
         self.messages.publish("restart-answer", "yes" if needs_restart else "")
-        present = {name for name in self.members if name in self.messages.nodes}
-        wait(lambda: present <= set(self.messages.senders("restart-answer")), ANSWER_SECONDS)
-        answers = {
+        in_play = {name for name in self.members if name in self.messages.nodes}
+        wait_until(lambda: in_play <= set(self.messages.senders("restart-answer")), ANSWER_SECONDS)
+        replies = {
             name: self.messages.text("restart-answer", name) for name in self.messages.senders("restart-answer")
         }
-        nodes_to_restart = [name for name, answer in answers.items() if answer]
+        nodes_to_restart = [name for name, reply in replies.items() if reply]
         if not nodes_to_restart or self._task.check_mode:
             return {"changed": False}
-        states = self._exchange_states(self._step("look"))
-        chosen = successor(states, self.members)
-        if not chosen.new:
+        states = self._exchange_states(self._run_step("look"))
+        switchover = choose_successor(states, self.members)
+        if not switchover.new:
             old = nodes_to_restart[0]
             msg = (
-                f"{old} needs a restart, but no other node can become the primary: {chosen.why}. {old} still runs "
-                "with its old settings. Next: cluster status; when another node can take over: "
+                f"{old} needs a restart, but no other node can become the primary: {switchover.why}. "
+                f"{old} still runs with its old settings. Next: cluster status; when another node can take over: "
                 "cluster up --only database"
             )
             return {"failed": needs_restart, "msg": msg if needs_restart else "", "changed": False}
-        if chosen.old not in nodes_to_restart:  # the node to restart is a replica now, and needs no switchover
+        if switchover.old not in nodes_to_restart:  # the node to restart is a replica now, and needs no switchover
             return {"changed": False}
-        self._switch_over(chosen)
-        return {"changed": True, "primary": chosen.new, "done": self.done}
+        self._switch_over(switchover)
+        return {"changed": True, "primary": switchover.new, "done": self.changes}
 
-    def _switch_over(self, chosen: Successor) -> None:
+    def _switch_over(self, switchover: Successor) -> None:
         """Carry out this node's part of the switchover."""
         node = self.messages.node
-        if node == chosen.old:
-            self.messages.publish("stopped-writes", self._step("close")["position"])
-        if node == chosen.new:
-            self._take_writes(chosen.old)
-        elif self._wait_for("takes-writes", chosen.new, OPEN_SECONDS):
-            self._change(f"follows {chosen.new}", "follow", chosen.new)
-        elif node == chosen.old:
-            self._end_failed_switchover(chosen.new)
+        if node == switchover.old:
+            self.messages.publish("stopped-writes", self._run_step("close")["position"])
+        if node == switchover.new:
+            self._promote(switchover.old)
+        elif self._wait_for("takes-writes", switchover.new, PROMOTION_SECONDS):
+            self._apply_change(f"follows {switchover.new}", "follow", switchover.new)
+        elif node == switchover.old:
+            self._abort_switchover(switchover.new)
         else:
-            raise StepFailedError({"failed": True, "msg": f"the switchover to {chosen.new} failed, see its error"})
+            raise StepFailedError(
+                {"failed": True, "msg": f"the switchover to {switchover.new} failed; see its error"}
+            )
 
-    def _take_writes(self, old: str) -> None:
+    def _promote(self, old: str) -> None:
         """Promote this node when the old primary has stopped writes.
 
-        If the promotion is known to have failed, tell the old primary, so that it can take writes again.
+        If the promotion is known to have failed, tell the old primary, so that it can accept writes again.
         """
         try:
             if not self._wait_for("stopped-writes", old, ANSWER_SECONDS):
-                raise StepFailedError({"failed": True, "refused": True, "msg": f"{old} did not stop its writes"})
+                raise StepFailedError({"failed": True, "refused": True, "msg": f"{old} did not stop writes"})
             last_write = self.messages.text("stopped-writes", old)
-            self._change("became the primary", "promote", last_write, str(CATCH_UP_SECONDS))
-        except StepFailedError as failed:
-            if failed.certainly_failed:
+            self._apply_change("became the primary", "promote", last_write, str(CATCH_UP_SECONDS))
+        except StepFailedError as failure:
+            if failure.certainly_failed:
                 self.messages.publish("not-promoted")
             raise
         self.messages.publish("takes-writes")
 
-    def _end_failed_switchover(self, new: str) -> None:
+    def _abort_switchover(self, new: str) -> None:
         """Make the old primary writable again if the promotion certainly failed. Always raises StepFailedError."""
         old = self.messages.node
         if new in self.messages.senders("not-promoted"):
-            self._step("open")
-            msg = f"{new} could not become the primary, see its error. {old} takes writes again"
+            self._run_step("open")
+            msg = f"{new} could not become the primary; see its error. {old} accepts writes again"
             raise StepFailedError({"failed": True, "msg": msg})
         msg = (
-            f"it is unknown whether {new} takes writes: it did not answer after the promotion. {old} stays "
-            "read-only, so that only one node takes writes. Next: cluster up --only database; if the machine of "
+            f"it is unknown whether {new} accepts writes: it did not respond after the promotion. {old} stays "
+            "read-only, so that only one node accepts writes. Next: cluster up --only database; if the machine of "
             f"{new} is lost: cluster failover"
         )
         raise StepFailedError({"failed": True, "msg": msg})
@@ -175,14 +187,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self.messages.wait_for(message, {node}, seconds)
         return node in self.messages.senders(message)
 
-    def _started_state(self) -> dict[str, Any]:
+    def _start_and_read_state(self) -> dict[str, Any]:
         """Return the state of this node. A stopped server is started first, which does not affect other nodes."""
-        state = self._step("look")
+        state = self._run_step("look")
         if state["running"] or state["blank"] or self._task.check_mode:
             return state
-        self._step("start")
-        self.done.append("started its server")
-        return self._step("look")
+        self._run_step("start")
+        self.changes.append("started its server")
+        return self._run_step("look")
 
     def _exchange_states(self, state: dict[str, Any]) -> dict[str, NodeState]:
         """Publish the state of this node, and return the states of all nodes."""
@@ -198,61 +210,63 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """
         state = states[self.messages.node]
         # If all other nodes still need a copy, no replica can acknowledge a write yet.
-        no_replica = all(part.kind == COPY for part in decision.parts.values())
+        no_replica = all(part.kind == COPY for part in decision.actions.values())
         if state.strangers:
-            self._change("disconnected replicas that are not in the topology", "cut")
-        if decision.first:
-            self._change("created an empty database", "make")
+            self._apply_change("disconnected replicas that are not in the topology", "cut")
+        if decision.is_new:
+            self._apply_change("created an empty database", "make")
         elif state.foreign:
-            self._change("took over its existing data", "adopt")
-        if decision.opens and not no_replica:
-            self._resume(decision, states)
+            self._apply_change("took over its existing data", "adopt")
+        if decision.enables_writes and not no_replica:
+            self._resume_writes(decision, states)
         else:
-            self._step("account")
+            self._run_step("account")
         self.messages.publish("primary-ready")
         self._send_copies(decision)
-        if no_replica or not (state.waits_for_replicas or decision.opens):
-            self._await_replica(decision)
+        if no_replica or not (state.waits_for_replicas or decision.enables_writes):
+            self._accept_writes_after_replica(decision)
 
-    def _await_replica(self, decision: Plan) -> None:
+    def _accept_writes_after_replica(self, decision: Plan) -> None:
         """Accept writes once a replica can acknowledge them. Without a replica, each write would wait forever."""
-        others = set(decision.parts)
-        if not any(part.kind == STAY for part in decision.parts.values()):
-            wait(
+        others = set(decision.actions)
+        if not any(part.kind == STAY for part in decision.actions.values()):
+            wait_until(
                 lambda: bool(self.messages.senders("joined")) or others <= set(self.messages.senders("failed")),
                 self._timeout,
             )
             if others and not self.messages.senders("joined"):
-                why = "; ".join(f"{name}: {self._failure(name)}" for name in sorted(others))
-                msg = f"no replica follows {self.messages.node}, so no write would be acknowledged. {why}"
+                reasons = "; ".join(f"{name}: {self._failure_reason(name)}" for name in sorted(others))
+                msg = f"no replica follows {self.messages.node}, so no write would be acknowledged. {reasons}"
                 raise StepFailedError({"failed": True, "msg": msg})
         if others:
-            self._change("takes writes", "promote")
+            self._apply_change("accepts writes", "promote")
 
-    def _failure(self, node: str) -> str:
-        """Return why a node does not follow the primary: its error, or that it did not finish in time."""
+    def _failure_reason(self, node: str) -> str:
+        """Return why a node does not follow the primary: either its error message or a timeout message."""
         if node in self.messages.senders("failed"):
             return str(self.messages.text("failed", node))
         return f"it was not ready after {self._timeout} s"
 
-    def _resume(self, decision: Plan, states: dict[str, NodeState]) -> None:
+    def _resume_writes(self, decision: Plan, states: dict[str, NodeState]) -> None:
         """Accept writes again, after fetching the writes that only another node has."""
-        if decision.fetch:
-            goal = states[decision.fetch].latest_position
-            self._change(f"fetched missing writes from {decision.fetch}", "follow", decision.fetch)
-            self._change("takes writes", "promote", goal)
-            self._step("account")
+        if decision.fetch_from:
+            target_position = states[decision.fetch_from].latest_position
+            self._apply_change(f"fetched missing writes from {decision.fetch_from}", "follow", decision.fetch_from)
+            self._apply_change("accepts writes", "promote", target_position)
+            self._run_step("account")
         else:
-            self._step("account")  # before waiting for replicas, because they may need the account to connect
-            self._change("takes writes", "promote")
+            self._run_step("account")  # before waiting for replicas, because they may need the account to connect
+            self._apply_change("accepts writes", "promote")
 
     def _send_copies(self, decision: Plan) -> None:
-        """Send a copy of this node's data to each node that should get it from this node, one after another.
+        """Send a copy of this node's data to each node that has this node as its donor, one at a time.
 
         A receiver that fails reports its own error. This node then continues with the next receiver.
         """
         receivers = [
-            name for name, part in decision.parts.items() if part.kind == COPY and part.node == self.messages.node
+            name
+            for name, part in decision.actions.items()
+            if part.kind == COPY and part.node == self.messages.node
         ]
         # Wait for "primary-ready" first. Receivers ask for a copy only after that message, so the timeout
         # ANSWER_SECONDS below must not start earlier.
@@ -262,13 +276,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             if name in self.messages.nodes and self._wait_for("needs-copy", name, ANSWER_SECONDS):
                 self.messages.publish(f"sends-copy-to-{name}")
                 try:
-                    self._change(f"sent a copy of its data to {name}", "give", name)
-                except StepFailedError as failed:
-                    show_note(self.messages.node, f"did not copy its data to {name}: {failed.args[0].get('msg')}")
+                    self._apply_change(f"sent a copy of its data to {name}", "give", name)
+                except StepFailedError as failure:
+                    show_note(self.messages.node, f"did not copy its data to {name}: {failure.args[0].get('msg')}")
 
     def _act_as_replica(self, decision: Plan) -> None:
         """Carry out the part of a replica: receive a copy if it has no data, then follow the primary."""
-        part = decision.parts[self.messages.node]
+        part = decision.actions[self.messages.node]
         if part.kind not in (ATTACH, COPY):
             return
         if not self._wait_for("primary-ready", decision.primary, self._timeout):
@@ -278,7 +292,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             )
             raise StepFailedError({"failed": True, "msg": msg})
         if part.kind == ATTACH:
-            self._change(f"follows {decision.primary}", "follow", decision.primary)
+            self._apply_change(f"follows {decision.primary}", "follow", decision.primary)
         else:
             self._receive_copy(part.node, decision.primary)
         self.messages.publish("joined")
@@ -289,22 +303,24 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         if not self._wait_for(f"sends-copy-to-{self.messages.node}", donor, self._timeout):
             msg = f"{donor} did not send a copy, because it failed or is not part of this run"
             raise StepFailedError({"failed": True, "msg": msg})
-        answer = self._step("receive", donor, primary)
-        aside = f"; its old data is in {answer['aside']}" if answer.get("aside") else ""
-        if aside:
-            show_old_data(self.messages.node, answer["aside"])
-        self.done.append(f"copied {answer['bytes'] >> 20} MB from {donor} in {answer['seconds']} s{aside}")
+        reply = self._run_step("receive", donor, primary)
+        old_data_note = f"; its old data is in {reply['aside']}" if reply.get("aside") else ""
+        if old_data_note:
+            show_old_data(self.messages.node, reply["aside"])
+        self.changes.append(
+            f"copied {reply['bytes'] >> 20} MB from {donor} in {reply['seconds']} s{old_data_note}"
+        )
 
     @property
     def _timeout(self) -> int:
         return int(self._task.args.get("timeout", 86400))
 
-    def _change(self, what: str, *step: str) -> None:
+    def _apply_change(self, description: str, *step: str) -> None:
         """Run a step that changes the node, and add its description to the task's result."""
-        self._step(*step)
-        self.done.append(what)
+        self._run_step(*step)
+        self.changes.append(description)
 
-    def _step(self, *step: str) -> dict[str, Any]:
+    def _run_step(self, *step: str) -> dict[str, Any]:
         """Run a step on the node and return its result. Raises StepFailedError."""
         result: dict[str, Any] = self._execute_module(
             module_name="cluster.core.replication",
@@ -313,5 +329,5 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         )
         if "answer" not in result:
             raise StepFailedError(result)
-        answer: dict[str, Any] = result["answer"]
-        return answer
+        reply: dict[str, Any] = result["answer"]
+        return reply

@@ -1,4 +1,4 @@
-"""Reload or restart a service on one node at a time. The nodes that clients use most are last."""
+"""Reload or restart a service on one node at a time. The busiest nodes are changed last."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 
-INTERRUPTING = ("reload", "restart")  # actions that can affect clients
+DISRUPTIVE_ACTIONS = ("reload", "restart")  # actions that can affect clients
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -23,13 +23,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         state = self._call(task_vars, look=True)
-        in_turn = not state.get("failed") and state.get("action") in INTERRUPTING and not self._task.check_mode
-        messages = NodeMessages(f"{self._task.args['service']}-{play_of(task_vars or {})}", task_vars or {})
-        messages.publish("state", str(state["usage"]) if in_turn else "")
+        is_disruptive = (
+            not state.get("failed") and state.get("action") in DISRUPTIVE_ACTIONS and not self._task.check_mode
+        )
+        messages = NodeMessages(f"{self._task.args['service']}-{safe_play_name(task_vars or {})}", task_vars or {})
+        messages.publish("state", str(state["usage"]) if is_disruptive else "")
         if state.get("failed") or state.get("action") == "none" or self._task.check_mode:
             state["changed"] = not state.get("failed") and state.get("action") != "none"
             return state
-        if not in_turn:
+        if not is_disruptive:
             return self._start(messages, task_vars)
         if state["usage"]:
             messages.wait_for_less_used_nodes(state["usage"])
@@ -51,36 +53,36 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         if self._task.args.get("start_last"):
             messages.wait_for_less_used_nodes(sys.maxsize)
             if failed := messages.senders("failed"):
-                return self._not_changed(failed[0])
+                return self._unchanged_result(failed[0])
         return self._call(task_vars)
 
-    def _not_changed(self, failed: str) -> dict[str, Any]:
-        """Return the result of a node that is not changed, because another one failed."""
-        why = f"because the change failed on {failed}"
-        return {"failed": True, "msg": f"{self._task.args['service']} was not changed on this node, {why}"}
+    def _unchanged_result(self, failed_node: str) -> dict[str, Any]:
+        """Return the result of a node that is not changed, because the change failed on another node."""
+        reason = f"because the change failed on {failed_node}"
+        return {"failed": True, "msg": f"{self._task.args['service']} was not changed on this node, {reason}"}
 
     def _change_in_turn(self, messages: NodeMessages, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Wait for this node's turn, then change it, unless another node failed before.
+        """Wait for this node's turn, then apply the change, unless it has already failed on another node.
 
-        With `canary`, the remaining nodes change in parallel when the first one has succeeded.
+        With `canary`, the remaining nodes are changed in parallel after the first node has succeeded.
         """
         with messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if failed := messages.senders("failed"):
                 self._call(task_vars, put_back=True)
-                return self._not_changed(failed[0])
+                return self._unchanged_result(failed[0])
             if self._task.args.get("canary") and messages.senders("succeeded"):
                 fcntl.flock(lock, fcntl.LOCK_UN)
-            verdict = "failed"  # even if the connection is lost, which raises an exception
+            outcome = "failed"  # even if the connection is lost, which raises an exception
             try:
                 result = self._call(task_vars)
-                verdict = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
+                outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
             finally:
-                messages.publish(verdict)
+                messages.publish(outcome)
             return result
 
 
-def play_of(task_vars: dict[str, Any]) -> str:
+def safe_play_name(task_vars: dict[str, Any]) -> str:
     """Return the name of the play, in a form that can be part of a file name.
 
     Nodes take turns only within one play, because nodes of other plays run the same service for another purpose.

@@ -19,35 +19,35 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         messages = NodeMessages(f"trial-{args['name']}-{self._task._uuid}", self.task_vars)
         state: dict[str, Any] = {}
         try:
-            state = self._call("look")
+            state = self._run_step("look")
         finally:
             messages.publish("state", json.dumps({"able": False, "usage": 0, **state}, default=str))
         if state.get("failed") or self._task.check_mode:
             return state
         states = messages.states(args["members"], ANSWER_SECONDS)
-        if refused := [name for name in states if states[name].get("failed")]:
-            return unchanged(f"{refused[0]} rejected the settings")
-        chosen = least_used(states, args["members"])
-        if chosen == messages.node:
-            return self._try(messages)
-        if chosen:
-            seconds = 3 * int(args.get("timeout", 600))
-            messages.wait_for("succeeded", {chosen}, seconds)
-            if chosen not in messages.senders("succeeded"):
-                return unchanged(f"they failed on {chosen}")
+        if failed_nodes := [name for name in states if states[name].get("failed")]:
+            return unchanged_result(f"{failed_nodes[0]} rejected the settings")
+        trial_node = least_used_node(states, args["members"])
+        if trial_node == messages.node:
+            return self._try_settings(messages)
+        if trial_node:
+            timeout = 3 * int(args.get("timeout", 600))
+            messages.wait_for("succeeded", {trial_node}, timeout)
+            if trial_node not in messages.senders("succeeded"):
+                return unchanged_result(f"they failed on {trial_node}")
         return {"changed": False}
 
-    def _try(self, messages: NodeMessages) -> dict[str, Any]:
+    def _try_settings(self, messages: NodeMessages) -> dict[str, Any]:
         """Try the settings on this node, and report the result to the others."""
-        verdict = "failed"
+        outcome = "failed"
         try:
-            result = self._call("try")
-            verdict = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
+            result = self._run_step("try")
+            outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
         finally:
-            messages.publish(verdict)
+            messages.publish(outcome)
         return result
 
-    def _call(self, step: str) -> dict[str, Any]:
+    def _run_step(self, step: str) -> dict[str, Any]:
         """Run the module on the node."""
         result: dict[str, Any] = self._execute_module(
             module_name="cluster.core.settings_trial",
@@ -57,13 +57,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
 
-def unchanged(why: str) -> dict[str, Any]:
+def unchanged_result(reason: str) -> dict[str, Any]:
     """Return the result of a node that keeps its settings because they failed on another node."""
-    return {"failed": True, "msg": f"the settings were not changed on this node, because {why}"}
+    return {"failed": True, "msg": f"the settings were not changed on this node, because {reason}"}
 
 
-def least_used(states: dict[str, dict[str, Any]], members: list[str]) -> str:
-    """Return the node that clients use least; empty if no other node could serve its clients during the trial."""
+def least_used_node(states: dict[str, dict[str, Any]], members: list[str]) -> str:
+    """Return the least used node, or "" if no other node could serve its clients during the trial."""
     candidates = {name: states[name]["usage"] for name in members if name in states and states[name]["able"]}
     chosen = min(candidates, key=lambda name: candidates[name], default="")
     return chosen if chosen and (len(candidates) > 1 or not candidates[chosen]) else ""

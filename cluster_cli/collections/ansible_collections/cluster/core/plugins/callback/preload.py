@@ -35,13 +35,13 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_playbook_on_start(self, playbook: Any) -> None:  # noqa: ARG002
         """Load filters, tests and lookups. gc.freeze keeps their memory pages shared with the workers."""
-        gc.set_threshold(100_000)  # most workers end before a collection is due
+        gc.set_threshold(100_000)  # most workers exit before a garbage collection is due
         for path in (Path(__file__).parents[1] / "lookup").glob("*.py"):
             lookup_loader.get(f"cluster.core.{path.stem}")
         connection_loader.get("ansible.builtin.ssh", class_only=True)  # for the test of new firewall rules
         for loader in (filter_loader, test_loader):
             list(loader.all())
-        Templar().template(trust_as_template("{{ [1] | length }}"))  # builds the lexer of Jinja
+        Templar().template(trust_as_template("{{ [1] | length }}"))  # builds Jinja's lexer
         if constants.DEFAULT_STRATEGY.startswith(("mitogen", "cluster.core.")):
             use_all_processors()
         gc.freeze()

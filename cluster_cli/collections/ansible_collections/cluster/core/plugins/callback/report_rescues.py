@@ -1,4 +1,4 @@
-"""Report whether a `rescue` section handles a failure. The events of ansible-runner do not say that."""
+"""Report whether a `rescue` section handles a failure. The events of ansible-runner lack this information."""
 
 from __future__ import annotations
 
@@ -33,6 +33,6 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self.play = play
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        """Print the line. Ansible has already removed the node from the play, unless the failure is rescued."""
+        """Print whether the failure is rescued. If not, Ansible has already removed the node from the play."""
         if os.environ.get("CLUSTER_RUN_FOLDER") and not ignore_errors:
             self._display.display(NOT_RESCUED if result.host.name in self.play._removed_hosts else RESCUED)

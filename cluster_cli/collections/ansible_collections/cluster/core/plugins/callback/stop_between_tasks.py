@@ -13,18 +13,18 @@ from ansible.plugins.callback import CallbackBase
 DOCUMENTATION = r"""
 name: stop_between_tasks
 type: aggregate
-short_description: Stop a run between two tasks if a file exists or a lease has ended
+short_description: Stop a run between two tasks if a file exists or a lease has expired
 description:
   - Before each task, checks whether the file in the environment variable CLUSTER_STOP_FILE exists. If it does,
     interrupts Ansible as Ctrl-C does. At that moment, no task is running on any node.
-  - Also interrupts Ansible if the lease of the cluster's lock has ended. The file that CLUSTER_LEASE_FILE names
-    contains the end of the lease, in seconds of CLOCK_BOOTTIME. After a suspend, the machine first gets time to
-    renew the lease.
+  - Also interrupts Ansible if the lease of the cluster's lock has expired. The file named in CLUSTER_LEASE_FILE
+    contains the expiry time, in seconds of CLOCK_BOOTTIME. After a suspend, the control machine is first given
+    time to renew the lease.
 author: the cluster maintainers
 """
 
 
-RENEWAL_SECONDS = 45  # the next renewal starts within 20 seconds, and a busy node answers slowly
+RENEWAL_SECONDS = 45  # the next renewal starts within 20 seconds, and a busy node responds slowly
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
@@ -36,20 +36,22 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     CALLBACK_NEEDS_ENABLED = True
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:  # noqa: ARG002
-        """Interrupt the run if the stop file exists or the lease has ended."""
-        stop, lease = (os.environ.get(name) for name in ("CLUSTER_STOP_FILE", "CLUSTER_LEASE_FILE"))
-        if (stop and Path(stop).exists()) or (lease and has_ended(Path(lease), RENEWAL_SECONDS)):
+        """Interrupt the run if the stop file exists or the lease has expired."""
+        stop_file, lease_file = (os.environ.get(name) for name in ("CLUSTER_STOP_FILE", "CLUSTER_LEASE_FILE"))
+        if (stop_file and Path(stop_file).exists()) or (
+            lease_file and has_expired(Path(lease_file), RENEWAL_SECONDS)
+        ):
             os.kill(os.getpid(), signal.SIGINT)
 
 
-def has_ended(lease: Path, patience: float) -> bool:
-    """Return whether a lease has ended and is not renewed within `patience` seconds.
+def has_expired(lease: Path, timeout: float) -> bool:
+    """Return whether a lease has expired and is not renewed within `timeout` seconds.
 
-    The file `lease` contains the end of the lease in seconds of CLOCK_BOOTTIME, or 0 if the lease is lost.
+    The file `lease` contains the expiry time in seconds of CLOCK_BOOTTIME, or 0 if the lease is lost.
     """
-    limit = clock_gettime(CLOCK_BOOTTIME) + patience
-    while (until := float(lease.read_text())) < (now := clock_gettime(CLOCK_BOOTTIME)):
-        if until == 0 or now > limit:
+    deadline = clock_gettime(CLOCK_BOOTTIME) + timeout
+    while (expiry := float(lease.read_text())) < (now := clock_gettime(CLOCK_BOOTTIME)):
+        if expiry == 0 or now > deadline:
             return True
         sleep(0.2)
     return False

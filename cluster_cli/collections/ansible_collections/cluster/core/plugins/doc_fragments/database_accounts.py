@@ -10,11 +10,11 @@ class ModuleDocFragment:
 options:
   schemas: {description: Schemas to create., type: list, elements: str, default: []}
   watcher:
-    description: System account that may read the state of the server over its socket. Empty for none.
+    description: System account for monitoring. It may read the server's state over the socket. Empty for none.
     type: str
     default: ''
   accounts:
-    description: Accounts of applications to create or correct.
+    description: Application accounts to create or update.
     type: list
     elements: dict
     default: []

@@ -35,7 +35,7 @@ _value: {description: 'Lines for the section C([Service]).', type: str}
 
 
 def sandbox(families: str, without: Collection[str] = (), calls: str = "", *, hide_processes: bool = False) -> str:
-    """Return the restrictions (systemd.exec(5)). Do not reorder them: a changed unit is restarted."""
+    """Return the restrictions (systemd.exec(5)). Do not reorder them, because a changed unit is restarted."""
     lines = [
         "ProtectKernelTunables=yes",
         "ProtectKernelModules=yes",

@@ -40,22 +40,22 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
         """Load the topology and add its hosts, groups and variables to the inventory."""
         super().parse(inventory, loader, path, cache)
         from cluster_cli.base.errors import ClusterError
-        from cluster_cli.render.inventory_file import Lists
+        from cluster_cli.render.inventory_file import LongLists
         from cluster_cli.render.workspace import Workspace
 
         try:
             workspace = Workspace.open(Path(path))
-            rendered = self.render(workspace)
+            rendered_inventory = self.render(workspace)
         except ClusterError as error:
             raise AnsibleParserError(str(error)) from error
-        lists = Lists(trust_as_template)
-        for group in rendered.groups():
+        lists = LongLists(trust_as_template)
+        for group in rendered_inventory.groups():
             inventory.add_group(group)
-        for host in rendered.hosts:
+        for host in rendered_inventory.hosts:
             inventory.add_host(host.name)
             for group in host.groups:
                 inventory.add_child(group, host.name)
             for key, value in host.vars.items():
-                inventory.set_variable(host.name, key, lists.replaced(value))
+                inventory.set_variable(host.name, key, lists.replace_lists(value))
         for key, value in lists.variables().items():
             inventory.set_variable("all", key, value)

@@ -1,4 +1,4 @@
-"""Look up the thumbprint with which load balancers answer HTTP-01 challenges."""
+"""Look up the thumbprint that load balancers use to respond to HTTP-01 challenges."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ author: the cluster maintainers
 extends_documentation_fragment: [cluster.core.secrets]
 short_description: Return the thumbprint of the cluster's ACME account
 description:
-  - A web server answers all HTTP-01 challenges of the account with C(TOKEN.THUMBPRINT).
+  - A web server responds to all HTTP-01 challenges of the account with C(TOKEN.THUMBPRINT).
   - The key of the account is created when it is first needed, but not in check mode.
 options:
   _terms: {description: Not used., required: false}
@@ -35,4 +35,4 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:  # noqa: ARG002
-        return [thumbprint(account_key(self.secrets, dry=self.dry))]
+        return [thumbprint(account_key(self.secrets, dry=self.dry_run))]

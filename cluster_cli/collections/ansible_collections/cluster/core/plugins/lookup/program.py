@@ -8,7 +8,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.node_programs import managed_files, text_of
+from cluster_cli.base.node_programs import managed_files, program_script
 
 DOCUMENTATION = r"""
 name: program
@@ -61,6 +61,6 @@ class LookupModule(LookupBase):  # type: ignore[misc]
         self.set_options(var_options=variables, direct=kwargs)
         path = self.get_option("path")
         try:
-            return [managed_files(term, path) if path else text_of(term) for term in terms]
+            return [managed_files(term, path) if path else program_script(term) for term in terms]
         except ClusterError as error:
             raise AnsibleError(str(error)) from None

@@ -16,7 +16,7 @@ short_description: Return a secret of the cluster
 description:
   - Returns the current value. The secret of a service is created when it is first needed. In check mode,
     nothing is stored, and a missing secret has a temporary value.
-  - With C(valid), returns a list of all valid values. The current one is first. There are two during a rotation.
+  - With C(valid), returns a list of all valid values. The current one is first. During a rotation, two are valid.
 options:
   _terms: {description: Names of the secrets., required: true}
   valid: {description: Return all valid values., type: bool, default: false}
@@ -45,18 +45,20 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:
-        return [self._values(self._secret(str(name)).valid) for name in terms]
+        return [self._format_values(self._get_or_create(str(name)).accepted_values) for name in terms]
 
-    def _secret(self, name: str) -> Secret:
+    def _get_or_create(self, name: str) -> Secret:
         """Return a secret. Create it if it is missing."""
         stored: Secret | None = self.secrets.entries().get(name)
         if stored:
             return stored
-        from cluster_cli.security.secrets.declared import value_of  # slow, because it imports all services
+        from cluster_cli.security.secrets.declared import (
+            get_or_create_secret,  # slow, because it imports all services
+        )
 
-        return value_of(self.secrets, name, dry=self.dry)
+        return get_or_create_secret(self.secrets, name, dry=self.dry_run)
 
-    def _values(self, valid: dict[int, str]) -> Any:
+    def _format_values(self, valid: dict[int, str]) -> Any:
         """Return the values in the format that the options select."""
         numbered = self.get_option("numbered")
         values = [{"number": n, "value": value} if numbered else value for n, value in valid.items()]

@@ -1,4 +1,4 @@
-"""Look up the public keys of the SSH authorities of a cluster."""
+"""Look up the public keys of the SSH certificate authorities of a cluster."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ DOCUMENTATION = """
 name: ssh_authority
 author: the cluster maintainers
 extends_documentation_fragment: [cluster.core.secrets]
-short_description: Return the public keys of an SSH authority of the cluster
+short_description: Return the public keys of an SSH certificate authority of the cluster
 description:
   - The key pair is created when it is first needed, but not in check mode.
   - During a rotation, the authority has two public keys. Use C(query) to get a list.
@@ -37,4 +37,4 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
 
     def find(self, terms: list[Any]) -> list[Any]:
         authority = self.ssh_authority()
-        return [line for kind in terms for line in authority.publics(kind)]
+        return [line for kind in terms for line in authority.public_keys(kind)]

@@ -15,7 +15,7 @@ extends_documentation_fragment: [cluster.core.secrets]
 short_description: Return a certificate for an SSH public key, signed by the authority of the cluster
 description:
   - Returns the current certificate if it has the same key, authority and options, and is not in the last third
-    of its life. Otherwise signs a new one.
+    of its lifetime. Otherwise signs a new one.
   - The key of the authority is created when it is first needed, but not in check mode.
 options:
   _terms: {description: 'The public keys in OpenSSH format, one per certificate.', required: true}
@@ -50,10 +50,10 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:
-        return [self._certificate(str(public)) for public in terms]
+        return [self._certificate(str(public_key)) for public_key in terms]
 
-    def _certificate(self, public: str) -> str:
-        if self.dry and not public:
+    def _certificate(self, public_key: str) -> str:
+        if self.dry_run and not public_key:
             return "(certificate for a key that does not exist yet)"
         names, days = self.get_option("principals"), self.get_option("days")
         terms = (
@@ -62,5 +62,5 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
             else user_terms(names, days, self.get_option("source_addresses"))
         )
         current, key_id = self.get_option("current"), self.get_option("key_id")
-        certificate: str = self.ssh_authority().certificate(current, public, terms, key_id)
+        certificate: str = self.ssh_authority().certificate(current, public_key, terms, key_id)
         return certificate

@@ -16,7 +16,7 @@ extends_documentation_fragment: [cluster.core.secrets]
 short_description: Return the list of revoked SSH certificates and keys
 description:
   - Returns an OpenSSH key revocation list in base64. The same entries always give the same list.
-  - A key ID is revoked for both authorities of the cluster, that of users and that of hosts.
+  - A key ID is revoked for both the user and the host certificate authority of the cluster.
 options:
   _terms: {description: 'Key IDs of certificates, and fingerprints (SHA256:...) of keys.', required: true}
 """
@@ -40,5 +40,5 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
 
     def find(self, terms: list[Any]) -> list[Any]:
         authority = self.ssh_authority()
-        authorities = [*authority.publics("user"), *authority.publics("host")]
+        authorities = [*authority.public_keys("user"), *authority.public_keys("host")]
         return [base64.b64encode(revocation_list(map(str, terms), authorities)).decode()]

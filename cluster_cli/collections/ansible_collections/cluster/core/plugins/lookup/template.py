@@ -46,12 +46,12 @@ class LookupModule(LookupBase):  # type: ignore[misc]
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
         self.set_options(var_options=variables, direct=kwargs)
-        variables_and_options = {**(variables or {}), **self.get_option("template_vars")}
-        templar = self._templar.copy_with_new_env(available_variables=variables_and_options)
-        return [self._rendered(templar, variables_and_options, term) for term in terms]
+        all_variables = {**(variables or {}), **self.get_option("template_vars")}
+        templar = self._templar.copy_with_new_env(available_variables=all_variables)
+        return [self._render(templar, all_variables, term) for term in terms]
 
-    def _rendered(self, templar: Any, variables_and_options: dict[str, Any], term: str) -> str:
-        path = self.find_file_in_search_path(variables_and_options, "templates", term)
+    def _render(self, templar: Any, all_variables: dict[str, Any], term: str) -> str:
+        path = self.find_file_in_search_path(all_variables, "templates", term)
         if not path:
             raise AnsibleError(f"there is no template {term}")
         text = trust_as_template(self._loader.get_text_file_contents(path))

@@ -1,11 +1,11 @@
-"""Records of the node's earlier services: those that the user agreed to replace, and those already stopped."""
+"""Record which existing services of the node the user agreed to replace, and which are already stopped."""
 
 import json
 import os
 
 from ansible_collections.cluster.core.plugins.module_utils.ledger import FOLDER, write_json
 
-ACCEPTED = os.path.join(FOLDER, "accepted.json")
+ACCEPTED_FILE = os.path.join(FOLDER, "accepted.json")
 STOP_FOR_PORT = "makes_way"  # the key in accepted.json; it cannot be renamed, because older versions use it too
 
 
@@ -20,7 +20,7 @@ def read():
     """
     accepted = {"keys": [], STOP_FOR_PORT: [], "stopped": []}
     try:
-        with open(ACCEPTED, encoding="utf-8") as handle:
+        with open(ACCEPTED_FILE, encoding="utf-8") as handle:
             return {**accepted, **json.load(handle)}
     except FileNotFoundError:
         return accepted
@@ -31,4 +31,4 @@ def record_stopped(unit):
     accepted = read()
     accepted[STOP_FOR_PORT] = [row for row in accepted[STOP_FOR_PORT] if row[0] != unit]
     accepted["stopped"].append(unit)
-    write_json(ACCEPTED, accepted)
+    write_json(ACCEPTED_FILE, accepted)

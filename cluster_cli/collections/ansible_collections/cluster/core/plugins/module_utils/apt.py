@@ -8,13 +8,13 @@ import contextlib
 import os
 import time
 
-INDEX_SECONDS = 86400  # an older package index is updated before the installation
+MAX_INDEX_AGE_SECONDS = 86400  # a package index older than this is updated before the installation
 LOCK_SECONDS = 120
 INDEX_STAMPS = ("/var/lib/apt/periodic/update-success-stamp", "/var/lib/apt/lists")
 # cluster_node/preparation/repair_packages.py cleans up these files after an interrupted installation.
 POLICY = "/usr/sbin/policy-rc.d"
 SAVED_POLICY = "/usr/sbin/policy-rc.d.before-cluster"
-NO_START = "#!/bin/sh\nexit 101\n"
+NO_START_POLICY = "#!/bin/sh\nexit 101\n"
 ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "DEBIAN_PRIORITY": "critical", "LC_ALL": "C.UTF-8"}
 INSTALL_OPTIONS = (
     "APT::Cmd::Pattern-Only=true",  # otherwise apt-get treats an unknown name as a regular expression
@@ -32,14 +32,14 @@ def install(module, names):
     After a failure, update the index and try again, because an old index can list files that the mirror no longer
     has. A failed update does not prevent the installation, because another repository may have the packages.
     """
-    if index_age() > INDEX_SECONDS:
+    if index_age() > MAX_INDEX_AGE_SECONDS:
         update_index(module)
-    words = ["install", "--yes", *(f"--option={option}" for option in INSTALL_OPTIONS), "--", *names]
-    with services_kept_stopped():
-        if not apt_get(module, words):
+    args = ["install", "--yes", *(f"--option={option}" for option in INSTALL_OPTIONS), "--", *names]
+    with prevent_service_starts():
+        if not apt_get(module, args):
             return ""
         update_error = update_index(module)
-        error = apt_get(module, words)
+        error = apt_get(module, args)
     return error and f"{error}\n{update_error}".strip()
 
 
@@ -57,9 +57,9 @@ def update_index(module):
     return error
 
 
-def apt_get(module, words):
+def apt_get(module, args):
     """Run apt-get. Return its errors; empty if it succeeds."""
-    rc, out, err = module.run_command(["apt-get", "--quiet", *words], environ_update=ENVIRONMENT)
+    rc, out, err = module.run_command(["apt-get", "--quiet", *args], environ_update=ENVIRONMENT)
     if rc == 0:
         return ""
     conflicts = "".join(out.partition("The following packages have unmet dependencies")[1:])  # on standard output
@@ -67,13 +67,13 @@ def apt_get(module, words):
 
 
 @contextlib.contextmanager
-def services_kept_stopped():
-    """Prevent packages from starting their services during the block. An existing policy is restored afterwards."""
+def prevent_service_starts():
+    """Prevent packages from starting their services in this block. An existing policy is restored afterwards."""
     if os.path.lexists(POLICY) and not os.path.lexists(SAVED_POLICY):
         os.rename(POLICY, SAVED_POLICY)
     try:
         with open(POLICY, "w", encoding="ascii") as file:
-            file.write(NO_START)
+            file.write(NO_START_POLICY)
         os.chmod(POLICY, 0o755)
         yield
     finally:

@@ -18,7 +18,7 @@ DIGEST_BYTES = 32
 
 
 def update(path):
-    """Write the bytecode of a module, unless it is up to date. The program also works if that fails."""
+    """Write the bytecode of a module, unless it is up to date. Ignore errors, because bytecode is optional."""
     with suppress(OSError):
         with open(path, "rb") as handle:
             source = handle.read()
@@ -32,7 +32,7 @@ def update(path):
 
 
 def is_intact(path, header):
-    """Return whether a file of bytecode has this header, and matches its digest."""
+    """Return whether a bytecode file has this header, and matches its digest."""
     stored = (previous_files.read(path) or [b""])[0]
     content, digest = stored[:-DIGEST_BYTES], stored[-DIGEST_BYTES:]
     return content.startswith(header) and hashlib.sha256(content).digest() == digest

@@ -28,5 +28,7 @@ def match_schema_case(server, params):
     schemas, accounts = params["schemas"], params["accounts"]
     if server.query("SELECT @@lower_case_table_names") == [["0"]]:
         return schemas, accounts
-    lower = [{**each, "schemas": [name.lower() for name in each["schemas"]]} for each in accounts]
-    return [name.lower() for name in schemas], lower
+    lowercase_accounts = [
+        {**account, "schemas": [name.lower() for name in account["schemas"]]} for account in accounts
+    ]
+    return [name.lower() for name in schemas], lowercase_accounts

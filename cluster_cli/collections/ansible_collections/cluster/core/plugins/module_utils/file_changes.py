@@ -7,7 +7,7 @@ from ansible_collections.cluster.core.plugins.module_utils import folders
 
 
 def files_below(path):
-    """Return the files of a path in a stable order: the path itself, or all files below a directory."""
+    """Return all files below a directory in a stable order. For any other path, return only that path."""
     return folders.files_below(path) if os.path.isdir(path) else [path]
 
 
@@ -22,12 +22,12 @@ def checksum(paths):
     return digest.hexdigest()
 
 
-def newest(paths, with_folders=False):
+def last_change_time(paths, with_folders=False):
     """Return the time of the last change of these files, in seconds since the epoch. Return 0 if there are none.
 
     This is the ctime, because renaming a file keeps its mtime. With `with_folders`, the times of directories count
-    too, which detects removed files. Use it only if no checksum is available, because temporary files also change
-    the time of a directory.
+    too, which detects removed files. Use that option only if no checksum is available, because temporary files
+    also change the time of a directory.
     """
     names = [name for root in paths for name in files_below(root)] + (list(paths) if with_folders else [])
     return max((os.stat(name).st_ctime for name in names if os.path.exists(name)), default=0)

@@ -11,7 +11,7 @@ DIGESTS = os.path.join(FOLDER, "files.json")
 def record_digests(digests):
     """Record the digests of files after they were written.
 
-    `digests` has the digest of each path, or None for a file that was removed.
+    `digests` maps each path to its digest, or to None if the file was removed.
     """
     try:
         with open(DIGESTS, encoding="utf-8") as handle:

@@ -12,17 +12,17 @@ from ansible_collections.cluster.core.plugins.module_utils import rollback_timer
 
 FOLDER = "/run/cluster/firewall"
 LOCK = os.path.join(FOLDER, "lock")
-BEFORE = os.path.join(FOLDER, "before.nft")
+PREVIOUS_RULES = os.path.join(FOLDER, "before.nft")
 TOKEN = os.path.join(FOLDER, "armed")
 SCRIPT = os.path.join(FOLDER, "go-back")
 UNIT = "cluster-firewall-way-back"
 TABLE = ["inet", "cluster"]
-EMPTY = "table inet cluster\ndelete table inet cluster\n"
+DELETE_TABLE = "table inet cluster\ndelete table inet cluster\n"
 SCRIPT_TEXT = f"""# usage: sh go-back TOKEN
 exec 9>{LOCK}
 flock 9
 [ "$(cat {TOKEN} 2>/dev/null)" = "$1" ] || exit 0
-nft -f {BEFORE} || nft delete table {" ".join(TABLE)}
+nft -f {PREVIOUS_RULES} || nft delete table {" ".join(TABLE)}
 rm {TOKEN}
 echo 'The new rules were not confirmed in time. The previous ones are restored.'
 """
@@ -36,14 +36,14 @@ def active_token():
 def loaded_table(module):
     """Return the loaded table without counters and set elements, or an empty string if there is none."""
     rc, out, err = module.run_command(["nft", "-s", "-t", "list", "table", *TABLE])
-    return normalized(out) if rc == 0 else ""
+    return normalize_listing(out) if rc == 0 else ""
 
 
-def normalized(listing):
+def normalize_listing(listing):
     """Return the output of `nft list` in a form that can be compared.
 
-    Two differences are removed. After the rules were loaded again, nft lists a set of one range as the plain
-    range. Newer versions of nft also add the number of elements as a comment.
+    Two irrelevant differences are removed. After the rules are reloaded, nft lists a set with a single range as
+    the plain range. Newer versions of nft also add the number of elements as a comment.
     """
     return re.sub(r"\t# count \d+$", "", re.sub(r"\{ ([0-9./-]+) \}", r"\1", listing), flags=re.MULTILINE)
 
@@ -53,20 +53,20 @@ def start(module, seconds):
 
     If an earlier run left a timer, keep the rules saved by that run, because the loaded ones were never confirmed.
     """
-    earlier = active_token()
-    if not earlier:
-        text_files.write(BEFORE, EMPTY + loaded_table(module))
+    earlier_token = active_token()
+    if not earlier_token:
+        text_files.write(PREVIOUS_RULES, DELETE_TABLE + loaded_table(module))
     token = rollback_timer.new_token()
     text_files.write(SCRIPT, SCRIPT_TEXT)
     rollback_timer.start(module, f"{UNIT}-{token}", seconds, SCRIPT, token)
     text_files.write(TOKEN, token)
-    if earlier:
-        rollback_timer.stop(module, f"{UNIT}-{earlier}")
+    if earlier_token:
+        rollback_timer.stop(module, f"{UNIT}-{earlier_token}")
     return token
 
 
 def cancel(module):
-    """Keep the loaded rules: cancel the rollback timer."""
+    """Cancel the rollback timer, so that the loaded rules are kept."""
     token = active_token()
     if token:
         os.unlink(TOKEN)

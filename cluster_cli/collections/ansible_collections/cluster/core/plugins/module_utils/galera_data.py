@@ -1,4 +1,4 @@
-"""The data directory of a Galera node: its size, and setting old data aside."""
+"""Measure the data directory of a Galera node, move its data aside, and restore it."""
 
 import contextlib
 import glob
@@ -8,8 +8,8 @@ import subprocess
 import time
 
 DATA = "/var/lib/mysql"
-ASIDE = "cluster-aside"  # directory for old data if the data directory is a mount point
-NOT_MOVED = {ASIDE, "lost+found"}
+OLD_DATA_FOLDER = "cluster-aside"  # directory for old data if the data directory is a mount point
+NOT_MOVED = {OLD_DATA_FOLDER, "lost+found"}
 # Without these entries, a node does not treat its data as complete. They are moved out first, and moved back last.
 MARKERS = {"mysql", "grastate.dat"}
 
@@ -25,12 +25,12 @@ def data_megabytes():
 
 
 def has_orphaned_tables():
-    """Return whether there are tables but no system tables, and no interrupted state transfer explains it.
+    """Return whether there are tables but no system tables, although no state transfer was interrupted.
 
     A state transfer to this node would delete these tables.
     """
-    explained = any(os.path.exists(os.path.join(DATA, name)) for name in ("mysql", "sst_in_progress"))
-    return not explained and bool(glob.glob(os.path.join(DATA, "*", "*.ibd")))
+    is_expected = any(os.path.exists(os.path.join(DATA, name)) for name in ("mysql", "sst_in_progress"))
+    return not is_expected and bool(glob.glob(os.path.join(DATA, "*", "*.ibd")))
 
 
 def is_mount_point(path):
@@ -44,32 +44,32 @@ def set_aside():
     A mount point cannot be renamed, so its content is moved to a directory inside it. Servers and state transfers
     ignore that directory (ignore_db_dirs and cpat in the configuration).
     """
-    data, now = os.path.realpath(DATA), time.strftime("%Y%m%dT%H%M%S")
+    data, timestamp = os.path.realpath(DATA), time.strftime("%Y%m%dT%H%M%S")
     if not is_mount_point(data):
-        kept = f"{data}.before-{now}"
-        os.rename(data, kept)
+        old_data_path = f"{data}.before-{timestamp}"
+        os.rename(data, old_data_path)
         os.mkdir(data)
-        shutil.copystat(kept, data)
+        shutil.copystat(old_data_path, data)
         shutil.chown(data, "mysql", "mysql")
-        return kept
-    kept = os.path.join(data, ASIDE, f"before-{now}")
-    os.makedirs(kept, mode=0o700)
-    move_content(data, kept, order=lambda name: name not in MARKERS)
-    return kept
+        return old_data_path
+    old_data_path = os.path.join(data, OLD_DATA_FOLDER, f"before-{timestamp}")
+    os.makedirs(old_data_path, mode=0o700)
+    move_content(data, old_data_path, order=lambda name: name not in MARKERS)
+    return old_data_path
 
 
-def restore_data(kept):
+def restore_data(old_data_path):
     """Restore data that was set aside. Data that a server created since then is deleted."""
     data = os.path.realpath(DATA)
     if not is_mount_point(data):
         shutil.rmtree(data)
-        os.rename(kept, data)
+        os.rename(old_data_path, data)
         return
     for name in set(os.listdir(data)) - NOT_MOVED:
         path = os.path.join(data, name)
         shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.unlink(path)
-    move_content(kept, data, order=lambda name: name in MARKERS)
-    os.rmdir(kept)
+    move_content(old_data_path, data, order=lambda name: name in MARKERS)
+    os.rmdir(old_data_path)
 
 
 def move_content(source, target, order):

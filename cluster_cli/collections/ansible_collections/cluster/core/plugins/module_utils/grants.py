@@ -4,8 +4,8 @@ import re
 
 from ansible_collections.cluster.core.plugins.module_utils.database_accounts import RIGHTS
 
-GRANT = re.compile(r"GRANT (.+?) ON (.+?) TO `.+?( WITH GRANT OPTION)?")
-ALL, OPTION = "ALL PRIVILEGES", "GRANT OPTION"
+GRANT_PATTERN = re.compile(r"GRANT (.+?) ON (.+?) TO `.+?( WITH GRANT OPTION)?")
+ALL, GRANT_OPTION = "ALL PRIVILEGES", "GRANT OPTION"
 
 
 def wanted_privileges(account):
@@ -25,7 +25,7 @@ def parse_grants(grants, all_privileges=(ALL,)):
     """
     by_target = {}
     for line in grants:
-        match = GRANT.fullmatch(line)
+        match = GRANT_PATTERN.fullmatch(line)
         if not match:
             return None
         listed, target, option = match.groups()
@@ -33,7 +33,7 @@ def parse_grants(grants, all_privileges=(ALL,)):
         privileges = {listed} if "(" in listed else set(listed.split(", "))
         if ALL in privileges and target.endswith("`.*"):
             privileges = set(all_privileges)
-        by_target.setdefault(target, set()).update(privileges - {"USAGE"}, {OPTION} if option else ())
+        by_target.setdefault(target, set()).update(privileges - {"USAGE"}, {GRANT_OPTION} if option else ())
     return {target: privileges for target, privileges in by_target.items() if privileges}
 
 
@@ -47,8 +47,8 @@ def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
     """Yield the statements that give an account exactly the wanted privileges.
 
     `grants` is the output of SHOW GRANTS; it is empty for a new account. Missing privileges are granted before
-    extra ones are revoked, so clients keep those that they need. In two cases, an account has no privileges for a
-    moment: if it has a role, or if it has ALL PRIVILEGES on a MariaDB schema. `cluster` grants neither.
+    extra ones are revoked, so clients never lose a privilege that they need. There are two exceptions: an account
+    briefly has no privileges if it has a role, or ALL PRIVILEGES on a MariaDB schema. `cluster` grants neither.
     """
     current = parse_grants(grants, all_privileges)
     if current is None:
@@ -61,9 +61,9 @@ def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
     )
     for target, privileges in current.items():
         extra = privileges - wanted.get(target, set())
-        if revoked := sorted(extra - {OPTION}):
+        if revoked := sorted(extra - {GRANT_OPTION}):
             yield f"REVOKE {', '.join(revoked)} ON {target} FROM {account_name}"
-        if OPTION in extra:
-            yield f"REVOKE {OPTION} ON {target} FROM {account_name}"
+        if GRANT_OPTION in extra:
+            yield f"REVOKE {GRANT_OPTION} ON {target} FROM {account_name}"
         if ALL in privileges and target in wanted:  # revoking ALL PRIVILEGES also revoked the wanted ones
             yield from grant_statements(account_name, {target: wanted[target]})

@@ -42,7 +42,7 @@ def current_state():
 def switchable_units():
     """Return the units that can be enabled or are masked.
 
-    These are a quarter of all units. systemd needs a third of a second to look up the state of all units.
+    Only these units, a quarter of the total, are queried, because querying all units takes a third of a second.
     """
     names = set()
     for folder in UNIT_FOLDERS:
@@ -76,13 +76,13 @@ def localtime():
 
 
 def broken_links():
-    """Return the broken links among those that start units at boot."""
+    """Return the broken symbolic links that would start units at boot."""
     links = glob.glob("/etc/systemd/system/*.wants/*") + glob.glob("/etc/systemd/system/*.service")
     return sorted(path for path in links if not os.path.exists(path))
 
 
-def systemctl_rows(*words):
+def systemctl_rows(*args):
     """Return the rows of a systemctl list, each split into words."""
-    command = ["systemctl", "--plain", "--no-legend", "--no-pager", *words]
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, universal_newlines=True)
-    return [line.split() for line in done.stdout.splitlines() if len(line.split()) > 1]
+    command = ["systemctl", "--plain", "--no-legend", "--no-pager", *args]
+    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, universal_newlines=True)
+    return [line.split() for line in result.stdout.splitlines() if len(line.split()) > 1]

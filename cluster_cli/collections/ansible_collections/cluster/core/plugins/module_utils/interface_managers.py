@@ -11,26 +11,26 @@ NETPLAN = "/etc/netplan"
 STANZAS = ("iface", "mapping", "auto", "source", "source-directory", "rename", "no-auto-down", "no-scripts")
 
 
-def managers(names):
+def find_managers(names):
     """Return the program that manages each interface. Omit interfaces that only systemd-networkd manages."""
-    return {**by_netplan(names), **by_network_manager(names), **by_ifupdown(names)}
+    return {**managed_by_netplan(names), **managed_by_network_manager(names), **managed_by_ifupdown(names)}
 
 
-def by_ifupdown(names):
-    """Return the interfaces that /etc/network/interfaces configures. Return none if ifupdown is not installed."""
+def managed_by_ifupdown(names):
+    """Return the interfaces that /etc/network/interfaces configures. The result is empty without ifupdown."""
     configured = {name for path in ifupdown_files() for name in configured_interfaces(read(path))}
     installed = os.path.exists("/sbin/ifup")
     return {name: "ifupdown" for name in names if installed and name in configured}
 
 
-def by_network_manager(names):
+def managed_by_network_manager(names):
     """Return the interfaces that NetworkManager manages."""
     rows = run("nmcli", "--terse", "--fields", "DEVICE,STATE", "device").splitlines()
     managed = {row.rpartition(":")[0] for row in rows if not row.endswith(":unmanaged")}
     return {name: "NetworkManager" for name in names if name in managed}
 
 
-def by_netplan(names):
+def managed_by_netplan(names):
     """Return the interfaces that a netplan file names."""
     text = "\n".join(read(path) for path in sorted(glob.glob(f"{NETPLAN}/*.yaml")))
     return {name: "netplan" for name in names if re.search(rf"^\s+{re.escape(name)}\s*:", text, re.M)}
@@ -55,7 +55,7 @@ def configured_interfaces(text):
     return {row[1].partition(":")[0] for row in rows if len(row) > 1 and row[0] == "iface"} - {"lo"}
 
 
-def without_interfaces(text, names):
+def remove_interfaces(text, names):
     """Return the text of an ifupdown file without the stanzas of these interfaces. Other lines are not changed."""
     kept, skipping = [], False
     for line in text.splitlines():
@@ -63,8 +63,8 @@ def without_interfaces(text, names):
         if words and (words[0] in STANZAS or words[0].startswith("allow-")):
             skipping = words[0] in ("iface", "mapping") and words[1].partition(":")[0] in names
             if words[0] == "auto" or words[0].startswith("allow-"):
-                left = [name for name in words[1:] if name.partition(":")[0] not in names]
-                line = " ".join([words[0], *left]) if left else None
+                remaining = [name for name in words[1:] if name.partition(":")[0] not in names]
+                line = " ".join([words[0], *remaining]) if remaining else None
         if not skipping and line is not None:
             kept.append(line)
     return "".join(line + "\n" for line in kept)

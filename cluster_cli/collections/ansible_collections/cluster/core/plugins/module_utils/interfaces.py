@@ -5,16 +5,18 @@ import os
 import re
 import subprocess
 
-SYS = "/sys/class/net"
+SYSFS_NET = "/sys/class/net"
 
 
-def run(*words):
+def run(*command):
     """Return the output of a program, or an empty string if it failed or does not exist."""
     try:
-        done = subprocess.run(words, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL)
+        result = subprocess.run(
+            command, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL
+        )
     except OSError:
         return ""
-    return done.stdout if done.returncode == 0 else ""
+    return result.stdout if result.returncode == 0 else ""
 
 
 def read(path):
@@ -26,14 +28,16 @@ def read(path):
         return ""
 
 
-def present():
+def list_names():
     """Return the names of all interfaces except the loopback interface."""
-    return sorted(name for name in os.listdir(SYS) if os.path.isdir(os.path.join(SYS, name)) and name != "lo")
+    return sorted(
+        name for name in os.listdir(SYSFS_NET) if os.path.isdir(os.path.join(SYSFS_NET, name)) and name != "lo"
+    )
 
 
 def is_virtual(name):
     """Return whether an interface is a bond, a VLAN or a bridge, not a physical one."""
-    uevent = read(os.path.join(SYS, name, "uevent"))
+    uevent = read(os.path.join(SYSFS_NET, name, "uevent"))
     return bool(re.search(r"^DEVTYPE=(bond|vlan|bridge)$", uevent, re.M))
 
 
@@ -50,8 +54,8 @@ def routes(name):
     arguments = []
     for row in json.loads(run("ip", "-json", "-4", "route", "show", "dev", name) or "[]"):
         if row.get("protocol") != "kernel":
-            words = [row["dst"], *(["via", row["gateway"]] if "gateway" in row else []), "dev", name]
-            arguments.append(words + (["metric", str(row["metric"])] if "metric" in row else []))
+            route = [row["dst"], *(["via", row["gateway"]] if "gateway" in row else []), "dev", name]
+            arguments.append(route + (["metric", str(row["metric"])] if "metric" in row else []))
     return arguments
 
 
@@ -67,6 +71,6 @@ def networkd_state(name):
     return status.get("AdministrativeState", ""), status.get("NetworkFile", "")
 
 
-def networkd_runs():
+def is_networkd_running():
     """Return whether systemd-networkd is running."""
     return run("systemctl", "is-active", "systemd-networkd").strip() == "active"

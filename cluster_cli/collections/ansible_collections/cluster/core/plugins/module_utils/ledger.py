@@ -6,7 +6,7 @@
 - links: symbolic links that were replaced by files, each with its target
 - placeholders: files that the user may replace, each with the text that marks the cluster's version
 - packages: installed packages
-- configured: those installed packages whose configuration was left from an earlier installation
+- configured: installed packages whose configuration remained from an earlier installation
 - services: started services
 - tables: loaded nftables tables
 - modes: previous owners and modes of files
@@ -68,12 +68,12 @@ def record_initial_state():
 def write_json(path, document):
     """Replace a JSON file atomically."""
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
-    draft = path + ".new"
-    with open(draft, "w", encoding="utf-8") as handle:
+    temp_path = path + ".new"
+    with open(temp_path, "w", encoding="utf-8") as handle:
         json.dump(document, handle, indent=1)
         handle.flush()
         os.fsync(handle.fileno())
-    os.rename(draft, path)
+    os.rename(temp_path, path)
 
 
 def add(kind, names):
@@ -113,8 +113,8 @@ def record_files(paths):
         write(ledger)
 
 
-def lacks_mark(path, mark):
-    """Return whether the user has replaced a placeholder: the path exists, but is a link or lacks the mark."""
+def is_replaced_by_user(path, mark):
+    """Return whether the user has replaced a placeholder: the path is a link, or exists but lacks `mark`."""
     if os.path.islink(path) or not os.path.isfile(path):
         return os.path.lexists(path)
     with open(path, "rb") as handle:
@@ -134,8 +134,8 @@ def flush(*paths):
 def record_modes(paths):
     """Record the owner and mode of files before they are changed for the first time."""
     ledger = read()
-    known = {*ledger["created"], *ledger["replaced"], *(row[0] for row in ledger["modes"])}
-    new = [(path, os.stat(path)) for path in dict.fromkeys(paths) if path not in known]
+    recorded = {*ledger["created"], *ledger["replaced"], *(row[0] for row in ledger["modes"])}
+    new = [(path, os.stat(path)) for path in dict.fromkeys(paths) if path not in recorded]
     if new:
         ledger["modes"] += [[path, info.st_uid, info.st_gid, info.st_mode & 0o7777] for path, info in new]
         write(ledger)

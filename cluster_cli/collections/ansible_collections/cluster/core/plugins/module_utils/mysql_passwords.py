@@ -2,7 +2,7 @@
 
 import hashlib
 
-from ansible_collections.cluster.core.plugins.module_utils.mysql_server import text
+from ansible_collections.cluster.core.plugins.module_utils.mysql_server import quote_string
 
 ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 # The order in which SHA-crypt writes the bytes of its digest, three at a time.
@@ -11,7 +11,7 @@ TRIPLES = [(0, 10, 20), (21, 1, 11), (12, 22, 2), (3, 13, 23), (24, 4, 14), (15,
 PREFIX, SALT_LENGTH = b"$A$", 20
 
 
-def matches(stored, password):
+def hash_matches(stored, password):
     """Return whether a stored hash belongs to this password.
 
     caching_sha2_password stores these parts in order: `$A$`, the number of rounds in thousands as hexadecimal
@@ -28,14 +28,14 @@ def matches(stored, password):
 def sha256_crypt(password, salt, rounds):
     """Return the digest of "Unix crypt using SHA-256 and SHA-512" by Ulrich Drepper, with a salt of any length."""
     inner = hashlib.sha256(password + salt + password).digest()
-    digest = hashlib.sha256(password + salt + repeated(inner, len(password)))
+    digest = hashlib.sha256(password + salt + repeat_to_length(inner, len(password)))
     count = len(password)
     while count:
         digest.update(inner if count & 1 else password)
         count >>= 1
     current = digest.digest()
-    password_bytes = repeated(hashlib.sha256(password * len(password)).digest(), len(password))
-    salt_bytes = repeated(hashlib.sha256(salt * (16 + current[0])).digest(), len(salt))
+    password_bytes = repeat_to_length(hashlib.sha256(password * len(password)).digest(), len(password))
+    salt_bytes = repeat_to_length(hashlib.sha256(salt * (16 + current[0])).digest(), len(salt))
     for number in range(rounds):
         odd = number & 1
         middle = (salt_bytes if number % 3 else b"") + (password_bytes if number % 7 else b"")
@@ -45,7 +45,7 @@ def sha256_crypt(password, salt, rounds):
     return encode(current)
 
 
-def repeated(digest, length):
+def repeat_to_length(digest, length):
     """Repeat a digest up to this length."""
     return (digest * (length // len(digest) + 1))[:length]
 
@@ -60,21 +60,23 @@ def encode(digest):
 def password_statements(account_name, stored, wanted):
     """Yield the statements after which an account accepts exactly the wanted passwords (one or two).
 
-    `stored` has the hashes that the server stores (`Server.passwords`); it is empty for a new account.
+    `stored` contains the hashes that the server stores (`Server.passwords`); it is empty for a new account.
     """
     clause = f"{account_name} IDENTIFIED WITH caching_sha2_password BY"
     if not stored:
-        yield f"CREATE USER {clause} {text(wanted[0])} REQUIRE SSL"
-        yield from (f"ALTER USER {clause} {text(password)} RETAIN CURRENT PASSWORD" for password in wanted[1:2])
+        yield f"CREATE USER {clause} {quote_string(wanted[0])} REQUIRE SSL"
+        yield from (
+            f"ALTER USER {clause} {quote_string(password)} RETAIN CURRENT PASSWORD" for password in wanted[1:2]
+        )
         return
-    first, second = stored
-    used = next((password for password in wanted if matches(first, password)), None)
-    if used is None:
-        yield f"ALTER USER {clause} {text(wanted[0])}"
-        used = wanted[0]
-    others = [password for password in wanted if password != used][:1]
-    if second and not others:
+    current_hash, retained_hash = stored
+    current = next((password for password in wanted if hash_matches(current_hash, password)), None)
+    if current is None:
+        yield f"ALTER USER {clause} {quote_string(wanted[0])}"
+        current = wanted[0]
+    others = [password for password in wanted if password != current][:1]
+    if retained_hash and not others:
         yield f"ALTER USER {account_name} DISCARD OLD PASSWORD"
     for password in others:
-        if not second or not matches(second, password):
-            yield f"ALTER USER {clause} {text(password)} RETAIN CURRENT PASSWORD"
+        if not retained_hash or not hash_matches(retained_hash, password):
+            yield f"ALTER USER {clause} {quote_string(password)} RETAIN CURRENT PASSWORD"

@@ -31,17 +31,18 @@ class Server:
         """Return the current and the additional password hash of `name`@`%`; empty if there is no such account."""
         rows = self.query(
             "SELECT HEX(authentication_string), HEX(COALESCE(User_attributes->>'$.additional_password', '')) "
-            f"FROM mysql.user WHERE user = {text(name)} AND host = '%' AND plugin = 'caching_sha2_password'"
+            f"FROM mysql.user WHERE user = {quote_string(name)} AND host = '%' "
+            "AND plugin = 'caching_sha2_password'"
         )
-        return tuple(bytes.fromhex(each) for each in rows[0]) if rows else ()
+        return tuple(bytes.fromhex(hex_hash) for hex_hash in rows[0]) if rows else ()
 
 
-def text(value):
+def quote_string(value):
     """Return a string as an SQL literal."""
     return "'" + value.replace("\\", "\\\\").replace("'", "''") + "'"
 
 
-def masked(sql):
+def mask_password(sql):
     """Return a statement with the password masked."""
     start, mark, rest = sql.partition(" BY '")
     return f"{start}{mark}...'{rest[rest.rindex(chr(39)) + 1 :]}" if mark else sql

@@ -19,15 +19,15 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     text_files,
 )
 
-BEFORE, AFTER = (
+OLD_ARCHIVE, NEW_ARCHIVE = (
     os.path.join(network_rollback.FOLDER, "before.tar"),
     os.path.join(network_rollback.FOLDER, "after.tar"),
 )
-APPLY = os.path.join(network_rollback.FOLDER, "apply")
-APPLIED = "/run/cluster/network-applied"
+APPLY_SCRIPT = os.path.join(network_rollback.FOLDER, "apply")
+APPLY_RESULT = "/run/cluster/network-applied"
 NETWORKD = "/etc/systemd/network"
 # Files that the cluster writes. Their names sort before those of the distribution and of netplan.
-OWN_FILES = re.compile(r"05-cluster-.+\.(network|netdev)")
+CLUSTER_FILES = re.compile(r"05-cluster-.+\.(network|netdev)")
 
 
 class Change:
@@ -42,70 +42,72 @@ class Change:
     def __init__(self, rows, files, managers):
         self.rows, self.files, self.managers = rows, files, managers
         self.names = [row["name"] for row in rows]
-        self.networkd_ran = interfaces.networkd_runs()
+        self.networkd_was_running = interfaces.is_networkd_running()
 
-    def devices(self):
-        """Return the bonds and VLANs whose definition changed or was removed. VLANs come first: they use bonds."""
+    def changed_devices(self):
+        """Return the bonds and VLANs that changed or were removed. VLANs come first, because they use bonds."""
         paths = [path for path in self.files if path.endswith(".netdev")]
         names = {os.path.basename(path).removeprefix("05-cluster-").removesuffix(".netdev") for path in paths}
         vlans = [row["name"] for row in self.rows if row["kind"] == "vlan"]
         return sorted(names, key=lambda name: (name not in vlans, name))
 
-    def apply_commands(self, missing):
+    def apply_commands(self, misconfigured):
         """Yield the commands that apply the change.
 
-        `missing` lists the interfaces that have the right configuration file but not the right state.
+        `misconfigured` lists the interfaces that have the right configuration file but not the right state.
         """
-        existing = [name for name in self.devices() if os.path.exists(os.path.join(interfaces.SYS, name))]
+        existing = [
+            name for name in self.changed_devices() if os.path.exists(os.path.join(interfaces.SYSFS_NET, name))
+        ]
         for name, manager in sorted(self.managers.items()):
             if manager == "ifupdown":
                 yield f"ifdown --force {name} || true"
-        yield from extract_commands(AFTER, [path for path, text in self.files.items() if text is None])
+        yield from extract_commands(NEW_ARCHIVE, [path for path, text in self.files.items() if text is None])
         yield from (f"ip link delete {name}" for name in existing)
         if "NetworkManager" in self.managers.values():
             yield "nmcli general reload"
         yield "systemctl enable --quiet systemd-networkd"
-        if existing or not self.networkd_ran:
+        if existing or not self.networkd_was_running:
             yield "systemctl restart systemd-networkd"
         else:
             yield "networkctl reload"
-            yield from (f"networkctl reconfigure {name}" for name in missing)
+            yield from (f"networkctl reconfigure {name}" for name in misconfigured)
 
     def rollback_commands(self):
         """Yield the commands that restore the previous state of the interfaces. The files are restored first."""
         addresses = interfaces.addresses()
-        yield from (f"ip link delete {name} || true" for name in self.devices())
+        yield from (f"ip link delete {name} || true" for name in self.changed_devices())
         yield (
             "systemctl restart systemd-networkd"
-            if self.networkd_ran
+            if self.networkd_was_running
             else "systemctl disable --now systemd-networkd"
         )
         if "NetworkManager" in self.managers.values():
             yield "nmcli general reload || true"
         for name in self.names:
-            if not os.path.exists(os.path.join(interfaces.SYS, name)) or interfaces.networkd_state(name)[1]:
+            if not os.path.exists(os.path.join(interfaces.SYSFS_NET, name)) or interfaces.networkd_state(name)[1]:
                 continue  # networkd manages it again
             yield f"ip address flush dev {name}; ip link set {name} up"
             if self.managers.get(name) == "ifupdown":
                 yield f"ifup --force {name}"
             yield from (f"ip address replace {address} dev {name}" for address in addresses.get(name, ()))
-            yield from (f"ip route replace {' '.join(words)}" for words in interfaces.routes(name))
+            yield from (f"ip route replace {' '.join(route)}" for route in interfaces.routes(name))
 
-    def write_scripts(self, token, missing):
+    def write_scripts(self, token, misconfigured):
         """Write both scripts, and archives of the new and the previous files."""
         existing = [path for path in self.files if os.path.exists(path)]
-        with archive(BEFORE) as before:
+        with create_archive(OLD_ARCHIVE) as before:
             for path in existing:
                 before.add(path)
-        with archive(AFTER) as after:
+        with create_archive(NEW_ARCHIVE) as after:
             for path, text in self.files.items():
                 if text is not None:
                     add_text(after, path, text)
-        restore = extract_commands(BEFORE, [path for path in self.files if path not in existing])
+        restore = extract_commands(OLD_ARCHIVE, [path for path in self.files if path not in existing])
         text_files.write(
             network_rollback.SCRIPT, network_rollback.rollback_script(restore, self.rollback_commands())
         )
-        text_files.write(APPLY, apply_script(token, self.apply_commands(missing)))
+        text_files.write(APPLY_SCRIPT, apply_script(token, self.apply_commands(misconfigured)))
 
 
 def apply_script(token, lines):
@@ -113,13 +115,14 @@ def apply_script(token, lines):
     body = "\n".join(lines)
     return (
         f"# usage: sh apply\nsaid=$(exec 2>&1; set -e\n{body}\n)\n"
-        f"printf '%s %s\\n%s\\n' {token} $? \"$said\" >{APPLIED}.new && mv {APPLIED}.new {APPLIED}\n"
+        f"printf '%s %s\\n%s\\n' {token} $? \"$said\" >{APPLY_RESULT}.new "
+        f"&& mv {APPLY_RESULT}.new {APPLY_RESULT}\n"
     )
 
 
 @contextlib.contextmanager
-def archive(path):
-    """Create a tar archive of files with absolute paths, owners and modes. It appears only when it is complete."""
+def create_archive(path):
+    """Create a tar archive of files with absolute paths, owners and modes. The archive is written atomically."""
     with open(path + ".new", "wb") as file:
         with tarfile.open(fileobj=file, mode="w") as handle:
             yield handle
@@ -136,9 +139,9 @@ def add_text(handle, path, text):
     handle.addfile(member, io.BytesIO(content))
 
 
-def extract_commands(archived, removed):
+def extract_commands(archive_path, removed):
     """Return the commands that extract an archive to / and remove other files."""
     return [
-        f"tar -C / --no-overwrite-dir -xf {archived}",
+        f"tar -C / --no-overwrite-dir -xf {archive_path}",
         *([shlex.join(["rm", "-f", *removed])] if removed else []),
     ]

@@ -13,9 +13,9 @@ FOLDER = os.path.join(ledger.FOLDER, "network")  # not in /run, because it must 
 TOKEN, LOCK = os.path.join(FOLDER, "armed"), os.path.join(FOLDER, "lock")
 SCRIPT = os.path.join(FOLDER, "go-back")
 UNIT = "cluster-network-way-back"
-AT_BOOT = f"/etc/systemd/system/{UNIT}.service"
-WANTED = f"/etc/systemd/system/sysinit.target.wants/{UNIT}.service"
-BOOT_UNIT = f"""# Written by cluster (role network). It is removed when the new interfaces are confirmed.
+BOOT_UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
+BOOT_LINK = f"/etc/systemd/system/sysinit.target.wants/{UNIT}.service"
+BOOT_UNIT_TEXT = f"""# Written by cluster (role network). It is removed when the new interfaces are confirmed.
 [Unit]
 Description=Restore the previous network configuration, because the new one was not confirmed
 DefaultDependencies=no
@@ -33,17 +33,17 @@ WantedBy=sysinit.target
 """
 
 
-def rollback_script(restore, lines):
+def rollback_script(file_commands, network_commands):
     """Return a script that continues after errors, because a partial rollback could leave the node unreachable."""
     return f"""# usage: sh go-back TOKEN|boot
 exec 9>{LOCK}
 flock 9
 [ "$1" = boot ] || [ "$(cat {TOKEN} 2>/dev/null)" = "$1" ] || exit 0
-{chr(10).join(restore)}
+{chr(10).join(file_commands)}
 [ "$1" = boot ] || {{
-{chr(10).join(lines)}
+{chr(10).join(network_commands)}
 }}
-rm -f {TOKEN} {WANTED} {AT_BOOT}
+rm -f {TOKEN} {BOOT_LINK} {BOOT_UNIT_PATH}
 echo 'The new interfaces were not confirmed in time. The previous ones are restored.'
 """
 
@@ -63,26 +63,26 @@ def started_at():
 
 def start(module, token, seconds):
     """Start the rollback timer, and enable the unit that rolls back at the next boot."""
-    text_files.write(AT_BOOT, BOOT_UNIT, 0o644)
-    if not os.path.lexists(WANTED):
-        os.makedirs(os.path.dirname(WANTED), exist_ok=True)
-        os.symlink(AT_BOOT, WANTED)
+    text_files.write(BOOT_UNIT_PATH, BOOT_UNIT_TEXT, 0o644)
+    if not os.path.lexists(BOOT_LINK):
+        os.makedirs(os.path.dirname(BOOT_LINK), exist_ok=True)
+        os.symlink(BOOT_UNIT_PATH, BOOT_LINK)
     rollback_timer.start(module, f"{UNIT}-{token}", seconds, SCRIPT, token)
     text_files.write(TOKEN, token)
 
 
 def cancel(module):
-    """Keep the new interfaces: cancel the timer and the unit for the next boot."""
+    """Cancel the timer and the rollback at the next boot, so that the new interfaces are kept."""
     token = active_token()
-    for path in (TOKEN, WANTED, AT_BOOT):
+    for path in (TOKEN, BOOT_LINK, BOOT_UNIT_PATH):
         if os.path.lexists(path):
             os.unlink(path)
     rollback_timer.stop(module, f"{UNIT}-{token}")
 
 
-def finish_interrupted(module, seconds):
-    """Wait for the rollback of a change that an interrupted run left unconfirmed. Force it after `seconds`."""
-    deadline = time.monotonic() + seconds
+def finish_pending_rollback(module, timeout):
+    """Wait for the rollback of a change that an interrupted run left unconfirmed. Force it after `timeout`."""
+    deadline = time.monotonic() + timeout
     while active_token() and time.monotonic() < deadline:
         time.sleep(0.3)
     if token := active_token():

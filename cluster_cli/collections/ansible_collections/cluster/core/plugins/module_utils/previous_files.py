@@ -1,7 +1,7 @@
 """Previous versions of changed files, kept until the services that read them are healthy with the new ones.
 
-The copies keep their owners and modes. They are stored in /run and vanish at a reboot, which is harmless: by then,
-the services have read the new files anyway.
+The copies keep their owners and modes. They are stored in /run, so a reboot deletes them. That is harmless,
+because the services read the new files at boot anyway.
 """
 
 import hashlib
@@ -13,7 +13,7 @@ from ansible_collections.cluster.core.plugins.module_utils.file_changes import f
 FOLDER = "/run/cluster/previous"
 
 
-def place(kind, path):
+def backup_path(kind, path):
     """Return the path at which the previous version of a file is kept.
 
     `kind` is "replaced", or "created" for a file that did not exist before.
@@ -21,14 +21,14 @@ def place(kind, path):
     return os.path.join(FOLDER, kind, path.lstrip("/"))
 
 
-def keep(paths):
+def back_up(paths):
     """Keep the current versions of files before they change. An older kept version is not overwritten."""
     os.makedirs(os.path.dirname(FOLDER), mode=0o755, exist_ok=True)
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
     for path in paths:
-        if any(os.path.exists(place(kind, path)) for kind in ("replaced", "created")):
+        if any(os.path.exists(backup_path(kind, path)) for kind in ("replaced", "created")):
             continue
-        target = place("replaced" if os.path.exists(path) else "created", path)
+        target = backup_path("replaced" if os.path.exists(path) else "created", path)
         os.makedirs(os.path.dirname(target), exist_ok=True)
         if os.path.exists(path):
             ledger.copy_with_owner(path, target)
@@ -36,28 +36,28 @@ def keep(paths):
             open(target, "w").close()
 
 
-def kept(paths):
+def list_backed_up(paths):
     """Return which of these files, and of the files in these directories, have a previous version."""
-    found = set()
+    originals = set()
     for kind in ("replaced", "created"):
-        start = len(place(kind, "")) - 1  # the index at which the original path begins in the path of a copy
-        names = (name for path in paths for name in files_below(place(kind, path)))
-        found |= {name[start:] for name in names if os.path.isfile(name)}
-    return sorted(found)
+        start = len(backup_path(kind, "")) - 1  # the index at which the original path begins in the path of a copy
+        names = (name for path in paths for name in files_below(backup_path(kind, path)))
+        originals |= {name[start:] for name in names if os.path.isfile(name)}
+    return sorted(originals)
 
 
-def forget(paths):
+def discard(paths):
     """Delete the previous versions of files."""
     for path in paths:
         for kind in ("replaced", "created"):
-            if os.path.exists(place(kind, path)):
-                os.unlink(place(kind, path))
+            if os.path.exists(backup_path(kind, path)):
+                os.unlink(backup_path(kind, path))
 
 
 def restore(paths):
     """Restore the previous versions. Return the versions that they replace, in the form that `write` accepts."""
     current = {path: read(path) for path in paths}
-    write({path: read(place("replaced", path)) for path in paths})
+    write({path: read(backup_path("replaced", path)) for path in paths})
     return current
 
 
@@ -85,11 +85,11 @@ def write(versions):
 def replace(path, content, mode, owner, group):
     """Replace a file atomically."""
     folders.create(os.path.dirname(path))
-    draft = os.path.join(os.path.dirname(path), f".cluster-{os.path.basename(path)}")
-    with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as handle:
+    temp_path = os.path.join(os.path.dirname(path), f".cluster-{os.path.basename(path)}")
+    with open(os.open(temp_path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as handle:
         os.fchown(handle.fileno(), owner, group)
         os.fchmod(handle.fileno(), mode)
         handle.write(content)
         handle.flush()
         os.fsync(handle.fileno())
-    os.rename(draft, path)
+    os.rename(temp_path, path)

@@ -1,7 +1,7 @@
 """The account with which the nodes of a MySQL group fetch missing transactions from each other."""
 
 from ansible_collections.cluster.core.plugins.module_utils.mysql_passwords import password_statements
-from ansible_collections.cluster.core.plugins.module_utils.mysql_server import text
+from ansible_collections.cluster.core.plugins.module_utils.mysql_server import quote_string
 
 CHANNEL = "group_replication_recovery"
 GRANTS = (
@@ -20,20 +20,20 @@ class RecoveryAccount:
     def ensure(self, is_member):
         """Create the account and configure this node to use it. Return whether anything had to change.
 
-        `is_member` says whether the node is in the group.
+        `is_member` indicates whether the node is in the group.
         """
         created = self.create(is_member)
         configured = self.configure_recovery()
         return created or configured
 
     def create(self, is_member):
-        """Create or correct the account. Return whether that was necessary.
+        """Create or update the account. Return whether that was necessary.
 
         A member of a group receives the account from the primary. Outside a group, each node creates it without
         binary logging, so that no transaction is added to its GTID set.
         """
-        writes = self.server.query("SELECT @@GLOBAL.super_read_only")[0][0] == "0"
-        statements = list(self.statements()) if writes or not is_member else []
+        is_writable = self.server.query("SELECT @@GLOBAL.super_read_only")[0][0] == "0"
+        statements = list(self.statements()) if is_writable or not is_member else []
         if statements and not self.check_mode:
             before = [] if is_member else ["SET GLOBAL super_read_only = OFF", "SET SQL_LOG_BIN = 0"]
             after = [] if is_member else ["SET GLOBAL super_read_only = ON"]
@@ -47,7 +47,7 @@ class RecoveryAccount:
         rows = self.server.query(f"SHOW GRANTS FOR {account}") if stored else []
         granted = " ".join(row[0] for row in rows)
         if "GROUP_REPLICATION_STREAM" not in granted or "replication_group_members" not in granted:
-            yield from (each.format(account) for each in GRANTS)
+            yield from (grant.format(account) for grant in GRANTS)
 
     def configure_recovery(self):
         """Configure this node to use the account for recovery. Return whether that was necessary."""
@@ -58,6 +58,6 @@ class RecoveryAccount:
         if current == [[self.name, password.encode().hex().upper()]]:
             return False
         if not self.check_mode:
-            source = f"SOURCE_USER = {text(self.name)}, SOURCE_PASSWORD = {text(password)}"
+            source = f"SOURCE_USER = {quote_string(self.name)}, SOURCE_PASSWORD = {quote_string(password)}"
             self.server.query(f"CHANGE REPLICATION SOURCE TO {source} FOR CHANNEL '{CHANNEL}'")
         return True

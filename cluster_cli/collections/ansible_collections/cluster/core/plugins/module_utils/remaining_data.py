@@ -1,10 +1,10 @@
-"""Describe the data and settings that stay on a node after `cluster down`."""
+"""Describe the data and settings that remain on a node after `cluster down`."""
 
 import os
 
 from ansible_collections.cluster.core.plugins.module_utils import initial_state
 
-DATA = (
+DATA_FOLDERS = (
     ("/var/lib/mysql", "the databases"),
     ("/var/lib/cluster-backup", "the backups"),
     ("/var/lib/cluster-standby", "the copies of databases"),
@@ -16,18 +16,21 @@ DATA = (
 )
 
 
-def remaining(initial, changes):
-    """Yield one sentence for each kind of data or setting that stays, with the reason.
+def describe_remaining(initial, changes):
+    """Yield one sentence for each kind of data or setting that remains, with the reason.
 
     Args:
         initial: The state of the node before the cluster changed it; None if it was not recorded.
         changes: The node's ledger, which lists the changes that the cluster made.
     """
-    for path, what in DATA:
+    for path, description in DATA_FOLDERS:
         if os.path.isdir(path) and os.listdir(path):
-            yield f"{path}: {what} are kept; delete the directory if you do not need them"
-    new = [name for name in initial_state.accounts() if initial and name not in initial["accounts"]]
-    if new:
-        yield f"accounts and groups {', '.join(new)}: they may own files; to remove one: deluser NAME"
+            yield f"{path}: {description} are kept; delete the directory if you do not need them"
+    new_accounts = [name for name in initial_state.accounts() if initial and name not in initial["accounts"]]
+    if new_accounts:
+        yield (
+            f"accounts and groups {', '.join(new_accounts)}: kept, as they may own files; "
+            "to remove one: deluser NAME"
+        )
     if any(path.startswith("/etc/sysctl.d/") for path in changes["created"]):
         yield "kernel settings: they stay in effect until the next boot"

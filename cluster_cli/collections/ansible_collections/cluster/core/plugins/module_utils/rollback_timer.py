@@ -8,7 +8,7 @@ import time
 
 @contextlib.contextmanager
 def locked(path):
-    """Hold an exclusive lock, so that a run and a rollback timer never work at the same time.
+    """Hold an exclusive lock, so that Ansible and a rollback script never make changes at the same time.
 
     `path` is the lock file. Its directory is created so that only root can enter it.
     """
@@ -28,8 +28,10 @@ def start(module, unit, seconds, script, *arguments):
 
     `script` is the path of a file, because a multi-line command in the unit would not survive a daemon-reload.
     """
-    call = ["systemd-run", "--quiet", "--collect", f"--unit={unit}", f"--on-active={seconds}"]
-    rc, out, err = module.run_command([*call, "--timer-property=AccuracySec=100ms", "/bin/sh", script, *arguments])
+    command = ["systemd-run", "--quiet", "--collect", f"--unit={unit}", f"--on-active={seconds}"]
+    rc, out, err = module.run_command(
+        [*command, "--timer-property=AccuracySec=100ms", "/bin/sh", script, *arguments]
+    )
     if rc != 0:
         module.fail_json(msg=f"cannot start the rollback timer, so nothing was changed: {(err or out).strip()}")
 

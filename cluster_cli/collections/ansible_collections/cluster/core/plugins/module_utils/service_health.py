@@ -1,4 +1,4 @@
-"""Whether a service is healthy, according to the commands that its role declares."""
+"""Check the health of a service with the commands that its role declares."""
 
 import json
 import os
@@ -23,22 +23,22 @@ class Health:
         self.module, self.command, self.parts, self.seconds = module, command, parts, seconds
 
     def wait(self, working, seconds=None):
-        """Wait until the service is healthy. Return what is wrong if the time expires; otherwise an empty text.
+        """Wait until the service is healthy. Return the problem after a timeout, or "" on success.
 
-        `working` has the parts that worked before the change.
+        `working` contains the parts that were up before the change.
         """
         deadline = time.monotonic() + (self.seconds if seconds is None else seconds)
         while True:
-            began = time.monotonic()
-            expired = began > deadline
-            problem = self.problem() or lost_group(working, self.states() if working else {}, expired)
+            start_time = time.monotonic()
+            expired = start_time > deadline
+            problem = self.problem() or check_groups(working, self.states() if working else {}, expired)
             if expired or not problem:
                 return problem
             # Pause as long as the check took, so that a slow check leaves processor time for the service.
-            time.sleep(min(max(SHORTEST_PAUSE, time.monotonic() - began), LONGEST_PAUSE))
+            time.sleep(min(max(SHORTEST_PAUSE, time.monotonic() - start_time), LONGEST_PAUSE))
 
     def problem(self):
-        """Return what the health command reports; empty if it succeeds."""
+        """Run the health command. Return its error output, or "" if it succeeds."""
         rc, out, err = self.module.run_command(self.command, use_unsafe_shell=True)
         return "" if rc == 0 else (err or out).strip() or f"the health command failed: {self.command}"
 
@@ -55,8 +55,8 @@ class Health:
         return {part: state for state, _, part in rows if part}
 
 
-def lost_group(working, states, expired):
-    """Return what is wrong if no part of a group is up, although one of them worked before; otherwise "".
+def check_groups(working, states, expired):
+    """Return an error message if no part of a group is up, although one was up before. Otherwise return "".
 
     A group that has only new parts is ignored, because later stages might still set them up. Once the wait has
     `expired`, parts that are still starting count as up, because their first health check has not run yet.

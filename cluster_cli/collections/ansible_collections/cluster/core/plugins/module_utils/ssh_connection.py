@@ -12,7 +12,11 @@ def client_connection():
     while pid > 1:
         try:
             with open(f"/proc/{pid}/environ", "rb") as handle:
-                values = [item[15:] for item in handle.read().split(b"\0") if item.startswith(b"SSH_CONNECTION=")]
+                values = [
+                    variable[15:]
+                    for variable in handle.read().split(b"\0")
+                    if variable.startswith(b"SSH_CONNECTION=")
+                ]
             with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as handle:
                 pid = int(handle.read().rpartition(")")[2].split()[1])
         except OSError:

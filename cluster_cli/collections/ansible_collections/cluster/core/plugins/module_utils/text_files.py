@@ -14,10 +14,10 @@ def read(path):
 
 def write(path, text, mode=0o600):
     """Replace a file atomically, and write it to disk before returning."""
-    draft = path + ".new"
-    with open(draft, "w", encoding="utf-8", errors="surrogateescape") as handle:
+    temp_path = path + ".new"
+    with open(temp_path, "w", encoding="utf-8", errors="surrogateescape") as handle:
         os.fchmod(handle.fileno(), mode)
         handle.write(text)
         handle.flush()
         os.fsync(handle.fileno())
-    os.rename(draft, path)
+    os.rename(temp_path, path)

@@ -4,7 +4,7 @@ import time
 
 FOLDER = "/usr/share/zoneinfo"
 PROGRAMS = {"mariadb": "mariadb-tzinfo-to-sql", "mysql": "mysql_tzinfo_to_sql"}  # by client program
-UNUSED = ("'posix/", "'right/")  # copies of the other zones, and variants of them with leap seconds
+UNUSED_PREFIXES = ("'posix/", "'right/")  # copies of the other zones, and variants of them with leap seconds
 # Galera replicates only InnoDB, so each MariaDB node fills its own tables. MySQL replicates them.
 ONLY_THIS_NODE = "SET SESSION sql_log_bin = OFF, wsrep_on = OFF;\n"
 # Whether the server is read-only, or would wait forever for a replica to acknowledge the statements.
@@ -38,7 +38,7 @@ class TimeZones:
             rc, sql, err = run([PROGRAMS[self.engine], FOLDER])
             if rc != 0 or not sql:
                 fail(msg=f"cannot read the time zones in {FOLDER}: {err.strip()[-300:]}")
-            sql = (ONLY_THIS_NODE if self.engine == "mariadb" else "") + "USE mysql;\n" + without_unused(sql)
+            sql = (ONLY_THIS_NODE if self.engine == "mariadb" else "") + "USE mysql;\n" + remove_unused_zones(sql)
             rc, out, err = run(self.server.params["client"], data=sql)
             if rc != 0:
                 fail(msg=f"the server rejected the time zones: {err.strip()[-300:]}")
@@ -57,7 +57,7 @@ class TimeZones:
             time.sleep(0.5)
 
 
-def without_unused(sql):
+def remove_unused_zones(sql):
     """Return the statements without unused zones.
 
     Each zone begins with an INSERT into `time_zone`. The zone's name follows in an INSERT into `time_zone_name`,
@@ -70,7 +70,7 @@ def without_unused(sql):
         elif zone:
             zone.append(statement)
             if statement.startswith("INSERT INTO time_zone_name "):
-                unused = any(prefix in statement for prefix in UNUSED)
+                unused = any(prefix in statement for prefix in UNUSED_PREFIXES)
                 kept += [] if unused else zone
                 zone = []
         elif not (unused and statement.startswith("INSERT INTO time_zone_")):

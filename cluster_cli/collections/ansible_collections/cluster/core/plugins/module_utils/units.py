@@ -17,13 +17,13 @@ MASKED = (
     "mariadb-extra.socket",
     "mysql.service",
 )  # the database roles mask them
-UPGRADE = "apt-daily-upgrade.service"  # this job must not be interrupted
+UPGRADE_UNIT = "apt-daily-upgrade.service"  # this job must not be interrupted
 UNIT_FILE = rf"{FOLDER}/[^/]+\.(service|socket|timer|path|target)"
 # A unit file, or a drop-in file of a unit that another package may have installed.
 UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$"
 # Services of the operating system. When this node leaves a running cluster, only these start again, because any
 # other service could disturb the remaining nodes.
-OF_SYSTEM = r"(systemd-.+|apt-daily.*|auditd|chrony|cron|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
+SYSTEM_SERVICES = r"(systemd-.+|apt-daily.*|auditd|chrony|cron|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
 
 
@@ -40,7 +40,7 @@ class Units:
         changes: The ledger, which records what the cluster changed on this node.
         initial: The state of the node before these changes; None if an older version did not record it.
         stopped: The units that were stopped to free their ports.
-        restart_previous: Whether all services that ran before start again. If false, only those in OF_SYSTEM do.
+        restart_previous: Whether all services that ran before start again. If false, only system services do.
     """
 
     def __init__(self, module, changes, initial, stopped, restart_previous=True):
@@ -49,7 +49,7 @@ class Units:
         self.installed = [path.rpartition("/")[2] for path in changes["created"] if re.fullmatch(UNIT_FILE, path)]
         matches = (re.match(UNIT_OR_DROP_IN, path) for path in [*changes["created"], *changes["replaced"]])
         configured = {match.group(1) for match in matches if match}
-        self.changed = sorted({*self.started, *configured, *stopped} - {*self.installed, UPGRADE})
+        self.changed = sorted({*self.started, *configured, *stopped} - {*self.installed, UPGRADE_UNIT})
 
     def stop_and_clean(self):
         """Stop the units that the cluster started or installed. Disable the installed ones.
@@ -91,7 +91,7 @@ class Units:
         """
         running, failed = [], []
         existing = [name for name in names if self.exists(name)]
-        restored = [name for name in existing if self.restart_previous or re.fullmatch(OF_SYSTEM, name)]
+        restored = [name for name in existing if self.restart_previous or re.fullmatch(SYSTEM_SERVICES, name)]
         for name in restored:
             self.restore_enablement(name)
         if existing:
@@ -113,8 +113,8 @@ class Units:
     def disable(self, name):
         """Prevent a unit from starting at the next boot. Return a message if it was running originally."""
         systemctl(self.module, "disable", name)
-        text = f"{name} ran before the installation, and stays stopped: it could disturb the other nodes"
-        return [text] if self.ran_before(name) else []
+        message = f"{name} ran before the installation, and stays stopped: it could disturb the other nodes"
+        return [message] if self.ran_before(name) else []
 
     def restore_enablement(self, name):
         """Enable, disable or mask a unit as it was before."""
@@ -124,10 +124,10 @@ class Units:
 
     def remove_broken_links(self):
         """Remove the links that now point to removed units."""
-        for path in filter(self.broke_since, initial_state.broken_links()):
+        for path in filter(self.broke_after_install, initial_state.broken_links()):
             os.unlink(path)
 
-    def broke_since(self, path):
+    def broke_after_install(self, path):
         """Return whether a link became broken only after the cluster was installed."""
         if self.initial:
             return path not in self.initial["dangling"]

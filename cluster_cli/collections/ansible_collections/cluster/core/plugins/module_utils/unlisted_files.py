@@ -5,7 +5,7 @@ import os
 import shutil
 
 PYTHON_FOLDERS = ("/etc/cluster", "/usr/local/lib/cluster")  # Python programs leave bytecode there
-PARENTS_OF_STANDARD = ("/", "/usr/local")  # parents of directories that exist on every Debian system
+STANDARD_PARENTS = ("/", "/usr/local")  # parents of directories that exist on every Debian system
 CERTIFICATE = "/.ssh/id_cluster-cert.pub"  # the key pair is in the same directory
 LEFT_BY_PURGE = {
     "haproxy": "/var/lib/haproxy/dev/log",
@@ -42,8 +42,8 @@ def remove_folders(module, paths):
 
 
 def parent_folders(path):
-    """Yield the parent directories of a file, without those that exist on every system."""
+    """Yield the parent directories of a file, except for directories that exist on every system."""
     folder = os.path.dirname(path)
-    while os.path.dirname(folder) not in PARENTS_OF_STANDARD:
+    while os.path.dirname(folder) not in STANDARD_PARENTS:
         yield folder
         folder = os.path.dirname(folder)

@@ -12,10 +12,10 @@ DOCUMENTATION = r"""
 module: certificates
 short_description: Install the certificates that the services of a node need
 description:
-  - Reads the installed certificates. The controller decides which of them have to be replaced.
+  - Reads the installed certificates. The control machine decides which of them have to be replaced.
   - For each new certificate, M(cluster.core.signing_requests) creates a private key and a signing request on the
-    node. The controller signs the request. The private key does not leave the node.
-  - Checks that every certificate belongs to its key before any file is replaced.
+    node. The control machine signs the request. The private key does not leave the node.
+  - Checks that every certificate matches its key before any file is replaced.
   - In check mode nothing is created. The result lists the certificates that would be issued, with reason and
     expiry date.
 options:
@@ -47,9 +47,9 @@ options:
       names: {description: DNS names and their subdomains., type: list, elements: str, required: true}
       networks: {description: Networks in CIDR form., type: list, elements: str, required: true}
   life_seconds: {description: Validity of new certificates in seconds., type: int, required: true}
-  look: {description: Only return the installed certificates. For the action plugin., type: bool, default: false}
+  look: {description: Only read the certificates. Set by the action plugin., type: bool, default: false}
   install:
-    description: Certificates to install. For the action plugin.
+    description: Certificates to install. Set by the action plugin.
     type: list
     elements: dict
     default: []
@@ -57,7 +57,7 @@ options:
       name: {description: Name of the directory of the certificate., type: str, required: true}
       certificate: {description: The certificate chain as PEM., type: str, required: true}
       key: {description: 'The private key, if it was not created on the node.', type: str}
-  authority: {description: The certificate of the authority. For the action plugin., type: str, default: ''}
+  authority: {description: The certificate of the authority. Set by the action plugin., type: str, default: ''}
 notes:
   - The action plugin takes the name of the cluster and the path of its secrets from the host variables
     C(cluster_name) and C(cluster_secrets).
@@ -73,7 +73,7 @@ EXAMPLES = r"""
     life_seconds: 7776000
 """
 
-# The action plugin returns this.
+# The action plugin returns these values.
 RETURN = r"""
 issued:
   description: The certificates that were issued, or would be in check mode, with the reason.
@@ -117,18 +117,18 @@ def read(path):
         return ""
 
 
-def public_key_of(private):
+def public_key_of(private_key):
     """Return the public key of a private key as PEM; empty if the key or python3-cryptography is missing."""
     try:
         from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
 
-        key = load_pem_private_key(private.encode(), password=None)
+        key = load_pem_private_key(private_key.encode(), password=None)
     except (ImportError, ValueError, TypeError):
         return ""
     return key.public_key().public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
 
 
-def certified_key(certificate):
+def certificate_public_key(certificate):
     """Return the public key of the first certificate in a chain as PEM."""
     from cryptography import x509
     from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
@@ -145,19 +145,19 @@ def group_id(module, name):
         module.fail_json(msg=f"group {name} does not exist on this node. Is the package of its service installed?")
 
 
-def mode_of(item):
+def key_file_mode(item):
     """Return the mode of the files that contain the private key."""
     return 0o600 if item["group"] == "root" else 0o640
 
 
-def has_right_access(item, path):
+def has_correct_permissions(item, path):
     """Return whether a file with a private key has the right owner, group and mode."""
     try:
         info = os.stat(path)
         group = grp.getgrnam(item["group"]).gr_gid
     except (FileNotFoundError, KeyError):
         return False
-    return (stat.S_IMODE(info.st_mode), info.st_uid, info.st_gid) == (mode_of(item), 0, group)
+    return (stat.S_IMODE(info.st_mode), info.st_uid, info.st_gid) == (key_file_mode(item), 0, group)
 
 
 def installed_state(item):
@@ -165,16 +165,16 @@ def installed_state(item):
     folder = os.path.join(FOLDER, item["name"])
     certificate, key = (read(os.path.join(folder, name)) for name in ("cert.pem", "key.pem"))
     combined = os.path.join(folder, "combined.pem")
-    private = ["key.pem"] + (["combined.pem"] if item["combined"] else [])
+    key_files = ["key.pem"] + (["combined.pem"] if item["combined"] else [])
     return {
         "certificate": certificate,
         "public": public_key_of(key),
-        "access_is_right": all(has_right_access(item, os.path.join(folder, name)) for name in private),
+        "access_is_right": all(has_correct_permissions(item, os.path.join(folder, name)) for name in key_files),
         "combined_is_current": read(combined) == (certificate + key if item["combined"] else ""),
     }
 
 
-def write(path, text, mode, group):
+def write_temp_file(path, text, mode, group):
     """Write a file with its final owner and mode under a temporary name, and return that name."""
     handle = os.open(path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
     with os.fdopen(handle, "w", encoding="utf-8") as file:
@@ -186,50 +186,50 @@ def write(path, text, mode, group):
     return path + ".new"
 
 
-def matching_key(module, given):
-    """Return the private key of a new certificate. Fail if the certificate does not belong to it."""
-    key = given["key"] or read(FRESH_KEY % given["name"])
-    if public_key_of(key) != certified_key(given["certificate"]):
-        module.fail_json(msg=f"no certificate was changed: certificate {given['name']} does not belong to its key")
+def matching_key(module, entry):
+    """Return the private key of a new certificate. Fail if the certificate does not match the key."""
+    key = entry["key"] or read(FRESH_KEY % entry["name"])
+    if public_key_of(key) != certificate_public_key(entry["certificate"]):
+        module.fail_json(msg=f"no certificate was changed: certificate {entry['name']} does not belong to its key")
     return key
 
 
 def install_all(module, wanted):
     """Install the new certificates. Check all of them before any file is replaced."""
-    keys = {given["name"]: matching_key(module, given) for given in module.params["install"]}
+    keys = {entry["name"]: matching_key(module, entry) for entry in module.params["install"]}
     groups = {name: group_id(module, wanted[name]["group"]) for name in keys}
-    for given in module.params["install"]:
-        name = given["name"]
-        install(wanted[name], given["certificate"], keys[name], groups[name])
+    for entry in module.params["install"]:
+        name = entry["name"]
+        install(wanted[name], entry["certificate"], keys[name], groups[name])
 
 
 def install(item, certificate, key, group):
     """Replace all files of a certificate. `group` is the ID of the group that may read the key."""
-    folder, fresh = os.path.join(FOLDER, item["name"]), FRESH_KEY % item["name"]
+    folder, new_key_path = os.path.join(FOLDER, item["name"]), FRESH_KEY % item["name"]
     folders.create(folder)
     texts = {"key.pem": key, "cert.pem": certificate}
     texts |= {"combined.pem": certificate + key} if item["combined"] else {}
     staged = []
     for name, text in texts.items():
-        mode = 0o644 if name == "cert.pem" else mode_of(item)
-        staged.append((write(os.path.join(folder, name), text, mode, group), os.path.join(folder, name)))
-    for draft, path in staged:
+        mode = 0o644 if name == "cert.pem" else key_file_mode(item)
+        staged.append((write_temp_file(os.path.join(folder, name), text, mode, group), os.path.join(folder, name)))
+    for temp_path, path in staged:
         ledger.record_file(path)
-        os.rename(draft, path)
+        os.rename(temp_path, path)
     if "combined.pem" not in texts and os.path.exists(os.path.join(folder, "combined.pem")):
         os.unlink(os.path.join(folder, "combined.pem"))
-    if os.path.exists(fresh):
-        os.unlink(fresh)
+    if os.path.exists(new_key_path):
+        os.unlink(new_key_path)
 
 
 def install_authority(text):
-    """Install the certificate of the authority. An equal file is kept, because writing it would restart etcd."""
+    """Install the certificate of the authority. Skip an identical file, because a write would restart etcd."""
     if read(AUTHORITY) == text:
         return
     folders.create(FOLDER)
-    draft = write(AUTHORITY, text, 0o644, 0)
+    temp_path = write_temp_file(AUTHORITY, text, 0o644, 0)
     ledger.record_file(AUTHORITY)
-    os.rename(draft, AUTHORITY)
+    os.rename(temp_path, AUTHORITY)
 
 
 def main():

@@ -10,18 +10,18 @@ DOCUMENTATION = r"""
 module: coordination
 short_description: Make a node a voting member of an etcd or ZooKeeper cluster
 description:
-  - A node with data starts its server on that data.
+  - A node with data starts its server with that data.
   - Nodes without data join the running cluster as new members, one at a time.
   - Members that are no longer in C(members) are replaced, or removed once all other members vote.
-  - A new cluster starts only if all nodes answered, and none has data.
-  - Creates and corrects the accounts that the settings of the role list.
+  - A new cluster starts only if all nodes responded, and none has data.
+  - Creates or updates the accounts that are listed in the settings of the role.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
 options:
   engine: {description: The role whose program is run., type: str, choices: [etcd, zookeeper], required: true}
   members: {description: The nodes that vote., type: list, elements: str, required: true}
   name: {description: Name of the cluster., type: str, required: true}
   step:
-    description: The step to run. For the action plugin.
+    description: The step to run. Set by the action plugin.
     type: str
     choices: [look, begin, start, withdraw, join, trim, accounts]
     default: look
@@ -29,7 +29,7 @@ author: the cluster maintainers
 """
 
 EXAMPLES = r"""
-- name: Let the node vote
+- name: Make the node a voting member
   cluster.core.coordination:
     engine: etcd
     name: shop-locks

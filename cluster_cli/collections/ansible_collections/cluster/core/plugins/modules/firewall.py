@@ -42,7 +42,7 @@ options:
       limited: {description: Whether the number of new connections per source is limited., type: bool}
   rollback: {description: Seconds until the previous rules are restored., type: int, default: 30}
   step:
-    description: The step to run. For the action plugin.
+    description: The step to run. Set by the action plugin.
     type: str
     choices: [look, load, confirm, remove]
     default: look
@@ -91,7 +91,7 @@ ExecStartPost=-/usr/bin/systemctl --no-block try-reload-or-restart {SERVICE}.ser
 ExecReload=-/usr/bin/systemctl --no-block try-reload-or-restart {SERVICE}.service
 ExecStopPost=-/usr/bin/systemctl --no-block try-reload-or-restart {SERVICE}.service
 """
-DRAFT = os.path.join(firewall_rollback.FOLDER, "draft.nft")
+DRAFT_RULES = os.path.join(firewall_rollback.FOLDER, "draft.nft")
 RULE_OPTIONS = {
     "name": {"type": "str"},
     "who": {"type": "str"},
@@ -103,57 +103,57 @@ RULE_OPTIONS = {
 }
 
 
-def as_listed(module, text):
+def render_table(module, text):
     """Return a table as nft lists it, or an empty string if nft rejects the text.
 
     The table is loaded in a new network namespace, so it has no effect on the node.
     """
-    show = f"nft -f - && nft -s -t list table {' '.join(firewall_rollback.TABLE)}"
-    rc, out, err = module.run_command(["unshare", "--net", "sh", "-c", show], data=text)
-    return firewall_rollback.normalized(out) if rc == 0 else ""
+    script = f"nft -f - && nft -s -t list table {' '.join(firewall_rollback.TABLE)}"
+    rc, out, err = module.run_command(["unshare", "--net", "sh", "-c", script], data=text)
+    return firewall_rollback.normalize_listing(out) if rc == 0 else ""
 
 
 def needed_action(module):
     """Return the action that is needed (none, load or remove) and the diff."""
     if module.params["state"] == "absent":
-        return needed_removal(module)
+        return needed_removal_action(module)
     require_access(module)
     wanted, on_disk = module.params["content"], text_files.read(RULES)
     if not module.get_bin_path("nft") and not module.check_mode:
         module.fail_json(msg="the program nft does not exist on this node. Is the package nftables installed?")
     if on_disk != wanted or not module.get_bin_path("nft"):
-        return "load", difference(RULES, on_disk, wanted)
-    before, after = firewall_rollback.loaded_table(module), as_listed(module, wanted)
+        return "load", make_diff(RULES, on_disk, wanted)
+    before, after = firewall_rollback.loaded_table(module), render_table(module, wanted)
     if before != after or not after:  # `after` is empty if nft rejects the text; `load` then reports the error
-        return "load", difference("loaded firewall rules", before, after)
-    diff = unit_difference(module)
+        return "load", make_diff("loaded firewall rules", before, after)
+    diff = unit_diff(module)
     if firewall_rollback.active_token():
-        diff += difference("rollback timer", "active, because the rules were not confirmed\n", "")
+        diff += make_diff("rollback timer", "active, because the rules were not confirmed\n", "")
     return ("load" if diff else "none"), diff
 
 
-def needed_removal(module):
+def needed_removal_action(module):
     """Return the action that is needed (none or remove) and the diff."""
     files = [path for path in (RULES, UNIT, DROP_IN) if os.path.exists(path)]
-    diff = [part for path in files for part in difference(path, text_files.read(path), "")]
+    diff = [part for path in files for part in make_diff(path, text_files.read(path), "")]
     if table := module.get_bin_path("nft") and firewall_rollback.loaded_table(module):
-        diff += difference("loaded firewall rules", table, "")
+        diff += make_diff("loaded firewall rules", table, "")
     return ("remove" if diff else "none"), diff
 
 
-def unit_difference(module):
+def unit_diff(module):
     """Return the diff of the unit that loads the rules at boot, of its drop-in, and of its state."""
     diff = []
     for path, text in ((UNIT, module.params["unit"]), (DROP_IN, DROP_IN_TEXT)):
         if text_files.read(path) != text:
-            diff += difference(path, text_files.read(path), text)
+            diff += make_diff(path, text_files.read(path), text)
     rc, out, err = module.run_command(["systemctl", "is-active", "--quiet", SERVICE])
     if rc != 0 or not os.path.lexists(BOOT_LINK):
-        diff += difference(f"{SERVICE}.service", "inactive or disabled\n", "active and enabled\n")
+        diff += make_diff(f"{SERVICE}.service", "inactive or disabled\n", "active and enabled\n")
     return diff
 
 
-def difference(name, before, after):
+def make_diff(name, before, after):
     """Return the diff for `--diff`."""
     return [{"before_header": name, "after_header": name, "before": before, "after": after}]
 
@@ -164,9 +164,9 @@ def parse_address(text):
     return getattr(address, "ipv4_mapped", None) or address
 
 
-def accepts(rules, caller):
-    """Return whether the rules accept a new connection from `caller`, a value of SSH_CONNECTION."""
-    source, _, server, port = caller.split()
+def rules_accept(rules, connection):
+    """Return whether the rules accept a new connection from `connection`, a value of SSH_CONNECTION."""
+    source, _, server, port = connection.split()
     address, server = parse_address(source), parse_address(server)
     return address.is_loopback or any(
         rule["protocol"] == "tcp"
@@ -179,59 +179,61 @@ def accepts(rules, caller):
 
 def require_access(module):
     """Fail if the rules would block new connections from the control machine."""
-    caller, rules = client_connection(), module.params["rules"]
-    if not caller or accepts(rules, caller):
+    connection, rules = client_connection(), module.params["rules"]
+    if not connection or rules_accept(rules, connection):
         return
-    source, _, server, port = caller.split()
+    source, _, server, port = connection.split()
     module.fail_json(
         msg="the firewall was not changed, because it would block this control machine, which connects from "
         f"{parse_address(source)} to port {port} of {parse_address(server)}, and no rule accepts that; "
-        f"{remedy(rules, caller)}"
+        f"{access_hint(rules, connection)}"
     )
 
 
-def remedy(rules, caller):
-    """Return advice on how to give the control machine access."""
-    source, source_port, _, port = caller.split()
+def access_hint(rules, connection):
+    """Return a hint on how to give the control machine access."""
+    source, source_port, _, port = connection.split()
     network = ipaddress.ip_network(parse_address(source))
-    of_port = [rule for rule in rules if rule["protocol"] == "tcp" and rule["port"] == int(port)]
-    if not of_port:
+    port_rules = [rule for rule in rules if rule["protocol"] == "tcp" and rule["port"] == int(port)]
+    if not port_rules:
         return f"add to the topology: firewall: {{open: [{{port: {port}, sources: [{network}]}}]}}"
-    others = [address for rule in of_port for address in rule["addresses"]]
-    accepted = [address for address in others if accepts(of_port, f"{source} {source_port} {address} {port}")]
+    destinations = [address for rule in port_rules for address in rule["addresses"]]
+    accepted = [
+        address for address in destinations if rules_accept(port_rules, f"{source} {source_port} {address} {port}")
+    ]
     if accepted:
         return f"it can connect to {accepted[0]}: set `ssh: {{host: {accepted[0]}}}` for this node in the topology"
     return f"add to the topology: firewall: {{operators: [{network}]}}"
 
 
 def load(module):
-    """Load the rules, and start the timer that rolls them back. Return what is needed to confirm them."""
+    """Load the rules, and start the timer that rolls them back. Return the token and the connection."""
     require_access(module)
     with rollback_timer.locked(firewall_rollback.LOCK):
-        text_files.write(DRAFT, module.params["content"])
-        rc, out, err = module.run_command(["nft", "-c", "-f", DRAFT])
+        text_files.write(DRAFT_RULES, module.params["content"])
+        rc, out, err = module.run_command(["nft", "-c", "-f", DRAFT_RULES])
         if rc != 0:
             # The error names the draft file, which is kept so that the user can read it.
-            words = (err or out).strip()
-            module.fail_json(msg=f"{RULES} was not replaced, because nft rejected the new rules: {words}")
+            error = (err or out).strip()
+            module.fail_json(msg=f"{RULES} was not replaced, because nft rejected the new rules: {error}")
         ledger.add("tables", [" ".join(firewall_rollback.TABLE)])
-        is_first = not firewall_rollback.loaded_table(module)
+        is_first_load = not firewall_rollback.loaded_table(module)
         token = firewall_rollback.start(module, module.params["rollback"])
-        if is_first:  # before the rules are loaded, because they may reset a connection that they do not know
+        if is_first_load:  # before the rules are loaded, because they may reset an untracked connection
             open_connections.track(module)
-        rc, out, err = module.run_command(["nft", "-f", DRAFT])
+        rc, out, err = module.run_command(["nft", "-f", DRAFT_RULES])
         if rc != 0:
             firewall_rollback.cancel(module)
             module.fail_json(
                 msg=f"cannot load the new rules, so the previous ones stay in effect: {(err or out).strip()}"
             )
-        if is_first:  # again, for connections that were opened meanwhile
+        if is_first_load:  # again, for connections that were opened meanwhile
             open_connections.track(module)
     return {"token": token, "caller": client_connection()}
 
 
 def confirm(module):
-    """Keep the loaded rules, even after a reboot."""
+    """Make the loaded rules permanent, and cancel the rollback."""
     with rollback_timer.locked(firewall_rollback.LOCK):
         if firewall_rollback.active_token() != module.params["token"]:
             module.fail_json(
@@ -258,7 +260,7 @@ def persist(module):
         text_files.write(path, text, 0o644)
     ledger.add("services", [SERVICE])
     if not unit_is_current:
-        enable()
+        enable_unit()
     needs_reload = not unit_is_current and not systemd_has_read_units(module)
     error = (systemctl(module, "daemon-reload") if needs_reload else "") or systemctl(module, "start", SERVICE)
     if error:
@@ -276,7 +278,7 @@ def systemd_has_read_units(module):
     return {UNIT, DROP_IN} <= set(out.split()) and "yes" not in out.split()
 
 
-def enable():
+def enable_unit():
     """Enable the unit without `systemctl enable`, which would run another daemon-reload."""
     ledger.record_file(BOOT_LINK)
     os.makedirs(os.path.dirname(BOOT_LINK), mode=0o755, exist_ok=True)
@@ -284,10 +286,10 @@ def enable():
         os.symlink(UNIT, BOOT_LINK)
 
 
-def systemctl(module, *words):
+def systemctl(module, *args):
     """Run systemctl. Return its error, or an empty string if it succeeds."""
-    rc, out, err = module.run_command(["systemctl", *words])
-    return f"systemctl {' '.join(words)} failed: {(err or out).strip()}" if rc != 0 else ""
+    rc, out, err = module.run_command(["systemctl", *args])
+    return f"systemctl {' '.join(args)} failed: {(err or out).strip()}" if rc != 0 else ""
 
 
 def remove(module):

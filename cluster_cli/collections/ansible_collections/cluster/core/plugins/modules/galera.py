@@ -23,13 +23,13 @@ module: galera
 short_description: Start a Galera node as a member of its group
 description:
   - If the group runs, stopped nodes join it one at a time.
-  - If it does not run, the node with the highest seqno starts it, but only if every node answered. The action
+  - If it does not run, the node with the highest seqno starts it, but only if every node responded. The action
     plugin of the same name compares the nodes.
-  - Running members are not changed. A server that left the group as inconsistent is restarted, and gets a copy.
+  - Running members are not changed. A server that left the group as inconsistent is restarted with a full copy.
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
   name: {description: Name of the group., type: str, required: true}
-  timeout: {description: Seconds until a joining node must have all data., type: int, default: 86400}
+  timeout: {description: Seconds that a joining node may take to synchronize., type: int, default: 86400}
   lost_nodes:
     description:
       - Nodes that an operator declared permanently lost. The group starts without their data.
@@ -41,7 +41,7 @@ options:
       - The GTID domain of the group. If it is set, the node that starts the group continues after its last GTID.
     type: int
   step:
-    description: The step to run. For the action plugin.
+    description: The step to run. Set by the action plugin.
     type: str
     choices: [look, begin, join, wait, stop, kill, disable_galera]
     default: look
@@ -59,7 +59,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 look: {description: State of the node., type: dict, returned: when the server is not started}
-joined: {description: Whether the node has all data., type: bool, returned: after a start}
+joined: {description: Whether the node is synchronized., type: bool, returned: after a start}
 receiving: {description: Whether a state transfer is running., type: bool, returned: after a start}
 megabytes: {description: Size of the data directory., type: int, returned: after a start}
 aside: {description: Path of the renamed old data; empty if there is none., type: str, returned: after a start}
@@ -68,18 +68,18 @@ aside: {description: Path of the renamed old data; empty if there is none., type
 STEPS = ["look", "begin", "join", "wait", "stop", "kill", "disable_galera"]
 UNIT = "mariadb"
 CLIENT = ["mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3"]
-RESTARTS = 3  # number of automatic restarts of a joining server after which joining counts as failed
+MAX_RESTARTS = 3  # joining fails after systemd has restarted the server this many times
 STATE_PROGRAM = "/usr/local/lib/cluster/galera-look"
 NUMBERING_PROGRAM = "/usr/local/lib/cluster/galera-numbering"
-UNNUMBERED = Path("/run/cluster-galera-unnumbered")  # arguments for that program; deleted when it succeeds
-STATE = f"{DATA}/grastate.dat"
-VIEW = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
+PENDING_NUMBERING = Path("/run/cluster-galera-unnumbered")  # arguments for NUMBERING_PROGRAM; deleted on success
+STATE_FILE = f"{DATA}/grastate.dat"
+VIEW_FILE = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
 GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # starts the server without Galera
 SYNCED = "4"
 LOGIN_ERRORS = re.compile(r"ERROR (1045|1698|2026) ")  # access denied or TLS error; a retry would fail, too
 ERRORS = re.compile(r"\[ERROR\]|\bfailed\b.*SST|Main process exited")
 GROUP_PORT = f":{4567:04X}"
-PERIOD = 0.5
+POLL_SECONDS = 0.5
 
 
 class Node:
@@ -87,20 +87,20 @@ class Node:
 
     def __init__(self, module):
         self.module = module
-        self.aside = ""
+        self.old_data_path = ""
 
     def status(self):
-        """Return the wsrep status variables, empty if the server does not answer. Fail if it denies access."""
+        """Return the wsrep status variables, empty if the server does not respond. Fail if it denies access."""
         rc, out, err = self.module.run_command([*CLIENT, "-BNe", "SHOW STATUS LIKE 'wsrep%'"])
         if LOGIN_ERRORS.search(err):
             self.module.fail_json(msg=f"MariaDB denies root access over its socket: {err.strip()}")
         return dict(line.split("\t", 1) for line in out.splitlines() if "\t" in line) if rc == 0 else {}
 
-    def active(self):
+    def unit_state(self):
         """Return the state of the unit, as `systemctl is-active` prints it."""
         return self.module.run_command(["systemctl", "is-active", UNIT])[1].strip()
 
-    def look(self):
+    def read_state(self):
         """Return the state of the node. In check mode, STATE_PROGRAM might not be installed yet."""
         if self.module.check_mode and not os.path.exists(STATE_PROGRAM):
             return {"running": False}
@@ -111,7 +111,7 @@ class Node:
         if state["status"] == "Primary" and self.is_last_of_another_group():
             state |= {"status": "", "alone": True}  # it must be restarted with the configuration of this group
         if state["status"] == "Primary" and not self.module.check_mode:
-            self.continue_numbering()  # in case the run that started the group was interrupted
+            self.continue_gtid_numbering()  # in case the run that started the group was interrupted
         return state
 
     def is_last_of_another_group(self):
@@ -126,89 +126,94 @@ class Node:
             )
         return True
 
-    def start(self, begin):
-        """Start the server. Return whether it has all data in time.
+    def start(self, bootstrap):
+        """Start the server. Return whether it synchronizes with the group before the timeout.
 
-        With `begin`, the server starts a new group instead of joining one.
+        With `bootstrap`, the server starts a new group instead of joining one.
         """
         if os.path.exists(GALERA_OFF):
             os.unlink(GALERA_OFF)
-        if self.module.params["aside"] or (not begin and has_orphaned_tables()):
-            self.aside = set_aside()
-        self.create_data_directory(filled=begin)
+        if self.module.params["aside"] or (not bootstrap and has_orphaned_tables()):
+            self.old_data_path = set_aside()
+        self.create_data_directory(initialize=bootstrap)
         self.module.run_command(["systemctl", "enable", UNIT], environ_update=WITHOUT_SYSV)
         self.module.run_command(["systemctl", "reset-failed", UNIT])
-        UNNUMBERED.unlink(missing_ok=True)
-        if begin:
+        PENDING_NUMBERING.unlink(missing_ok=True)
+        if bootstrap:
             self.allow_bootstrap()
             if (domain := self.module.params["domain"]) is not None:
                 gap = " --gap" if self.module.params["lost_nodes"] else ""
-                UNNUMBERED.write_text(f"{domain} --first{gap}", encoding="ascii")
-        command = ["galera_new_cluster"] if begin else ["systemctl", "start", "--no-block", UNIT]
+                PENDING_NUMBERING.write_text(f"{domain} --first{gap}", encoding="ascii")
+        command = ["galera_new_cluster"] if bootstrap else ["systemctl", "start", "--no-block", UNIT]
         rc, out, err = self.module.run_command(command)
         if rc != 0:
             self.fail(f"{' '.join(command)} failed: {(err or out).strip()}")
-        self.continue_numbering()
+        self.continue_gtid_numbering()
         return self.wait()
 
-    def continue_numbering(self):
+    def continue_gtid_numbering(self):
         """If this node has just started the group, make it assign the same GTIDs as the nodes that will join."""
-        if not UNNUMBERED.exists():
+        if not PENDING_NUMBERING.exists():
             return
-        options = UNNUMBERED.read_text(encoding="ascii").split()
+        options = PENDING_NUMBERING.read_text(encoding="ascii").split()
         rc, _, err = self.module.run_command(["timeout", "120", "python3", "-I", NUMBERING_PROGRAM, *options])
         if rc != 0:
             self.fail(f"the server started the group, but cannot continue its GTIDs: {err.strip()[-600:]}")
-        UNNUMBERED.unlink()
+        PENDING_NUMBERING.unlink()
 
     def wait(self):
-        """Wait until the server has all data. Return False if that takes more than `timeout` seconds."""
+        """Wait until the server is synchronized. Return False if that takes more than `timeout` seconds."""
         deadline = time.monotonic() + self.module.params["timeout"]
         while time.monotonic() < deadline:
             if self.status().get("wsrep_local_state") == SYNCED:
                 return True
-            if self.active() in ("failed", "inactive"):
+            if self.unit_state() in ("failed", "inactive"):
                 self.fail("the server stopped while it joined the group")
-            if (count := self.restarts()) >= RESTARTS:
+            if (count := self.restart_count()) >= MAX_RESTARTS:
                 self.fail(f"the server stopped {count} times while it joined the group")
-            time.sleep(PERIOD)
+            time.sleep(POLL_SECONDS)
         return False
 
-    def restarts(self):
+    def restart_count(self):
         """Return how often systemd restarted the server automatically since it was last started."""
         out = self.module.run_command(["systemctl", "show", "--value", "-p", "NRestarts", UNIT])[1].strip()
         return int(out) if out.isdigit() else 0
 
-    def receiving(self):
-        """Return whether a state transfer to this node is running. It shows that the group accepted the node."""
+    def is_receiving(self):
+        """Return whether a state transfer to this node is running. If so, the group has accepted the node."""
         return self.module.run_command(["pgrep", "--full", "wsrep_sst_mariabackup"])[0] == 0
 
     def allow_bootstrap(self):
-        """Allow this node to start a new group. The action plugin has compared all nodes before."""
-        if os.path.exists(VIEW):
-            os.unlink(VIEW)
-        if os.path.exists(STATE):
-            with open(STATE, "r+", encoding="utf-8") as handle:  # not truncated, so a crash cannot leave it empty
+        """Allow this node to start a new group. The action plugin has already compared all nodes."""
+        if os.path.exists(VIEW_FILE):
+            os.unlink(VIEW_FILE)
+        if os.path.exists(STATE_FILE):
+            with open(
+                STATE_FILE, "r+", encoding="utf-8"
+            ) as handle:  # not truncated, so a crash cannot leave it empty
                 text = handle.read()
                 handle.seek(0)
                 handle.write(re.sub(r"(safe_to_bootstrap: *)\d", r"\g<1>1", text))
 
-    def create_data_directory(self, filled):
-        """Create the data directory if it does not exist. With `filled`, also create the system tables."""
+    def create_data_directory(self, initialize):
+        """Create the data directory if it does not exist. With `initialize`, also create the system tables."""
         if not os.path.isdir(DATA):
             os.mkdir(DATA, 0o755)
             shutil.chown(DATA, "mysql", "mysql")
-        if filled and not os.path.isdir(os.path.join(DATA, "mysql")):
+        if initialize and not os.path.isdir(os.path.join(DATA, "mysql")):
             command = ["mariadb-install-db", "--user=mysql", "--skip-test-db"]
             rc, out, err = self.module.run_command([*command, "--auth-root-authentication-method=socket"])
             if rc != 0:
                 self.module.fail_json(msg=f"cannot create the data directory: {(err or out).strip()[-600:]}")
 
     def stop(self):
-        """Stop a server that runs without a group. Send SHUTDOWN first: flushing can exceed systemd's timeout."""
+        """Stop a server that runs without a group.
+
+        SHUTDOWN is sent first, because flushing the data can exceed systemd's stop timeout.
+        """
         rc, _, _ = self.module.run_command([*CLIENT, "-e", "SHUTDOWN"])
-        while rc == 0 and self.active() in ("active", "deactivating"):
-            time.sleep(PERIOD)
+        while rc == 0 and self.unit_state() in ("active", "deactivating"):
+            time.sleep(POLL_SECONDS)
         rc, out, err = self.module.run_command(["systemctl", "stop", UNIT])
         if rc != 0:
             self.fail(f"cannot stop the server: {(err or out).strip()}")
@@ -220,36 +225,38 @@ class Node:
         then stops the server.
         """
         deadline = time.monotonic() + self.module.params["timeout"]
-        while self.active() == "activating" and not has_group_port() and self.restarts() < RESTARTS:
+        while (
+            self.unit_state() == "activating" and not is_group_port_open() and self.restart_count() < MAX_RESTARTS
+        ):
             if time.monotonic() > deadline:
                 self.fail("the server is still starting")
-            time.sleep(PERIOD)
-        if self.active() == "active" and not has_group_port():
+            time.sleep(POLL_SECONDS)
+        if self.unit_state() == "active" and not is_group_port_open():
             self.stop()
         else:
             for command in (["kill", "--signal=KILL", UNIT], ["stop", UNIT], ["reset-failed", UNIT]):
                 self.module.run_command(["systemctl", *command])
-        if back := self.module.params["back"]:
-            restore_data(back)
+        if old_data_path := self.module.params["back"]:
+            restore_data(old_data_path)
 
     def disable_galera(self):
         """Turn Galera off for all later starts of the server, so that a state transfer cannot replace its data."""
-        if os.path.exists(VIEW):
-            os.unlink(VIEW)  # otherwise galera-second-group could refuse to start the server
+        if os.path.exists(VIEW_FILE):
+            os.unlink(VIEW_FILE)  # otherwise galera-second-group could refuse to start the server
         with open(GALERA_OFF, "w", encoding="utf-8") as handle:
             handle.write("# Written by cluster. This server has databases that its group does not have.\n")
             handle.write("[mariadbd]\nwsrep_on = OFF\n")
 
-    def fail(self, why):
+    def fail(self, reason):
         """Fail with the errors in the journal of the server, or with its last lines if there are none."""
         rc, out, err = self.module.run_command(["journalctl", "-u", UNIT, "-n", "400", "--no-pager", "-o", "cat"])
         lines = out.strip().splitlines()
         errors = "\n".join([line for line in lines if ERRORS.search(line)][-8:] or lines[-15:])
-        kept = f"; the old data is in {self.aside}" if self.aside else ""
-        self.module.fail_json(msg=f"{why}{kept}", journal=errors, aside=self.aside)
+        note = f"; the old data is in {self.old_data_path}" if self.old_data_path else ""
+        self.module.fail_json(msg=f"{reason}{note}", journal=errors, aside=self.old_data_path)
 
 
-def has_group_port():
+def is_group_port_open():
     """Return whether a server listens on the port of the group (proc_pid_net(5): 0A is LISTEN)."""
     with open("/proc/net/tcp", encoding="ascii") as handle:
         rows = [line.split() for line in handle]
@@ -272,12 +279,17 @@ def main():
     )
     node, step = Node(module), module.params["step"]
     if step == "look" or module.check_mode:
-        module.exit_json(changed=False, look=node.look())
+        module.exit_json(changed=False, look=node.read_state())
     if step in ("stop", "kill", "disable_galera"):
         getattr(node, step)()
-        module.exit_json(changed=True, look=node.look())
-    joined = node.wait() if step == "wait" else node.start(begin=step == "begin")
-    facts = {"joined": joined, "receiving": node.receiving(), "megabytes": data_megabytes(), "aside": node.aside}
+        module.exit_json(changed=True, look=node.read_state())
+    joined = node.wait() if step == "wait" else node.start(bootstrap=step == "begin")
+    facts = {
+        "joined": joined,
+        "receiving": node.is_receiving(),
+        "megabytes": data_megabytes(),
+        "aside": node.old_data_path,
+    }
     module.exit_json(changed=True, **facts)
 
 

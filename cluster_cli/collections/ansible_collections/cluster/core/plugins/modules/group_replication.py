@@ -11,7 +11,7 @@ import uuid
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server
 from ansible_collections.cluster.core.plugins.module_utils.recovery_account import RecoveryAccount
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW, STARTED, start_time
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW, START_PROPERTY, start_time
 
 DOCUMENTATION = r"""
 module: group_replication
@@ -19,7 +19,7 @@ short_description: Start a MySQL node as a member of its group
 description:
   - If the group runs, other nodes join it.
   - If the group is down, it is started by the node that has the transactions of all nodes, but only if every node
-    answered. The action plugin of the same name compares the nodes.
+    responded. The action plugin of the same name compares the nodes.
   - A stopped server is started. A server with an outdated configuration is restarted, but only if it is in no
     group. Members of the group are not changed.
   - The systemd unit named in C(join) joins the group, now and after each start of the server.
@@ -37,9 +37,9 @@ options:
     required: true
   config: {description: Configuration files of the server., type: list, elements: path, default: []}
   join: {description: The systemd unit that joins the group., type: str, default: cluster-group-join}
-  timeout: {description: Seconds until a joining node must have all data., type: int, default: 3600}
+  timeout: {description: Seconds that a joining node may take to synchronize., type: int, default: 3600}
   step:
-    description: The step to run. For the action plugin.
+    description: The step to run. Set by the action plugin.
     type: str
     choices: [look, begin, join]
     default: look
@@ -67,25 +67,25 @@ look: {description: State of the node., type: dict, returned: always}
 
 UNIT, DATA = "mysql", "/var/lib/mysql"
 SYSTEM_SCHEMAS = ("information_schema", "mysql", "performance_schema", "sys")
-RESTORE = "continue or cancel it with `cluster restore` (`cluster status` shows the command)"
-PERIOD = 0.5
+RESTORE_HINT = "continue or cancel it with `cluster restore` (`cluster status` shows the command)"
+POLL_SECONDS = 0.5
 MEMBER_STATES = ("ONLINE", "RECOVERING")
-VIEW = """SELECT member_id = @@server_uuid, member_state, member_role
+MEMBERS_QUERY = """SELECT member_id = @@server_uuid, member_state, member_role
   FROM performance_schema.replication_group_members"""
-TRANSACTIONS = """SELECT @@GLOBAL.gtid_executed;
+TRANSACTIONS_QUERY = """SELECT @@GLOBAL.gtid_executed;
 SELECT received_transaction_set FROM performance_schema.replication_connection_status
   WHERE channel_name = 'group_replication_applier'"""
-READ_ONLY = """SELECT @@GLOBAL.super_read_only;
+READ_ONLY_QUERY = """SELECT @@GLOBAL.super_read_only;
 SELECT enabled FROM mysql.replication_group_member_actions
   WHERE name = 'mysql_disable_super_read_only_if_primary'"""
 SITE_SETTINGS = "/etc/cluster/sites.json"
-ANY_TABLE = f"SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS} LIMIT 1"
+ANY_TABLE_QUERY = f"SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS} LIMIT 1"
 KEEP_READ_ONLY = """SET GLOBAL super_read_only = OFF;
 SELECT group_replication_disable_member_action(
   'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION');
 SET GLOBAL super_read_only = ON"""
 # The package's postinst script runs these statements in a new data directory.
-FIRST_STATEMENTS = """USE mysql;
+INIT_STATEMENTS = """USE mysql;
 INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';
 ALTER USER 'root'@'localhost' IDENTIFIED WITH 'auth_socket';
 """
@@ -102,46 +102,46 @@ class Node:
         """Run systemctl and return its output."""
         return self.module.run_command(["systemctl", *command])[1].strip()
 
-    def look(self):
+    def read_state(self):
         """Return the state of the node. Start the server if it does not run, except in check mode."""
         if not self.module.check_mode:
             self.ensure_running()
-        rows = self.server.try_query(VIEW)
+        rows = self.server.try_query(MEMBERS_QUERY)
         if rows is None:
             return {"state": "", "members": [], "has": "", "new": not os.path.isdir(f"{DATA}/mysql")}
         state = next((row[1] for row in rows if row[0] == "1"), "OFFLINE")
-        has = self.transactions()
-        foreign = state not in MEMBER_STATES and self.is_foreign(has)
-        members = [(own == "1", state, role) for own, state, role in rows]
-        state_and_data = {"state": state, "members": members, "has": has}
-        return {**state_and_data, "new": self.is_new(has), "foreign": foreign}
+        gtids = self.transactions()
+        foreign = state not in MEMBER_STATES and self.has_foreign_data(gtids)
+        members = [(is_local == "1", state, role) for is_local, state, role in rows]
+        state_and_data = {"state": state, "members": members, "has": gtids}
+        return {**state_and_data, "new": self.is_new(gtids), "foreign": foreign}
 
     def transactions(self):
         """Return the GTID set of all transactions that the node executed or received."""
-        return ", ".join(row[0].rstrip(",") for row in self.server.query(TRANSACTIONS) if row and row[0])
+        return ", ".join(row[0].rstrip(",") for row in self.server.query(TRANSACTIONS_QUERY) if row and row[0])
 
-    def is_new(self, has):
-        """Return whether the node has no user data and never was in this group."""
+    def is_new(self, gtids):
+        """Return whether the node has no user data and has never been in this group."""
         schemas = {row[0] for row in self.server.query("SHOW DATABASES")}
-        return schemas <= set(SYSTEM_SCHEMAS) and not self.was_member(has)
+        return schemas <= set(SYSTEM_SCHEMAS) and not self.was_member(gtids)
 
-    def is_foreign(self, has):
-        """Return whether the node has user data and never was in this group."""
-        return not self.was_member(has) and not self.is_new(has)
+    def has_foreign_data(self, gtids):
+        """Return whether the node has user data and has never been in this group."""
+        return not self.was_member(gtids) and not self.is_new(gtids)
 
-    def was_member(self, has):
+    def was_member(self, gtids):
         """Return whether the node has transactions of this group, or data of a database with two sites."""
-        return self.params["group"] in has or self.has_site_history()
+        return self.params["group"] in gtids or self.has_site_history()
 
     def has_site_history(self):
         """Return whether the database has two sites, and one of them has written this data."""
         return bool(self.params["site"] and self.server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'"))
 
-    def service_decides(self):
-        """Return whether making the primary writable is left to the service of the role `sites`.
+    def is_managed_by_sites(self):
+        """Return whether the service of the role `sites` is responsible for making the primary writable.
 
-        This is false for an existing database that is getting a second site: it must stay writable until the role
-        has run.
+        This is false for an existing database that is getting a second site, because it must stay writable until
+        the role has run.
         """
         if not self.params["site"]:
             return False
@@ -150,12 +150,12 @@ class Node:
             with open(SITE_SETTINGS, encoding="utf-8") as file:
                 pairs = json.load(file)["pairs"]
         is_installed = any(self.params["site"] in (pair["name"], pair["second"]) for pair in pairs)
-        return is_installed or self.has_site_history() or not self.server.query(ANY_TABLE)
+        return is_installed or self.has_site_history() or not self.server.query(ANY_TABLE_QUERY)
 
     def ensure_running(self):
         """Start the server if it does not run. Restart it if its configuration changed and it is in no group."""
         if self.systemctl("is-enabled", UNIT) == "masked":
-            self.module.fail_json(msg=f"{UNIT} is masked, because a restore is in progress: {RESTORE}")
+            self.module.fail_json(msg=f"{UNIT} is masked, because a restore is in progress: {RESTORE_HINT}")
         if not os.path.isdir(f"{DATA}/mysql"):
             self.systemctl("stop", UNIT)
             self.initialize()
@@ -163,15 +163,15 @@ class Node:
         if active not in ("active", "activating", "reloading"):
             self.systemctl("daemon-reload")
             self.systemctl("reset-failed", UNIT)
-            self.control("start")
+            self.control_server("start")
         elif active == "active" and self.is_outdated() and not self.is_member():
             self.systemctl("daemon-reload")
             self.systemctl("stop", self.params["join"])  # a joining server needs a minute to stop
-            if self.is_foreign(self.transactions()):
+            if self.has_foreign_data(self.transactions()):
                 self.shut_down()
-            self.control("restart")
+            self.control_server("restart")
             self.systemctl("start", self.params["join"])
-        self.wait("the server to answer", lambda: self.server.try_query("SELECT 1") is not None)
+        self.wait("the server to respond", lambda: self.server.try_query("SELECT 1") is not None)
 
     def initialize(self):
         """Create the system tables in an empty data directory."""
@@ -179,7 +179,7 @@ class Node:
         try:
             script = os.path.join(folder, "first.sql")
             with open(script, "w", encoding="utf-8") as handle:
-                handle.write(FIRST_STATEMENTS)
+                handle.write(INIT_STATEMENTS)
             for path in (folder, script):
                 shutil.chown(path, "mysql", "mysql")
             command = ["mysqld", "--no-defaults", "--initialize-insecure", "--user=mysql", f"--init-file={script}"]
@@ -194,21 +194,21 @@ class Node:
         """Shut the server down with SQL, because flushing its data can exceed systemd's stop timeout."""
         self.server.query("SHUTDOWN")
         while self.systemctl("is-active", UNIT) in ("active", "deactivating"):
-            time.sleep(PERIOD)
+            time.sleep(POLL_SECONDS)
 
     def is_outdated(self):
         """Return whether the configuration changed after the server began to start."""
-        started = start_time(self.module.run_command([*SHOW, "--value", "-p", STARTED, UNIT])[1])
+        started = start_time(self.module.run_command([*SHOW, "--value", "-p", START_PROPERTY, UNIT])[1])
         files = [path for path in self.params["config"] if os.path.exists(path)]
         return max((os.stat(path).st_ctime for path in files), default=0) >= started
 
     def is_member(self):
         """Return whether the node is in a group or is joining one."""
-        rows = self.server.try_query(VIEW) or []
+        rows = self.server.try_query(MEMBERS_QUERY) or []
         return any(row[0] == "1" and row[1] in MEMBER_STATES for row in rows)
 
-    def control(self, verb):
-        """Run a systemctl command for the server. Fail if it fails."""
+    def control_server(self, verb):
+        """Run a systemctl command for the server. Fail the task on an error."""
         rc, out, err = self.module.run_command(["systemctl", verb, UNIT])
         if rc != 0:
             self.fail(f"systemctl {verb} {UNIT} failed: {(err or out).strip()}")
@@ -218,17 +218,17 @@ class Node:
         """Create the account that nodes use for recovery, and configure this node to use it."""
         self.changed |= RecoveryAccount(self.module, self.server).ensure(is_member=state in MEMBER_STATES)
 
-    def begin(self):
-        """Start the group on this node. The action plugin has compared all nodes before.
+    def bootstrap(self):
+        """Start the group on this node. The action plugin has already compared all nodes.
 
-        Clients are kept out (offline_mode) until the group is ready, because in MySQL 9.7.4, commits during the
+        Clients are rejected (offline_mode) until the group is ready, because in MySQL 9.7.4, commits during the
         group's first view change never returned.
         """
         self.leave()
         self.discard_own_transactions()
         self.add_purged_transactions()
         self.ensure_account("OFFLINE")
-        if service_decides := self.service_decides():
+        if managed_by_sites := self.is_managed_by_sites():
             self.server.query(KEEP_READ_ONLY)
         self.server.query("SET GLOBAL offline_mode = ON; SET GLOBAL group_replication_bootstrap_group = ON")
         try:
@@ -238,11 +238,11 @@ class Node:
         if rc != 0:
             self.fail(f"cannot start the group: {err.strip()}")
         self.wait("the group to be ready", self.is_primary)
-        if service_decides and not self.has_site_history():
+        if managed_by_sites and not self.has_site_history():
             self.server.query("SET GLOBAL super_read_only = OFF")  # root must create the accounts of a new site
 
     def join(self):
-        """Start the unit that joins the group, and wait until the node has all data.
+        """Start the unit that joins the group, and wait until the node is synchronized.
 
         The unit needs the account, so the account is created first.
         """
@@ -252,17 +252,17 @@ class Node:
                 self.server.query("SET GLOBAL group_replication_clone_threshold = 1")
             self.ensure_account("OFFLINE")
         self.systemctl("restart", self.params["join"])
-        self.wait("the node to have all data", self.is_online)
+        self.wait("the node to synchronize", self.is_online)
 
     def leave(self):
         """Leave a group that lost its majority."""
-        if self.server.query(VIEW)[0][1:2] != ["OFFLINE"]:
+        if self.server.query(MEMBERS_QUERY)[0][1:2] != ["OFFLINE"]:
             self.server.query("STOP GROUP_REPLICATION")
 
     def discard_own_transactions(self):
         """Delete the GTIDs of a node that has no user data, because the group would otherwise reject the node."""
-        has = self.transactions()
-        if has and self.is_new(has) and not self.is_member():
+        gtids = self.transactions()
+        if gtids and self.is_new(gtids) and not self.is_member():
             self.server.query("RESET BINARY LOGS AND GTIDS")
 
     def add_purged_transactions(self):
@@ -272,38 +272,38 @@ class Node:
         and would never receive them. With the added transactions, which are in no binary log, a joining node
         receives a full copy instead.
         """
-        has, data_uuid = (
+        gtids, data_uuid = (
             self.transactions(),
             str(uuid.uuid5(uuid.UUID(self.params["group"]), "data")),
         )
-        if data_uuid not in has and self.is_foreign(has):
+        if data_uuid not in gtids and self.has_foreign_data(gtids):
             self.server.query(f"SET GLOBAL super_read_only = OFF; SET GLOBAL gtid_purged = '+{data_uuid}:1-2'")
 
     def is_online(self):
-        """Return whether the node is a member of its group and has all data."""
-        rows = self.server.try_query(VIEW) or []
+        """Return whether the node is a member of its group and is synchronized."""
+        rows = self.server.try_query(MEMBERS_QUERY) or []
         return any(row[:2] == ["1", "ONLINE"] for row in rows)
 
     def is_primary(self):
-        """Return whether the node takes writes, or would take them if the database were not fenced."""
-        rows = self.server.try_query(VIEW) or []
-        return ["1", "ONLINE", "PRIMARY"] in rows and ["0"] in (self.server.try_query(READ_ONLY) or [])
+        """Return whether the node accepts writes, or would accept them if the database were not fenced."""
+        rows = self.server.try_query(MEMBERS_QUERY) or []
+        return ["1", "ONLINE", "PRIMARY"] in rows and ["0"] in (self.server.try_query(READ_ONLY_QUERY) or [])
 
-    def wait(self, what, condition):
+    def wait(self, description, condition):
         """Wait until the condition is true. Fail if the timeout expires or the server fails."""
         deadline = time.monotonic() + self.params["timeout"]
         while not condition():
             if self.systemctl("is-active", UNIT) == "failed":
                 self.fail("the server failed")
             if time.monotonic() > deadline:
-                self.fail(f"timeout after {self.params['timeout']} s while waiting for {what}")
-            time.sleep(PERIOD)
+                self.fail(f"timeout after {self.params['timeout']} s while waiting for {description}")
+            time.sleep(POLL_SECONDS)
 
-    def fail(self, why):
+    def fail(self, reason):
         """Fail with the last journal lines of the server and of the unit that joins the group."""
         units = ["-u", UNIT, "-u", self.params["join"]]
         log = self.module.run_command(["journalctl", *units, "-n", "15", "--no-pager", "-o", "cat"])[1]
-        self.module.fail_json(msg=why, journal=log.strip())
+        self.module.fail_json(msg=reason, journal=log.strip())
 
 
 def main():
@@ -324,16 +324,16 @@ def main():
         supports_check_mode=True,
     )
     node, step = Node(module), module.params["step"]
-    look = node.look()
+    state = node.read_state()
     if step == "look" or module.check_mode:
-        if look["state"] == "ONLINE":
-            node.ensure_account(look["state"])
-        module.exit_json(changed=node.changed, look=look)
+        if state["state"] == "ONLINE":
+            node.ensure_account(state["state"])
+        module.exit_json(changed=node.changed, look=state)
     if step == "begin":
-        node.begin()
+        node.bootstrap()
     else:
         node.join()
-    module.exit_json(changed=True, look=node.look())
+    module.exit_json(changed=True, look=node.read_state())
 
 
 if __name__ == "__main__":

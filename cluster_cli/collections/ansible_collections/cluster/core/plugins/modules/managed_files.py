@@ -28,7 +28,7 @@ description:
   - The digest of each file is recorded on the node, so that manual changes can be detected.
   - The previous versions are kept in /run until M(cluster.core.service_config) has applied the new ones.
   - A target that is a mount point, such as /etc/hosts in a container, is written in place.
-  - Python modules that have a C(folder) are compiled, so that their program starts faster.
+  - Python modules for which C(folder) is set are compiled, so that their program starts faster.
 options:
   files:
     description: The files, in the order in which they are replaced.
@@ -84,7 +84,7 @@ paths:
 """
 
 # This check runs inside the module, because a new process takes 50 ms per file.
-PYTHON = "python3 -m py_compile %s"
+PYTHON_VALIDATOR = "python3 -m py_compile %s"
 FILE_OPTIONS = {
     "path": {"type": "path", "required": True},
     "content": {"type": "str", "default": ""},
@@ -109,7 +109,7 @@ def read(path):
         return None
 
 
-def text_of(item):
+def wanted_text(item):
     """Return the wanted text of a file. Bytes that are not UTF-8 are preserved (PEP 383)."""
     if item["encoding"] == "text":
         return item["content"]
@@ -120,10 +120,10 @@ def digest(item):
     """Return the SHA-256 digest of the wanted content, or None for a file that must not exist."""
     if item["state"] == "absent":
         return None
-    return hashlib.sha256(text_of(item).encode("utf-8", "surrogateescape")).hexdigest()
+    return hashlib.sha256(wanted_text(item).encode("utf-8", "surrogateescape")).hexdigest()
 
 
-def attributes(module, item, path):
+def file_attributes(module, item, path):
     """Return the owner and mode of a file in the format that Ansible expects."""
     return module.load_file_common_arguments({**item, "attributes": None}, path=path)
 
@@ -136,35 +136,35 @@ def stage(module, item):
         handle, staged = tempfile.mkstemp(prefix=".cluster-", suffix=os.path.basename(item["path"]), dir=folder)
         module.add_cleanup_file(staged)
         with os.fdopen(handle, "w", encoding="utf-8", errors="surrogateescape", newline="") as target:
-            target.write(text_of(item))
+            target.write(wanted_text(item))
             target.flush()
             os.fsync(target.fileno())
     except OSError as error:
         module.fail_json(msg=f"cannot write {item['path']}: {error.strerror}. No file was replaced.")
-    module.set_fs_attributes_if_different(attributes(module, item, staged), changed=False)
-    check(module, item, staged)
+    module.set_fs_attributes_if_different(file_attributes(module, item, staged), changed=False)
+    validate_file(module, item, staged)
     return staged
 
 
-def check(module, item, staged):
-    """Run the checker of the file. Fail with its output if it rejects the file."""
+def validate_file(module, item, staged):
+    """Run the `validate` command of the file. Fail with its output if it rejects the file."""
     if not item["validate"]:
         return
-    if item["validate"] == PYTHON:
+    if item["validate"] == PYTHON_VALIDATOR:
         rc, out, err = compile_python(item)
     else:
         rc, out, err = module.run_command(item["validate"].replace("%s", shlex.quote(staged)))
     if rc != 0:
         errors = (err.strip() or out.strip()).replace(staged, item["path"])
         module.fail_json(
-            msg=f"{item['path']} was not replaced, because its checker rejected the new text: {errors}", rc=rc
+            msg=f"{item['path']} was not replaced, because the new text failed validation: {errors}", rc=rc
         )
 
 
 def compile_python(item):
     """Compile the text as Python. Return the exit code, output and errors as py_compile would."""
     try:
-        compile(text_of(item), item["path"], "exec", dont_inherit=True)
+        compile(wanted_text(item), item["path"], "exec", dont_inherit=True)
     except (SyntaxError, ValueError) as error:
         return 1, "", f"{type(error).__name__}: {error}"
     return 0, "", ""
@@ -178,14 +178,14 @@ def replace(module, item, staged):
         if error.errno not in (errno.EBUSY, errno.EXDEV):
             raise
         with open(item["path"], "w", encoding="utf-8", errors="surrogateescape", newline="") as target:
-            target.write(text_of(item))
+            target.write(wanted_text(item))
         os.unlink(staged)
-        module.set_fs_attributes_if_different(attributes(module, item, item["path"]), changed=False)
+        module.set_fs_attributes_if_different(file_attributes(module, item, item["path"]), changed=False)
 
 
-def difference(item, before):
+def make_diff(item, before):
     """Return the diff for `--diff`."""
-    after = text_of(item) if item["state"] == "present" else ""
+    after = wanted_text(item) if item["state"] == "present" else ""
     if item["secret"]:
         before, after = "(secret)\n", "(another secret)\n"
     elif item["encoding"] == "base64":
@@ -198,7 +198,7 @@ def difference(item, before):
     }
 
 
-def unlisted(files):
+def find_unlisted(files):
     """Yield an item with the state "absent" for each file that is below a `folder` but not in `files`."""
     listed = {item["path"] for item in files}
     defaults = {key: option.get("default") for key, option in FILE_OPTIONS.items()}
@@ -208,24 +208,24 @@ def unlisted(files):
                 yield {**defaults, "path": path, "folder": folder, "state": "absent"}
 
 
-def without_files_of_user(module):
+def exclude_user_files(module):
     """Return the files to manage: all except placeholders that the user has replaced."""
     files = module.params["files"]
     marks = {item["path"]: item["placeholder"] for item in files if item["placeholder"]}
-    replaced = [path for path, mark in marks.items() if ledger.lacks_mark(path, mark)]
+    replaced = [path for path, mark in marks.items() if ledger.is_replaced_by_user(path, mark)]
     if marks and not module.check_mode:
-        ledger.add("placeholders", [list(each) for each in marks.items()])
+        ledger.add("placeholders", [list(pair) for pair in marks.items()])
         file_digests.record_digests(dict.fromkeys(replaced))
     return [item for item in files if item["path"] not in replaced]
 
 
-def plan(module):
+def find_changes(module):
     """Yield (item, current text) for each file that has to be written or removed."""
     for item in module.params["files"]:
         if item["state"] == "kept":
             continue
         before = read(item["path"])
-        wanted = text_of(item) if item["state"] == "present" else None
+        wanted = wanted_text(item) if item["state"] == "present" else None
         if before != wanted:
             yield item, before
 
@@ -235,18 +235,18 @@ def main():
         argument_spec={"files": {"type": "list", "elements": "dict", "required": True, "options": FILE_OPTIONS}},
         supports_check_mode=True,
     )
-    # Ansible reports the arguments of a task, so secrets in them are masked.
+    # Mask the secrets, because Ansible reports the arguments of a task.
     secrets = (item["content"] for item in module.params["files"] if item["secret"])
     module.no_log_values.update(filter(None, secrets))
-    module.params["files"] = [*without_files_of_user(module), *unlisted(module.params["files"])]
-    changes = list(plan(module))
+    module.params["files"] = [*exclude_user_files(module), *find_unlisted(module.params["files"])]
+    changes = list(find_changes(module))
     changed = [item["path"] for item, before in changes]
-    diff = [difference(item, before) for item, before in changes]
+    diff = [make_diff(item, before) for item, before in changes]
     if not module.check_mode:
         with ports.free_ports(module, changed):
             staged = [(item, stage(module, item)) for item, before in changes if item["state"] == "present"]
         ledger.record_files(changed)
-        previous_files.keep(changed)
+        previous_files.back_up(changed)
         for item, path in staged:
             replace(module, item, path)
         for item, _before in changes:
@@ -258,14 +258,14 @@ def main():
             {item["path"]: digest(item) for item in module.params["files"] if item["state"] != "kept"}
         )
     present = (item for item in module.params["files"] if item["state"] != "absent")
-    kept = [item for item in present if os.path.exists(item["path"]) and item["path"] not in changed]
+    unchanged = [item for item in present if os.path.exists(item["path"]) and item["path"] not in changed]
     if not module.check_mode:
-        ledger.record_modes([item["path"] for item in kept])
-    for item in kept:
-        if module.set_fs_attributes_if_different(attributes(module, item, item["path"]), changed=False):
+        ledger.record_modes([item["path"] for item in unchanged])
+    for item in unchanged:
+        if module.set_fs_attributes_if_different(file_attributes(module, item, item["path"]), changed=False):
             changed.append(item["path"])
     for item in () if module.check_mode else module.params["files"]:
-        if item["folder"] and item["validate"] == PYTHON and item["state"] == "present":
+        if item["folder"] and item["validate"] == PYTHON_VALIDATOR and item["state"] == "present":
             bytecode.update(item["path"])
     module.exit_json(changed=bool(changed), paths=changed, diff=diff)
 

@@ -20,9 +20,9 @@ DOCUMENTATION = r"""
 module: mariadb_accounts
 short_description: Manage schemas and accounts of a MariaDB server
 description:
-  - Creates missing schemas and accounts, and corrects existing accounts. Other schemas and accounts are kept.
+  - Creates missing schemas and accounts, and updates existing accounts. Other schemas and accounts are kept.
   - Removes anonymous accounts, and the schema C(test) if it has no tables.
-  - Accounts of applications require TLS. Passwords are passed to the client over standard input.
+  - Application accounts require TLS. Passwords are passed to the client over standard input.
 options:
   replication_passwords:
     description:
@@ -33,8 +33,8 @@ options:
     default: []
   site:
     description:
-      - Name of this site, if the database has two. Nothing is changed while the other site is active, because its
-        changes are replicated to this one.
+      - Name of this site, if the database has two sites. Nothing is changed while the other site is active,
+        because its changes are replicated to this one.
     type: str
     default: ''
 extends_documentation_fragment: [cluster.core.database_accounts]
@@ -57,11 +57,11 @@ statements: {description: Executed statements without passwords., type: list, el
 SOCKET = "/run/mysqld/mysqld.sock"
 SITE_REPORTS = "/run/cluster-sites"
 REPLICA_SECONDS = 60  # how long to wait for an acknowledging replica; enough for a replica to restart
-REPLICATE = "REPLICATION SLAVE"
-REPLICATION_ACCOUNT = {"name": "cluster_replication", "schemas": [], "rights": REPLICATE}
-MONITORING_PRIVILEGES = ("BINLOG MONITOR", "PROCESS", "SLAVE MONITOR")  # the state of the server, but no data
-TABLES_OF_TEST = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
-ACKNOWLEDGING = """SELECT @@rpl_semi_sync_master_enabled, VARIABLE_VALUE FROM information_schema.global_status
+REPLICATION_PRIVILEGE = "REPLICATION SLAVE"
+REPLICATION_ACCOUNT = {"name": "cluster_replication", "schemas": [], "rights": REPLICATION_PRIVILEGE}
+MONITORING_PRIVILEGES = ("BINLOG MONITOR", "PROCESS", "SLAVE MONITOR")  # server state only, no table data
+TEST_TABLES_QUERY = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
+SEMI_SYNC_QUERY = """SELECT @@rpl_semi_sync_master_enabled, VARIABLE_VALUE FROM information_schema.global_status
   WHERE VARIABLE_NAME = 'RPL_SEMI_SYNC_MASTER_CLIENTS'"""
 
 
@@ -93,59 +93,68 @@ class Server:
 
     def describe(self, name):
         """Return the output of SHOW CREATE USER and the rows of SHOW GRANTS for an account."""
-        created = self.query(f"SHOW CREATE USER `{name}`@`%`")[0][0]
-        return created, [row[0] for row in self.query(f"SHOW GRANTS FOR `{name}`@`%`")]
+        definition = self.query(f"SHOW CREATE USER `{name}`@`%`")[0][0]
+        return definition, [row[0] for row in self.query(f"SHOW GRANTS FOR `{name}`@`%`")]
 
 
 def authentication_clause(hashes):
     """Return the authentication clause that accepts any of these passwords."""
-    return " OR ".join(f"mysql_native_password USING '{each}'" for each in hashes)
+    return " OR ".join(f"mysql_native_password USING '{digest}'" for digest in hashes)
 
 
-def accepts_only(created, passwords):
+def has_wanted_authentication(definition, passwords):
     """Return whether an account requires TLS, is not locked, and accepts exactly these passwords.
 
-    `created` is the output of SHOW CREATE USER.
+    `definition` is the output of SHOW CREATE USER.
     """
-    hashes = set(re.findall(r"\*[0-9A-F]{40}", created))
+    hashes = set(re.findall(r"\*[0-9A-F]{40}", definition))
     return (
-        hashes == {native_hash(each) for each in passwords} and "REQUIRE SSL" in created and "LOCK" not in created
+        hashes == {native_hash(password) for password in passwords}
+        and "REQUIRE SSL" in definition
+        and "LOCK" not in definition
     )
 
 
 def privileges_of(account):
     """Return the privileges of an account, by the object they apply to."""
-    return {"*.*": {REPLICATE}} if account["rights"] == REPLICATE else wanted_privileges(account)
+    return (
+        {"*.*": {REPLICATION_PRIVILEGE}}
+        if account["rights"] == REPLICATION_PRIVILEGE
+        else wanted_privileges(account)
+    )
 
 
-def watcher_statements(server, accounts, watcher):
+def monitoring_statements(server, accounts, name):
     """Yield the statements that create the monitoring account and grant its privileges."""
-    account_name, is_new = f"`{watcher}`@localhost", (watcher, "localhost") not in accounts
+    account_name, is_new = f"`{name}`@localhost", (name, "localhost") not in accounts
     if is_new:
         yield f"CREATE USER {account_name} IDENTIFIED VIA unix_socket"
     current = [] if is_new else [row[0] for row in server.query(f"SHOW GRANTS FOR {account_name}")]
-    if not any(all(right in grant for right in MONITORING_PRIVILEGES) for grant in current):
+    if not any(all(privilege in grant for privilege in MONITORING_PRIVILEGES) for grant in current):
         yield f"GRANT {', '.join(MONITORING_PRIVILEGES)} ON *.* TO {account_name}"
 
 
-def statements(server, wanted_schemas, wanted, watcher=""):
+def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
     """Yield the statements that bring schemas and accounts to the wanted state."""
     schemas, accounts = server.schemas(), server.accounts()
     yield from (f"CREATE SCHEMA `{name}` CHARACTER SET utf8mb4" for name in wanted_schemas if name not in schemas)
-    if "test" in schemas and "test" not in wanted_schemas and not server.query(TABLES_OF_TEST):
+    if "test" in schemas and "test" not in wanted_schemas and not server.query(TEST_TABLES_QUERY):
         yield "DROP SCHEMA test"
     yield from (f"DROP USER ''@'{host}'" for user, host in accounts if user == "")
     if (DOORBELL, "localhost") not in accounts:
         yield f"CREATE USER `{DOORBELL}`@localhost IDENTIFIED VIA unix_socket"
     if watcher:
-        yield from watcher_statements(server, accounts, watcher)
-    for account in wanted:
-        name, clause = account["name"], authentication_clause([native_hash(each) for each in account["passwords"]])
+        yield from monitoring_statements(server, accounts, watcher)
+    for account in wanted_accounts:
+        name, clause = (
+            account["name"],
+            authentication_clause([native_hash(password) for password in account["passwords"]]),
+        )
         account_name = f"`{name}`@`%`"
-        created, grants = server.describe(name) if (name, "%") in accounts else ("", [])
-        if not created:
+        definition, grants = server.describe(name) if (name, "%") in accounts else ("", [])
+        if not definition:
             yield f"CREATE USER {account_name} IDENTIFIED VIA {clause} REQUIRE SSL"
-        elif not accepts_only(created, account["passwords"]):
+        elif not has_wanted_authentication(definition, account["passwords"]):
             yield f"ALTER USER {account_name} IDENTIFIED VIA {clause} REQUIRE SSL ACCOUNT UNLOCK"
         yield from privilege_statements(account_name, grants, privileges_of(account))
 
@@ -153,7 +162,7 @@ def statements(server, wanted_schemas, wanted, watcher=""):
 def require_acknowledgement(module, server):
     """Fail if no replica acknowledges writes, because each statement would then wait forever."""
     deadline = time.monotonic() + REPLICA_SECONDS
-    while server.query(ACKNOWLEDGING) == [["1", "0"]]:
+    while server.query(SEMI_SYNC_QUERY) == [["1", "0"]]:
         if time.monotonic() > deadline:
             module.fail_json(
                 msg=f"no replica acknowledged writes for {REPLICA_SECONDS} s, so schemas and accounts were not "
@@ -167,7 +176,9 @@ def follows_other_site(server, site):
     if not site:
         return False
     reports = [json.loads(path.read_text(encoding="utf-8")) for path in Path(SITE_REPORTS).glob("*.json")]
-    if any(each["state"] and each["state"]["site"] == site != each["record"]["active"] for each in reports):
+    if any(
+        report["state"] and report["state"]["site"] == site != report["record"]["active"] for report in reports
+    ):
         return True
     has_table = server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'")
     return bool(has_table) and server.query("SELECT site FROM mysql.cluster_site") not in ([], [[site]])
@@ -185,11 +196,11 @@ def main():
     schemas, accounts = match_schema_case(server, params)
     replication = {**REPLICATION_ACCOUNT, "passwords": params["replication_passwords"]}
     wanted = [*accounts, *([replication] if replication["passwords"] else [])]
-    needed = list(statements(server, schemas, wanted, params["watcher"]))
+    needed = list(needed_statements(server, schemas, wanted, params["watcher"]))
     if needed and not module.check_mode:
         require_acknowledgement(module, server)
         server.query(";\n".join(needed) + ";\n")
-    module.exit_json(changed=bool(needed), statements=[re.sub(r"'\*[0-9A-F]+'", "'...'", each) for each in needed])
+    module.exit_json(changed=bool(needed), statements=[re.sub(r"'\*[0-9A-F]+'", "'...'", sql) for sql in needed])
 
 
 if __name__ == "__main__":

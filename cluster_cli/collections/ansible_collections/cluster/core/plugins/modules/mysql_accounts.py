@@ -14,15 +14,15 @@ from ansible_collections.cluster.core.plugins.module_utils.grants import (
     wanted_privileges,
 )
 from ansible_collections.cluster.core.plugins.module_utils.mysql_passwords import password_statements
-from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, masked, text
+from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, mask_password, quote_string
 
 DOCUMENTATION = r"""
 module: mysql_accounts
 short_description: Manage schemas and accounts of a MySQL server
 description:
-  - Creates missing schemas and accounts, and corrects existing accounts. Other schemas and accounts are kept.
+  - Creates missing schemas and accounts, and updates existing accounts. Other schemas and accounts are kept.
   - Removes anonymous accounts, and the schema C(test) if it has no tables.
-  - Accounts of applications require TLS. Passwords are passed to the client over standard input.
+  - Application accounts require TLS. Passwords are passed to the client over standard input.
   - Does nothing on a read-only server (super_read_only), because it receives the changes by replication.
 extends_documentation_fragment: [cluster.core.database_accounts]
 author: the cluster maintainers
@@ -46,15 +46,16 @@ HEALTH_CHECK_TABLES = (
     "replication_connection_status",
     "replication_group_members",
 )
-# Monitoring can read the state of the server, but no data of applications.
+# Monitoring can read the state of the server, but no application data.
 MONITORING_PRIVILEGES = [(("PROCESS", "REPLICATION CLIENT"), "*.*"), (("SELECT",), "`performance_schema`.*")]
-# Backups and copies run as the server's system account. Its privileges add no risk: it can read all data files.
+# Backups and copies run as the server's system account. These privileges add no risk, because that account can
+# already read all data files.
 BACKUP_ACCOUNT = "mysql"
 BACKUP_PRIVILEGES = [
     (("SELECT", "RELOAD", "PROCESS", "REPLICATION SLAVE", "REPLICATION CLIENT"), "*.*"),
     (("BACKUP_ADMIN",), "*.*"),
 ]
-TABLES_OF_TEST = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
+TEST_TABLES_QUERY = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
 
 
 def existing_accounts(server):
@@ -63,7 +64,7 @@ def existing_accounts(server):
     return {(row[0], row[1]): (row[2] == "1", row[3] == "1", row[4]) for row in rows}
 
 
-def grants(server, account_name):
+def show_grants(server, account_name):
     """Return the rows of SHOW GRANTS."""
     return [row[0] for row in server.query(f"SHOW GRANTS FOR {account_name}")]
 
@@ -81,7 +82,7 @@ def account_statements(server, accounts, account):
     if locked and not is_new:
         yield f"ALTER USER {account_name} ACCOUNT UNLOCK"
     yield from privilege_statements(
-        account_name, [] if is_new else grants(server, account_name), wanted_privileges(account), OWNER
+        account_name, [] if is_new else show_grants(server, account_name), wanted_privileges(account), OWNER
     )
 
 
@@ -90,39 +91,39 @@ def system_account_statements(server, accounts, name, wanted):
     account_name, is_new = f"`{name}`@`localhost`", (name, "localhost") not in accounts
     if is_new:
         yield f"CREATE USER {account_name} IDENTIFIED WITH auth_socket"
-    current = parse_grants([] if is_new else grants(server, account_name)) or {}
+    current = parse_grants([] if is_new else show_grants(server, account_name)) or {}
     if any(not set(privileges) <= current.get(target, set()) for privileges, target in wanted):
         yield from (
             f"GRANT {', '.join(privileges)} ON {target} TO {account_name}" for privileges, target in wanted
         )
 
 
-def statements(server, wanted_schemas, wanted, watcher=""):
+def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
     """Yield the statements that bring schemas and accounts to the wanted state."""
     schemas, accounts = {row[0] for row in server.query("SHOW DATABASES")}, existing_accounts(server)
     yield from (f"CREATE SCHEMA `{name}` CHARACTER SET utf8mb4" for name in wanted_schemas if name not in schemas)
-    if "test" in schemas and "test" not in wanted_schemas and not server.query(TABLES_OF_TEST):
+    if "test" in schemas and "test" not in wanted_schemas and not server.query(TEST_TABLES_QUERY):
         yield "DROP SCHEMA test"
-    yield from (f"DROP USER ''@{text(host)}" for user, host in accounts if user == "")
+    yield from (f"DROP USER ''@{quote_string(host)}" for user, host in accounts if user == "")
     account_name, is_new = f"`{DOORBELL}`@`localhost`", (DOORBELL, "localhost") not in accounts
     if is_new:
         yield f"CREATE USER {account_name} IDENTIFIED WITH auth_socket"
     health_check = {f"`performance_schema`.`{table}`": {"SELECT"} for table in HEALTH_CHECK_TABLES}
     yield from privilege_statements(
-        account_name, [] if is_new else grants(server, account_name), health_check, OWNER
+        account_name, [] if is_new else show_grants(server, account_name), health_check, OWNER
     )
     if watcher:
         yield from system_account_statements(server, accounts, watcher, MONITORING_PRIVILEGES)
     yield from system_account_statements(server, accounts, BACKUP_ACCOUNT, BACKUP_PRIVILEGES)
-    for account in wanted:
+    for account in wanted_accounts:
         yield from account_statements(server, accounts, account)
 
 
 def require_acknowledgement(module, server):
-    """Fail if no replica acknowledges writes: an account statement would then hang and block all logins."""
-    waits = server.query("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
+    """Fail if no replica acknowledges writes, because an account statement would hang and block all logins."""
+    semi_sync = server.query("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
     clients = server.query("SHOW GLOBAL STATUS LIKE 'rpl\\_semi\\_sync\\_source\\_clients'")
-    if waits[:1] and waits[0][1] == "ON" and clients[:1] and clients[0][1] == "0":
+    if semi_sync[:1] and semi_sync[0][1] == "ON" and clients[:1] and clients[0][1] == "0":
         module.fail_json(
             msg="no replica acknowledges writes, so schemas and accounts were not changed. "
             "Next: repair a replica (cluster status, cluster rejoin NODE), then run this again"
@@ -137,11 +138,11 @@ def main():
     if server.query("SELECT @@GLOBAL.super_read_only") != [["0"]]:
         module.exit_json(changed=False, statements=[])
     schemas, accounts = match_schema_case(server, module.params)
-    needed = list(statements(server, schemas, accounts, module.params["watcher"]))
+    needed = list(needed_statements(server, schemas, accounts, module.params["watcher"]))
     if needed and not module.check_mode:
         require_acknowledgement(module, server)
         server.query(";\n".join(needed) + ";\n")
-    module.exit_json(changed=bool(needed), statements=[masked(each) for each in needed])
+    module.exit_json(changed=bool(needed), statements=[mask_password(sql) for sql in needed])
 
 
 if __name__ == "__main__":

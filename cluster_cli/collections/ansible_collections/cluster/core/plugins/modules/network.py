@@ -28,7 +28,7 @@ description:
   - The action plugin of the same name opens the new connection. It changes one node first, and then the others.
 options:
   interfaces:
-    description: The interfaces. Physical ones are first, then bonds, then VLANs.
+    description: The interfaces. List physical interfaces first, then bonds, then VLANs.
     type: list
     elements: dict
     required: true
@@ -52,7 +52,7 @@ options:
     default: false
   rollback: {description: Seconds until the previous configuration is restored., type: int, default: 60}
   step:
-    description: The step to run. For the action plugin.
+    description: The step to run. Set by the action plugin.
     type: str
     choices: [look, load, confirm]
     default: look
@@ -92,7 +92,7 @@ rolled_back:
   returned: for C(step=confirm), on failure
 """
 
-ROW_OPTIONS = {
+INTERFACE_OPTIONS = {
     "name": {"type": "str", "required": True},
     "kind": {"type": "str", "required": True},
     "addresses": {"type": "list", "elements": "str", "required": True},
@@ -104,9 +104,9 @@ ROW_OPTIONS = {
         "options": {"to": {"type": "str", "required": True}, "via": {"type": "str", "required": True}},
     },
 }
-UNMANAGED = "/etc/NetworkManager/conf.d/90-cluster.conf"
+UNMANAGED_CONFIG = "/etc/NetworkManager/conf.d/90-cluster.conf"
 SETTLE_SECONDS = 30  # how long new interfaces may take to come up, for example with LACP or DHCP
-WHERE_CONFIGURED = {
+CONFIG_HINTS = {
     "ifupdown": "see /etc/network/interfaces",
     "NetworkManager": "see: nmcli device",
     "netplan": "see /etc/netplan",
@@ -118,27 +118,29 @@ def wanted_files(module, managers):
     folder = network_change.NETWORKD
     wanted = {os.path.join(folder, name): text for name, text in module.params["files"].items()}
     existing = os.listdir(folder) if os.path.isdir(folder) else []
-    stale = [os.path.join(folder, name) for name in existing if network_change.OWN_FILES.fullmatch(name)]
+    stale = [os.path.join(folder, name) for name in existing if network_change.CLUSTER_FILES.fullmatch(name)]
     changes = {path: None for path in sorted(stale) if path not in wanted}
     changes |= {path: text for path, text in wanted.items() if interfaces.read(path) != text}
     names = [name for name, manager in managers.items() if manager == "ifupdown"]
     for path in interface_managers.ifupdown_files() if names else ():
         before = interfaces.read(path)
         changes |= (
-            {path: after} if (after := interface_managers.without_interfaces(before, names)) != before else {}
+            {path: after} if (after := interface_managers.remove_interfaces(before, names)) != before else {}
         )
     names = sorted(name for name, manager in managers.items() if manager == "NetworkManager")
     if names:
         listed = ";".join(f"interface-name:{name}" for name in names)
-        changes[UNMANAGED] = f"# Written by cluster (role network).\n[keyfile]\nunmanaged-devices={listed}\n"
+        changes[UNMANAGED_CONFIG] = (
+            f"# Written by cluster (role network).\n[keyfile]\nunmanaged-devices={listed}\n"
+        )
     return changes
 
 
-def problems(module, managers):
+def find_problems(module, managers):
     """Yield a sentence for each problem that prevents the change."""
     if not module.get_bin_path("networkctl"):
         yield "systemd-networkd is not installed on this node. Install the package systemd or systemd-networkd."
-    existing = interfaces.present()
+    existing = interfaces.list_names()
     physical = [row["name"] for row in module.params["interfaces"] if row["kind"] == "physical"]
     for name in physical:
         if name not in existing:
@@ -146,7 +148,7 @@ def problems(module, managers):
             yield f"The interface {name} does not exist. This node has {available}."
     if managers and not module.params["take_over"]:
         managed = "; ".join(
-            f"{name} is managed by {manager} ({WHERE_CONFIGURED[manager]})"
+            f"{name} is managed by {manager} ({CONFIG_HINTS[manager]})"
             for name, manager in sorted(managers.items())
         )
         yield f"{managed}. Add `take_over: true` to the node, or remove the interface from that configuration."
@@ -155,8 +157,8 @@ def problems(module, managers):
 
 def address_problems(module):
     """Yield a problem if the node would lose the address that the control machine connects to."""
-    caller = client_connection()
-    server_address = caller.split()[2] if caller else ""
+    connection = client_connection()
+    server_address = connection.split()[2] if connection else ""
     rows = module.params["interfaces"]
     kept = {address.split("/")[0] for row in rows for address in row["addresses"]}
     uses_dhcp = {row["name"]: row["dhcp"] for row in rows}
@@ -164,7 +166,7 @@ def address_problems(module):
         if (
             name in uses_dhcp
             and not uses_dhcp[name]
-            and server_address in [each.split("/")[0] for each in addresses]
+            and server_address in [cidr.split("/")[0] for cidr in addresses]
             and server_address not in kept
         ):
             yield (
@@ -173,14 +175,16 @@ def address_problems(module):
             )
 
 
-def wrong_interfaces(module):
+def misconfigured_interfaces(module):
     """Return the interfaces that are not in the wanted state, each with the reason."""
     addresses, current_routes, reasons = interfaces.addresses(), interfaces.current_routes(), {}
     for row in module.params["interfaces"]:
         name = row["name"]
         networkd_state, file = interfaces.networkd_state(name)
-        missing = [each for each in row["addresses"] if each not in addresses.get(name, ())]
-        missing += [f"the route to {to}" for to, via in routes(row) if (to, via, name) not in current_routes]
+        missing = [cidr for cidr in row["addresses"] if cidr not in addresses.get(name, ())]
+        missing += [
+            f"the route to {to}" for to, via in wanted_routes(row) if (to, via, name) not in current_routes
+        ]
         if os.path.basename(file) != f"05-cluster-{name}.network":
             reasons[name] = f"is configured by {file or 'no file'}" if networkd_state else "does not exist"
         elif networkd_state != "configured":
@@ -190,7 +194,7 @@ def wrong_interfaces(module):
     return reasons
 
 
-def routes(row):
+def wanted_routes(row):
     """Return the routes of an interface as (network, router). As in ip(8), a host route has no `/32`."""
     return [(route["to"].removesuffix("/32"), route["via"]) for route in row["routes"]]
 
@@ -198,34 +202,34 @@ def routes(row):
 def needed_action(module):
     """Return the action that is needed (none or load) and the diff."""
     if not module.check_mode:
-        network_rollback.finish_interrupted(module, module.params["rollback"])
-    managers = interface_managers.managers([row["name"] for row in module.params["interfaces"]])
-    if errors := list(problems(module, managers)):
+        network_rollback.finish_pending_rollback(module, module.params["rollback"])
+    managers = interface_managers.find_managers([row["name"] for row in module.params["interfaces"]])
+    if errors := list(find_problems(module, managers)):
         module.fail_json(msg="The network was not changed. " + " ".join(errors))
     files = wanted_files(module, managers)
-    ready = not files and interfaces.networkd_runs() and not wrong_interfaces(module)
+    ready = not files and interfaces.is_networkd_running() and not misconfigured_interfaces(module)
     texts = [(path, interfaces.read(path), text or "") for path, text in files.items()]
     diff = [{"before_header": path, "after_header": path, "before": old, "after": new} for path, old, new in texts]
     return "none" if ready else "load", diff
 
 
 def load(module):
-    """Start the change and its rollback timer. Return what is needed to confirm the change."""
-    managers = interface_managers.managers([row["name"] for row in module.params["interfaces"]])
-    if errors := list(problems(module, managers)):
+    """Start the change and its rollback timer. Return the token and the connection."""
+    managers = interface_managers.find_managers([row["name"] for row in module.params["interfaces"]])
+    if errors := list(find_problems(module, managers)):
         module.fail_json(msg="The network was not changed. " + " ".join(errors))
     token = rollback_timer.new_token()
     with rollback_timer.locked(network_rollback.LOCK):
         change = network_change.Change(module.params["interfaces"], wanted_files(module, managers), managers)
         for path in change.files:
             ledger.record_file(path)
-        if not change.networkd_ran:
+        if not change.networkd_was_running:
             ledger.add("services", ["systemd-networkd"])
-        os.makedirs(os.path.dirname(network_change.APPLIED), mode=0o755, exist_ok=True)
-        change.write_scripts(token, sorted(wrong_interfaces(module)))
+        os.makedirs(os.path.dirname(network_change.APPLY_RESULT), mode=0o755, exist_ok=True)
+        change.write_scripts(token, sorted(misconfigured_interfaces(module)))
         network_rollback.start(module, token, module.params["rollback"])
-        # The change starts in a second, when this module has ended.
-        rollback_timer.start(module, f"cluster-network-apply-{token}", 1, network_change.APPLY)
+        # The change starts in a second, after this module has exited.
+        rollback_timer.start(module, f"cluster-network-apply-{token}", 1, network_change.APPLY_SCRIPT)
     return {"token": token, "caller": client_connection()}
 
 
@@ -237,14 +241,14 @@ def confirm(module):
         module.fail_json(
             msg="the change cannot be confirmed over the connection that started it; a new one is needed"
         )
-    why = failure_reason(module, token)
+    reason = failure_reason(module, token)
     with rollback_timer.locked(network_rollback.LOCK):
-        if not why:
+        if not reason:
             fail_if_rolled_back(module, token)
             network_rollback.cancel(module)
             return
     module.run_command(["/bin/sh", network_rollback.SCRIPT, token])
-    module.fail_json(msg=f"the new interfaces do not work, so the previous ones were restored: {why}")
+    module.fail_json(msg=f"the new interfaces do not work, so the previous ones were restored: {reason}")
 
 
 def fail_if_rolled_back(module, token):
@@ -259,40 +263,42 @@ def fail_if_rolled_back(module, token):
 def failure_reason(module, token):
     """Wait for the interfaces. Return why the change failed, or an empty string if it succeeded.
 
-    Returns before the rollback timer expires.
+    This function returns before the rollback timer expires.
     """
-    left = network_rollback.started_at() + 0.7 * module.params["rollback"] - time.time()
-    deadline = time.monotonic() + min(SETTLE_SECONDS, left)
-    why = "the change has not started"
+    remaining = network_rollback.started_at() + 0.7 * module.params["rollback"] - time.time()
+    deadline = time.monotonic() + min(SETTLE_SECONDS, remaining)
+    reason = "the change has not started"
     while True:
-        result = interfaces.read(network_change.APPLIED)
+        result = interfaces.read(network_change.APPLY_RESULT)
         if result.startswith(f"{token} "):
             status, _, output = result.partition("\n")
             if not status.endswith(" 0"):
                 return output.strip() or status
-            why = "; ".join(f"{name} {what}" for name, what in wrong_interfaces(module).items())
-            if not why:
+            reason = "; ".join(f"{name} {problem}" for name, problem in misconfigured_interfaces(module).items())
+            if not reason:
                 return networkd_errors(module)
         if time.monotonic() > deadline:
-            return f"{why}. {networkd_errors(module)}".rstrip(". ")
+            return f"{reason}. {networkd_errors(module)}".rstrip(". ")
         time.sleep(0.3)
 
 
 def networkd_errors(module):
     """Return warnings and errors that systemd-networkd logged about the new files."""
-    since = f"@{int(os.stat(network_change.APPLY).st_mtime)}"
+    since = f"@{int(os.stat(network_change.APPLY_SCRIPT).st_mtime)}"
     rc, out, err = module.run_command(
         ["journalctl", "-u", "systemd-networkd", "-o", "cat", "--no-pager", f"--since={since}"]
     )
     lines = [line for line in out.splitlines() if f"{network_change.NETWORKD}/05-cluster-" in line]
-    bad = [line for line in out.splitlines() if "could not be created" in line]
-    return "; ".join([line for line in lines if "ignoring" in line.lower() or "failed" in line.lower()] + bad)
+    creation_errors = [line for line in out.splitlines() if "could not be created" in line]
+    return "; ".join(
+        [line for line in lines if "ignoring" in line.lower() or "failed" in line.lower()] + creation_errors
+    )
 
 
 def main():
     module = AnsibleModule(
         argument_spec={
-            "interfaces": {"type": "list", "elements": "dict", "required": True, "options": ROW_OPTIONS},
+            "interfaces": {"type": "list", "elements": "dict", "required": True, "options": INTERFACE_OPTIONS},
             "files": {"type": "dict", "required": True},
             "take_over": {"type": "bool", "default": False},
             "rollback": {"type": "int", "default": 60},

@@ -14,7 +14,7 @@ description:
   - Queries dpkg first, because that is much faster than starting APT. Runs apt-get only if a package is missing.
   - Does not start services at installation. They start when they are configured.
   - After a failure, tries again with a new package index, because an old one may list files that no longer
-    exist. If the index cannot be updated because a repository does not answer, the existing index is used.
+    exist. If the index cannot be updated because a repository is unreachable, the existing index is used.
 options:
   name: {description: The packages., type: list, elements: str, required: true}
 author: the cluster maintainers
@@ -42,19 +42,20 @@ versions:
 def list_packages(module):
     """Return dpkg's list of all packages, or fail.
 
-    A failed query must not count as an empty list: the user's packages would be recorded as added by the cluster.
+    A failed query must not count as an empty list, because the user's packages would then be recorded as
+    installed by the cluster.
     """
     rc, out, err = module.run_command(list(dpkg.QUERY), expand_user_and_vars=False)
     if rc != 0:
-        why = err.strip() or f"dpkg-query exited with code {rc}"
-        module.fail_json(msg=f"cannot list the packages of this node: {why}")
+        reason = err.strip() or f"dpkg-query exited with code {rc}"
+        module.fail_json(msg=f"cannot list the packages of this node: {reason}")
     return out
 
 
 def record(added, removed, configured):
     """Record changed packages. `configured` lists the packages whose configuration was on the node before."""
-    own = ledger.read()["packages"]  # the cluster installed these earlier, so it wrote their configuration
-    ledger.add("configured", [name for name in added if name in configured and name not in own])
+    recorded = ledger.read()["packages"]  # the cluster installed these earlier, so it wrote their configuration
+    ledger.add("configured", [name for name in added if name in configured and name not in recorded])
     ledger.add("packages", added)
     ledger.add("removed", removed)
 
@@ -62,13 +63,13 @@ def record(added, removed, configured):
 def install(module, wanted):
     """Install the missing packages, and return the result of the task."""
     listing = list_packages(module)
-    before = dpkg.versions(listing)
+    before = dpkg.parse_versions(listing)
     missing = [name for name in wanted if name not in before]
     ledger.record_initial_state()
     error = apt.install(module, missing) if missing else ""
-    after = dpkg.versions(list_packages(module))
+    after = dpkg.parse_versions(list_packages(module))
     added, removed = sorted(after.keys() - before.keys()), sorted(before.keys() - after.keys())
-    record(added, removed, dpkg.versions(listing, "config-files"))  # includes dependencies
+    record(added, removed, dpkg.parse_versions(listing, "config-files"))  # includes dependencies
     lines = [*(f"+{name} {after[name]}\n" for name in added), *(f"-{name} {before[name]}\n" for name in removed)]
     result = {
         "changed": after != before,

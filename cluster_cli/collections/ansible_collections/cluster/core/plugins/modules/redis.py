@@ -8,7 +8,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 DOCUMENTATION = r"""
 module: redis
-short_description: Write the first configuration of Redis or Valkey, and of Sentinel
+short_description: Write the initial configuration of Redis or Valkey, and of Sentinel
 description:
   - A new node follows the current primary, which the Sentinels report. If all nodes are new, one of them becomes
     the primary.
@@ -18,7 +18,7 @@ options:
   name: {description: Name of the cache., type: str, required: true}
   servers: {description: 'Addresses of the servers, by node.', type: dict, required: true}
   step:
-    description: The step to run and its arguments. For the action plugin.
+    description: The step to run and its arguments. Set by the action plugin.
     type: list
     elements: str
     default: [look]
@@ -26,7 +26,7 @@ author: the cluster maintainers
 """
 
 EXAMPLES = r"""
-- name: Write the first configuration
+- name: Write the initial configuration
   cluster.core.redis:
     name: sessions
     servers: {c1: 10.0.0.11, c2: 10.0.0.12, c3: 10.0.0.13}

@@ -10,9 +10,9 @@ DOCUMENTATION = r"""
 module: replication
 short_description: Set up a primary and its replicas
 description:
-  - A node that takes writes remains the primary. Nodes without data receive a copy. Other nodes continue to
+  - A node that accepts writes remains the primary. Nodes without data receive a copy. Other nodes continue to
     replicate from their last position.
-  - If no node takes writes, the former primary becomes writable again. For this, all nodes must have answered,
+  - If no node accepts writes, the former primary becomes writable again. For this, all nodes must have responded,
     and the former primary must have all transactions or be able to fetch them.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
 options:
@@ -22,7 +22,7 @@ options:
   replace_primary: {description: 'If this node is the primary, make another node the primary.', type: bool}
   delay: {description: Apply the replication delay from the settings of this node., type: bool}
   step:
-    description: The step to run and its arguments. For the action plugin.
+    description: The step to run and its arguments. Set by the action plugin.
     type: list
     elements: str
     default: [look]
@@ -39,12 +39,12 @@ EXAMPLES = r"""
 RETURN = r"""
 answer: {description: Result of the step., type: dict, returned: success}
 refused: {description: Whether the step is known to have failed., type: bool, returned: failure}
-primary: {description: The node that takes writes., type: str, returned: by the action plugin}
+primary: {description: The node that accepts writes., type: str, returned: by the action plugin}
 delays: {description: Whether this node's delay has to be set again., type: bool, returned: by the action plugin}
 """
 
 PROGRAM = "/usr/local/lib/cluster/replication"
-READING_STEPS = ("look", "progress", "healthy")
+READ_ONLY_STEPS = ("look", "progress", "healthy")
 
 
 def main():
@@ -60,14 +60,14 @@ def main():
         supports_check_mode=True,
     )
     step = module.params["step"]
-    if module.check_mode and step[0] not in READING_STEPS:
+    if module.check_mode and step[0] not in READ_ONLY_STEPS:
         module.exit_json(changed=True, answer={})
     if module.check_mode and not os.path.exists(PROGRAM):  # `cluster plan` before the first run
         module.exit_json(changed=False, answer={"running": False, "blank": True})
     rc, out, err = module.run_command(["python3", PROGRAM, *step])
     if rc != 0:
         module.fail_json(msg=err.strip() or f"{step[0]} failed", refused=rc == 1)
-    module.exit_json(changed=step[0] not in READING_STEPS, answer=json.loads(out))
+    module.exit_json(changed=step[0] not in READ_ONLY_STEPS, answer=json.loads(out))
 
 
 if __name__ == "__main__":

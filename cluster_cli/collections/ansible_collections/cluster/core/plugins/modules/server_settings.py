@@ -5,7 +5,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils.running_settings import ARGUMENTS, Server, difference
+from ansible_collections.cluster.core.plugins.module_utils.running_settings import ARGUMENTS, Server, diff_settings
 from ansible_collections.cluster.core.plugins.module_utils.time_zones import TimeZones
 
 DOCUMENTATION = r"""
@@ -15,7 +15,7 @@ description:
   - Compares the wanted settings with those in use, and changes the running server with C(SET GLOBAL).
   - Writes settings that need a restart to the file C(pending). Add this file to C(restart_config) of
     M(cluster.core.service_config), which restarts the servers one after another.
-  - Fills the time zone tables if they are empty and the server takes writes.
+  - Fills the time zone tables if they are empty and the server accepts writes.
 options:
   pending: {description: File for the settings that wait for a restart., type: path, required: true}
   time_zone: {description: 'Name of the time zone, such as Europe/Athens.', type: str, default: ''}
@@ -47,11 +47,11 @@ def save_pending(path, settings):
 
 
 def main():
-    more = {"pending": {"type": "path", "required": True}, "time_zone": {"type": "str", "default": ""}}
-    module = AnsibleModule(argument_spec={**ARGUMENTS, **more}, supports_check_mode=True)
+    extra_arguments = {"pending": {"type": "path", "required": True}, "time_zone": {"type": "str", "default": ""}}
+    module = AnsibleModule(argument_spec={**ARGUMENTS, **extra_arguments}, supports_check_mode=True)
     server = Server(module)
     before, wanted_settings = server.settings_in_use(), server.wanted_settings()
-    changed = difference(before or {}, wanted_settings)
+    changed = diff_settings(before or {}, wanted_settings)
     zones = TimeZones(server, module.params["time_zone"])
     if module.check_mode:
         module.exit_json(changed=bool(changed) or zones.should_fill(), applied=[], pending=[])

@@ -7,10 +7,10 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger, previous_files, service_health
-from ansible_collections.cluster.core.plugins.module_utils.file_changes import checksum, newest
+from ansible_collections.cluster.core.plugins.module_utils.file_changes import checksum, last_change_time
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
     SHOW,
-    STARTED,
+    START_PROPERTY,
     WITHOUT_SYSV,
     start_time,
     systemctl,
@@ -76,8 +76,8 @@ options:
   in_use:
     description:
       - Shell command that succeeds if clients use this node now, for example because it holds a virtual address.
-      - Such a node is changed after the others. The command may print a number that says how much clients use the
-        node. The node with the highest number is changed last.
+      - Such a node is changed after the others. The command may print the client load of the node as a
+        number. The node with the highest number is changed last.
     type: str
     aliases: [carries]
   keep_running_if:
@@ -86,9 +86,9 @@ options:
       - If it succeeds, a needed restart is omitted, and C(restart_omitted) is true. Let another node take over,
         then run the task again.
     type: str
-  look: {description: Only return the action that is needed. For the action plugin., type: bool, default: false}
+  look: {description: Only return the needed action. Set by the action plugin., type: bool, default: false}
   put_back:
-    description: Only restore the previous files, because the change failed on another node. For the action plugin.
+    description: Only restore the previous files, after a failure on another node. Set by the action plugin.
     type: bool
     default: false
 author: the cluster maintainers
@@ -111,7 +111,7 @@ action:
   type: str
   returned: always
 usage:
-  description: How much clients use the node now; 0 for not at all.
+  description: The current client load of the node; 0 if no client uses it.
   type: int
   returned: for C(look=true)
 restart_omitted:
@@ -121,13 +121,13 @@ restart_omitted:
 """
 
 RECORDS = "/run/cluster/applied"
-UNITS = "/etc/systemd/system/"
-INTERRUPTING = ("reload", "restart")
-BEFORE_SECONDS = 2  # time limit of the health check before a change; a healthy service answers within it
-OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still answer for a moment
+UNIT_FOLDER = "/etc/systemd/system/"
+DISRUPTIVE_ACTIONS = ("reload", "restart")
+BEFORE_SECONDS = 2  # time limit of the health check before a change; enough for a healthy service
+OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still respond briefly
 PROPERTIES = (
     "ActiveState",
-    STARTED,
+    START_PROPERTY,
     "InvocationID",
     "LoadState",
     "NeedDaemonReload",
@@ -142,7 +142,7 @@ class Service:
         self.module, self.params = module, module.params
         self.name = self.params["service"]
         self.record_path = os.path.join(RECORDS, f"{self.name}.json")
-        self.is_active = f"systemctl is-active --quiet {self.name}"
+        self.is_active_command = f"systemctl is-active --quiet {self.name}"
         self.refresh()
 
     def refresh(self):
@@ -161,7 +161,7 @@ class Service:
             "restart": checksum(self.params["restart_config"]),
         }
 
-    def recorded(self):
+    def read_record(self):
         """Return the record of the last start or reload; empty if the service was started again since then."""
         try:
             with open(self.record_path, encoding="utf-8") as handle:
@@ -178,7 +178,7 @@ class Service:
             json.dump({"invocation": self.state.get("InvocationID"), **self.checksums()}, handle)
         os.rename(self.record_path + ".new", self.record_path)
 
-    def outdated(self):
+    def outdated_lists(self):
         """Return which lists have files that the service has not read yet: "config", "restart", or both.
 
         A file that changed after the last start or reload is outdated even if its checksum is the recorded one,
@@ -186,20 +186,22 @@ class Service:
         the files are compared with the start time of the service.
         """
         lists = {"config": self.params["config"], "restart": self.params["restart_config"]}
-        record, checksums = self.recorded(), self.checksums()
+        record, checksums = self.read_record(), self.checksums()
         if record:
             read_at = os.stat(self.record_path).st_mtime
             return {
-                key for key, paths in lists.items() if record.get(key) != checksums[key] or newest(paths) > read_at
+                key
+                for key, paths in lists.items()
+                if record.get(key) != checksums[key] or last_change_time(paths) > read_at
             }
-        started = start_time(self.state.get(STARTED, ""))
-        return {key for key, paths in lists.items() if newest(paths, with_folders=True) >= started}
+        started = start_time(self.state.get(START_PROPERTY, ""))
+        return {key for key, paths in lists.items() if last_change_time(paths, with_folders=True) >= started}
 
     def needed_action(self):
         """Return the action that is needed: none, enable, start, reload or restart."""
         if not self.running:
             return "start"
-        outdated = self.outdated()
+        outdated = self.outdated_lists()
         if "restart" in outdated and not self.is_first_change_of_existing():
             return "restart"
         if outdated:
@@ -212,11 +214,11 @@ class Service:
         """Return whether the service was already running, has not been changed yet, and must not restart."""
         if self.params["restart_existing"]:
             return False
-        known = ledger.read()
-        return self.name not in known["services"] + known["taken_over"]
+        changes = ledger.read()
+        return self.name not in changes["services"] + changes["taken_over"]
 
     def usage(self):
-        """Return how much clients use this node now; 0 for not at all."""
+        """Return the current client load of this node; 0 if no client uses it."""
         if not self.params["in_use"]:
             return 0
         rc, out, err = self.module.run_command(self.params["in_use"], use_unsafe_shell=True)
@@ -239,12 +241,14 @@ class Service:
         if enabling:
             self.module.run_command(["systemctl", "enable", "--no-reload", self.name], environ_update=WITHOUT_SYSV)
         listed = {*self.params["config"], *self.params["restart_config"]}.difference(unchanged)
-        changed = self.state.get("NeedDaemonReload") == "yes" or any(path.startswith(UNITS) for path in listed)
+        changed = self.state.get("NeedDaemonReload") == "yes" or any(
+            path.startswith(UNIT_FOLDER) for path in listed
+        )
         if enabling or changed:
             systemctl(self.module, "daemon-reload")
 
-    def rejection(self):
-        """Run the checker of the configuration. Return its errors; empty if it accepts the configuration."""
+    def validate_config(self):
+        """Run the `check` command. Return its errors, or "" if it accepts the configuration."""
         if not self.params["check"]:
             return ""
         rc, out, err = self.module.run_command(self.params["check"], use_unsafe_shell=True)
@@ -256,7 +260,7 @@ class Service:
             ledger.add("services", [self.name])
         elif self.is_first_change_of_existing():
             ledger.add("taken_over", [self.name])
-        is_current = action == "reload" and self.recorded() and "restart" not in self.outdated()
+        is_current = action == "reload" and self.read_record() and "restart" not in self.outdated_lists()
         self.prepare_unit(unchanged=self.params["restart_config"] if is_current else ())
         if action == "enable":
             return ""
@@ -268,11 +272,11 @@ class Service:
     def call_systemd(self, action):
         """Start, reload or restart the service. Return the error; empty if there is none."""
         succeeded, output = systemctl(self.module, action, self.name)
-        if not succeeded and action == "reload" and self.has_ended():
+        if not succeeded and action == "reload" and self.has_stopped():
             succeeded, output = systemctl(self.module, "restart", self.name)
         return "" if succeeded else output or "no reason was given"
 
-    def has_ended(self):
+    def has_stopped(self):
         """Return whether the service has stopped, for example because its old configuration was invalid."""
         return self.module.run_command(["systemctl", "is-active", "--quiet", self.name])[0] != 0
 
@@ -283,100 +287,102 @@ class Service:
         )
         return out.strip()
 
-    def health(self, command):
-        """Return the health of the service according to a command."""
+    def health_check(self, command):
+        """Return a health check of the service that uses this command."""
         params = self.params
         return service_health.Health(
-            self.module, command or self.is_active, params.get("parts"), params["timeout"]
+            self.module, command or self.is_active_command, params.get("parts"), params["timeout"]
         )
 
     def change(self, action):
         """Carry out the action. If the service is not healthy afterwards, restore its files, and fail."""
-        if rejection := self.rejection():
+        if rejection := self.validate_config():
             self.restore_files()
             msg = f"{self.name} was not changed, because its configuration is invalid: {rejection}"
             self.module.fail_json(msg=msg)
-        last = self.health(service_health.last_command(self.name))
+        old_health = self.health_check(service_health.last_command(self.name))
         problem_before, working = "", set()
         # If the new health check fails with the old configuration, an old process cannot pass it after the reload.
-        old_process_passes = action == "reload" and not self.health(self.params["healthy"]).problem()
-        if action in INTERRUPTING:
-            problem_before = last.wait(set(), BEFORE_SECONDS) if self.changed_files() else ""
-            working = last.working()
+        old_process_passes = action == "reload" and not self.health_check(self.params["healthy"]).problem()
+        if action in DISRUPTIVE_ACTIONS:
+            problem_before = old_health.wait(set(), BEFORE_SECONDS) if self.changed_files() else ""
+            working = old_health.working()
         error = self.apply(action)
-        if not error and (problem := self.problem_after(working, old_process_passes)):
+        if not error and (problem := self.wait_until_healthy(working, old_process_passes)):
             error = f"{self.name} is not healthy {self.params['timeout']} s after `systemctl {action}`: {problem}"
         if error:
             journal = self.journal()
-            undone = self.undo(action, last, problem_before, working) if action in INTERRUPTING else ""
-            self.module.fail_json(msg=f"{error}\n{undone}".strip(), journal=journal)
+            undo_message = (
+                self.undo(action, old_health, problem_before, working) if action in DISRUPTIVE_ACTIONS else ""
+            )
+            self.module.fail_json(msg=f"{error}\n{undo_message}".strip(), journal=journal)
         self.record()
         self.accept()
 
-    def problem_after(self, working, old_process_passes):
-        """Wait until the service is healthy after an action. Return what is wrong; empty if it is healthy.
+    def wait_until_healthy(self, working, old_process_passes):
+        """Wait until the service is healthy after an action. Return the problem, or "" if it is healthy.
 
         If a process with the old configuration could pass the check, repeat the check when that process is gone.
         """
-        health = self.health(self.params["healthy"])
+        health = self.health_check(self.params["healthy"])
         problem = health.wait(working)
         if problem or not old_process_passes:
             return problem
         time.sleep(OLD_PROCESS_SECONDS)
         return health.wait(working)
 
-    def undo(self, action, last, problem_before, working):
+    def undo(self, action, old_health, problem_before, working):
         """Run the service with its previous configuration.
 
         Return a sentence about the result, or "" if nothing changed.
 
         Args:
             action: The action that failed, "reload" or "restart".
-            last: The health check of the previous configuration.
-            problem_before: What was wrong with the service before the change; empty if it was healthy.
+            old_health: The health check of the previous configuration.
+            problem_before: The problem that the service had before the change; empty if it was healthy.
             working: The parts of the service that were up before the change.
         """
         changed = self.changed_files()
-        names = f"The change of {', '.join(changed)}"
+        subject = f"The change of {', '.join(changed)}"
         if not changed:
             return ""
         if problem_before:
-            return f"{names} was not undone, because {self.name} was not healthy before either: {problem_before}"
+            return f"{subject} was not undone, because {self.name} was not healthy before either: {problem_before}"
         if rejection := self.restore_files():
-            return f"{names} was not undone, because the previous configuration is invalid: {rejection}"
+            return f"{subject} was not undone, because the previous configuration is invalid: {rejection}"
         self.refresh()
         self.prepare_unit()
         for verb in dict.fromkeys([action, "restart"]):
             systemctl(self.module, "reset-failed", self.name)
             self.call_systemd(verb)  # ignore errors: the service might still run with its previous configuration
-            if not (problem := last.wait(working)):
+            if not (problem := old_health.wait(working)):
                 self.record()
-                return f"{names} was undone, and {self.name} is healthy with its previous configuration."
-        return f"{names} was undone, but {self.name} is not healthy with its previous configuration: {problem}"
+                return f"{subject} was undone, and {self.name} is healthy with its previous configuration."
+        return f"{subject} was undone, but {self.name} is not healthy with its previous configuration: {problem}"
 
     def changed_files(self):
         """Return the files of the service that have changed since it was last healthy."""
         if not self.params["roll_back"]:
             return []
-        return previous_files.kept(self.files())
+        return previous_files.list_backed_up(self.files())
 
     def files(self):
         """Return all files and directories that the service uses."""
         return [*self.params["config"], *self.params["restart_config"], *self.params["helpers"]]
 
     def restore_files(self):
-        """Restore the previous files, unless the checker rejects them. Return the checker's errors."""
+        """Restore the previous files, unless the `check` command rejects them. Return its errors."""
         changed = self.changed_files()
         new = previous_files.restore(changed)
-        if changed and (rejection := self.rejection()):
+        if changed and (rejection := self.validate_config()):
             previous_files.write(new)
             return rejection
-        previous_files.forget(changed)
+        previous_files.discard(changed)
         return ""
 
     def accept(self):
-        """Forget the previous files, because the service uses the current ones."""
-        previous_files.forget(previous_files.kept(self.files()))
+        """Delete the previous files, because the service uses the current ones."""
+        previous_files.discard(previous_files.list_backed_up(self.files()))
         service_health.record_command(self.name, self.params["healthy"])
 
 

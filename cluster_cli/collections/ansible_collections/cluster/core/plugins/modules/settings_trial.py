@@ -10,9 +10,9 @@ from ansible_collections.cluster.core.plugins.module_utils import text_files
 from ansible_collections.cluster.core.plugins.module_utils.running_settings import (
     ARGUMENTS,
     Server,
-    difference,
-    normalized,
-    options,
+    diff_settings,
+    normalize_value,
+    parse_options,
 )
 from ansible_collections.cluster.core.plugins.module_utils.settings_rollback import SettingsRollback
 
@@ -20,7 +20,7 @@ DOCUMENTATION = r"""
 module: settings_trial
 short_description: Try settings that need a restart on one node first
 description:
-  - If the settings of a running database change, the node that clients use least gets them first. The action
+  - If the settings of a running database change, the least used node gets them first. The action
     plugin of the same name chooses that node.
   - If the server on that node does not start or is not healthy, its previous settings are restored, and the task
     fails with the errors of the server. The other nodes are not changed.
@@ -32,7 +32,7 @@ options:
   content: {description: The new text of C(config)., type: str, required: true}
   validate: {description: Command that checks the new text. C(%s) stands for its file., type: str, required: true}
   healthy:
-    description: Shell command that succeeds when the server takes part in the database.
+    description: Shell command that succeeds when the server is a healthy member of the database cluster.
     type: str
     required: true
   in_use:
@@ -40,7 +40,7 @@ options:
     type: str
     required: true
   timeout: {description: Seconds until the server must be healthy., type: int, default: 600}
-  step: {description: The step to run. For the action plugin., type: str, choices: [look, try], default: look}
+  step: {description: The step to run. Set by the action plugin., type: str, choices: [look, try], default: look}
 extends_documentation_fragment: [cluster.core.running_settings]
 author: the cluster maintainers
 """
@@ -62,7 +62,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 able: {description: Whether the new settings can be tried on this node., type: bool, returned: for C(step=look)}
-usage: {description: How much clients use the server., type: int, returned: for C(step=look)}
+usage: {description: The client load of the server., type: int, returned: for C(step=look)}
 """
 
 NAME_CASE = "lower_case_table_names"
@@ -79,43 +79,46 @@ class Trial:
         self.module, self.params = module, module.params
         self.server, self.rollback = Server(module), SettingsRollback(module)
 
-    def succeeds(self, command):
+    def run_shell(self, command):
         """Return whether a shell command succeeds, and its output."""
         rc, out, err = self.module.run_command(command, use_unsafe_shell=True)
         return rc == 0, out.strip()
 
     def state(self):
-        """Return whether the settings can be tried here, and how much clients use the server."""
+        """Return whether the settings can be tried on this node, and the client load of the server."""
         if not self.module.check_mode:
             self.rollback.restore()  # if an earlier run was interrupted; it also starts the server again
-        running = self.succeeds(f"systemctl is-active --quiet {self.params['unit']}")[0]
+        running = self.run_shell(f"systemctl is-active --quiet {self.params['unit']}")[0]
         if not running or text_files.read(self.params["config"]) == self.params["content"]:
             return {"able": False, "usage": 0}
         self.check_name_case()
         if self.module.check_mode or not os.path.exists(self.params["config"]):
             return {"able": False, "usage": 0}
-        self.check()
-        in_use, output = self.succeeds(self.params["in_use"])
+        self.validate()
+        in_use, output = self.run_shell(self.params["in_use"])
         usage = int(output) if output.isdigit() else 1
-        return {"able": self.succeeds(self.params["healthy"])[0], "usage": usage if in_use else 0}
+        return {"able": self.run_shell(self.params["healthy"])[0], "usage": usage if in_use else 0}
 
     def check_name_case(self):
         """Fail if lower_case_table_names would change, because existing tables would not be found."""
-        before, after = options(text_files.read(self.params["config"])), options(self.params["content"])
+        before, after = (
+            parse_options(text_files.read(self.params["config"])),
+            parse_options(self.params["content"]),
+        )
         if before.get(NAME_CASE) == after.get(NAME_CASE):
             return
         succeeded, output = self.server.query(NAME_CASE_AND_TABLES)
-        now, has_tables = output.split() if succeeded else ("0", "0")
-        wanted = normalized(after.get(NAME_CASE, "0"))
-        if has_tables == "1" and now != wanted:
+        current, has_tables = output.split() if succeeded else ("0", "0")
+        wanted = normalize_value(after.get(NAME_CASE, "0"))
+        if has_tables == "1" and current != wanted:
             self.module.fail_json(
-                msg=f"{NAME_CASE} is {now} in this database and cannot be changed to {wanted}, because existing "
-                "tables would not be found. Nothing was changed. Next: correct it in `settings` or `my_cnf`, then "
-                "run: cluster up"
+                msg=f"{NAME_CASE} is {current} in this database and cannot be changed to {wanted}, "
+                "because existing tables would not be found. Nothing was changed. Next: correct it in "
+                "`settings` or `my_cnf`, then run: cluster up"
             )
 
-    def check(self):
-        """Fail if the server's own checker rejects the new settings."""
+    def validate(self):
+        """Fail if the `validate` command rejects the new settings."""
         draft = os.path.join(os.path.dirname(self.params["config"]), ".cluster-trial")
         text_files.write(draft, self.params["content"], mode=0o644)
         try:
@@ -123,10 +126,10 @@ class Trial:
         finally:
             os.unlink(draft)
         if rc != 0:
-            words = (err.strip() or out.strip()).replace(draft, self.params["config"])
+            errors = (err.strip() or out.strip()).replace(draft, self.params["config"])
             path = self.params["config"]
             self.module.fail_json(
-                msg=f"{path} was not replaced, because the server rejected the new text: {words}"
+                msg=f"{path} was not replaced, because the server rejected the new text: {errors}"
             )
 
     def run(self):
@@ -134,69 +137,72 @@ class Trial:
 
         The module `server_settings` reports the variables that change without a restart.
         """
-        before, now = options(text_files.read(self.params["config"])), options(self.params["content"])
-        changed = self.server.apply(difference(before, now))
+        before, after = (
+            parse_options(text_files.read(self.params["config"])),
+            parse_options(self.params["content"]),
+        )
+        changed = self.server.apply(diff_settings(before, after))
         if not changed:
             return False
         self.rollback.start(3 * self.params["timeout"])  # `restart` takes up to two timeouts
-        began = time.time()
+        start_time = time.time()
         text_files.write(self.params["config"], self.params["content"], mode=0o644)
         if not self.restart():
-            why = self.reason(began)
+            reason = self.read_errors(start_time)
             self.rollback.restore()
-            runs = self.wait_healthy()
-            self.module.fail_json(msg=failure_message(self.params["unit"], changed, why, runs))
+            is_healthy = self.wait_healthy()
+            self.module.fail_json(msg=failure_message(self.params["unit"], changed, reason, is_healthy))
         self.rollback.accept()
         Server(self.module).save_record()  # a new object, as the restart changed the invocation ID
         return True
 
     def restart(self):
         """Restart the server. Return whether it is healthy afterwards."""
-        words = ["timeout", str(self.params["timeout"]), "systemctl", "restart", self.params["unit"]]
-        return self.module.run_command(words)[0] == 0 and self.wait_healthy()
+        command = ["timeout", str(self.params["timeout"]), "systemctl", "restart", self.params["unit"]]
+        return self.module.run_command(command)[0] == 0 and self.wait_healthy()
 
     def wait_healthy(self):
-        """Wait until the server takes part in the database. Return whether it does before the timeout."""
+        """Wait until the server is healthy. Return False if it fails or the timeout expires."""
         deadline = time.monotonic() + self.params["timeout"]
-        while not self.succeeds(self.params["healthy"])[0]:
-            ended = self.succeeds(f"systemctl is-failed --quiet {self.params['unit']}")[0]
-            if ended or time.monotonic() > deadline:
+        while not self.run_shell(self.params["healthy"])[0]:
+            has_failed = self.run_shell(f"systemctl is-failed --quiet {self.params['unit']}")[0]
+            if has_failed or time.monotonic() > deadline:
                 return False
             time.sleep(0.5)
         return True
 
-    def reason(self, began):
+    def read_errors(self, start_time):
         """Return the errors that the server reported since it was restarted."""
-        since = ["--since", f"@{int(began)}", "--no-pager", "-o", "cat"]
+        since = ["--since", f"@{int(start_time)}", "--no-pager", "-o", "cat"]
         log = self.module.run_command(["journalctl", "-u", self.params["unit"], *since])[1]
         if os.path.exists(ERROR_LOG):
-            start = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(began))
+            start = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(start_time))
             log += "\n".join(line for line in text_files.read(ERROR_LOG).splitlines() if line[:19] >= start)
         errors = [line.partition("[ERROR]")[2].strip(" .") for line in log.splitlines() if "[ERROR]" in line]
         return "; ".join(list(dict.fromkeys(error for error in errors if "Aborting" not in error))[:MAX_ERRORS])
 
 
-def failure_message(unit, changed, why, runs):
+def failure_message(unit, changed, reason, is_healthy):
     """Return the message about a server that does not work with the new settings named in `changed`."""
-    now = "and the server runs again" if runs else "but the server is not healthy yet"
+    outcome = "and the server is running again" if is_healthy else "but the server is not healthy yet"
     return (
-        f"{unit} does not work with the new {', '.join(sorted(changed))}: {why or 'it logged no error'}. "
-        f"The previous settings were restored, {now}. No other node was changed. "
+        f"{unit} does not work with the new {', '.join(sorted(changed))}: {reason or 'it logged no error'}. "
+        f"The previous settings were restored, {outcome}. No other node was changed. "
         "Next: correct `settings` or `my_cnf` in the topology, then: cluster up"
     )
 
 
 def main():
-    text = {"type": "str", "required": True}
+    required_str = {"type": "str", "required": True}
     module = AnsibleModule(
         argument_spec={
             **ARGUMENTS,
-            "name": text,
+            "name": required_str,
             "members": {"type": "list", "elements": "str", "required": True},
-            "content": text,
-            "validate": text,
-            "healthy": text,
-            "in_use": text,
+            "content": required_str,
+            "validate": required_str,
+            "healthy": required_str,
+            "in_use": required_str,
             "timeout": {"type": "int", "default": 600},
             "step": {"type": "str", "choices": ["look", "try"], "default": "look"},
         },

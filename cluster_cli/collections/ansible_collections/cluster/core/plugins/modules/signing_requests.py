@@ -38,11 +38,11 @@ requests:
   returned: always
 """
 
-KEY = "/run/cluster-%s.key"  # where the module `certificates` expects a new key
+KEY_PATH = "/run/cluster-%s.key"  # where the module `certificates` expects a new key
 
 
 def write_key(path, text):
-    """Write a new file that only root can read. A file that an interrupted run left is replaced."""
+    """Write a new file that only root can read. A file from an interrupted run is replaced."""
     if os.path.lexists(path):
         os.unlink(path)
     with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
@@ -72,7 +72,7 @@ def main():
     if module.check_mode:
         module.exit_json(changed=True, requests={})
     try:
-        requests = {name: create_request(KEY % name) for name in module.params["names"]}
+        requests = {name: create_request(KEY_PATH % name) for name in module.params["names"]}
     except ImportError as error:
         module.fail_json(msg=f"the package python3-cryptography is not installed on this node: {error}")
     module.exit_json(changed=True, requests=requests)

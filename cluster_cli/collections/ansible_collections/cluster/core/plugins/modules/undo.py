@@ -14,7 +14,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     ledger,
     unlisted_files,
 )
-from ansible_collections.cluster.core.plugins.module_utils.remaining_data import remaining
+from ansible_collections.cluster.core.plugins.module_utils.remaining_data import describe_remaining
 from ansible_collections.cluster.core.plugins.module_utils.units import Units
 
 DOCUMENTATION = r"""
@@ -65,14 +65,14 @@ left:
 # package would then delete them.
 KEEP_DATA = "mariadb-server mariadb-server/postrm_remove_databases boolean false\n"
 APT = ["apt-get", "-yq", "-o", "DPkg::Lock::Timeout=120"]
-QUIET = {"DEBIAN_FRONTEND": "noninteractive"}
+NONINTERACTIVE = {"DEBIAN_FRONTEND": "noninteractive"}
 # The comment (GECOS) of accounts that cluster_node/access/accounts.py created.
 OPERATOR_COMMENT = "cluster operator"
 
 
 def run(module, command, data=None):
     """Run a program with `data` as its standard input. Fail the task if the program fails."""
-    rc, out, err = module.run_command(command, environ_update=QUIET, data=data)
+    rc, out, err = module.run_command(command, environ_update=NONINTERACTIVE, data=data)
     if rc != 0:
         module.fail_json(msg=f"{' '.join(command)} failed: {(err or out).strip()}")
 
@@ -94,11 +94,11 @@ def purge_obstacle(module, packages):
     would_remove = {line.split()[1] for line in out.splitlines() if line.startswith(("Purg ", "Remv "))}
     if others := sorted(would_remove - set(packages)):
         return f"{', '.join(others)} would be removed, too"
-    return (err.strip() or f"apt-get ended with exit code {rc}") if rc != 0 else ""
+    return (err.strip() or f"apt-get exited with code {rc}") if rc != 0 else ""
 
 
 def purge(module, packages, configured):
-    """Purge installed packages. Those in `configured` are only removed, so that the user's configuration stays."""
+    """Purge installed packages. Packages in `configured` are only removed, to keep the user's configuration."""
     if "mariadb-server" in packages:
         run(module, ["debconf-set-selections"], data=KEEP_DATA)
     if to_remove := [name for name in packages if name in configured]:
@@ -112,11 +112,13 @@ def reinstall(module, packages):
     if not packages:
         return [], []
     rc, out, err = module.run_command(
-        [*APT, "--no-install-recommends", "install", *packages], environ_update=QUIET
+        [*APT, "--no-install-recommends", "install", *packages], environ_update=NONINTERACTIVE
     )
     if rc != 0:
-        why = (err or out).strip()
-        return [], [f"packages {' '.join(packages)}, which the cluster removed, cannot be installed again: {why}"]
+        reason = (err or out).strip()
+        return [], [
+            f"packages {' '.join(packages)}, which the cluster removed, cannot be installed again: {reason}"
+        ]
     rc, out, err = module.run_command(["dpkg", "-L", *packages])
     paths = (
         path for path in out.splitlines() if "/systemd/system/" in path and path.endswith(initial_state.UNIT_TYPES)
@@ -126,20 +128,20 @@ def reinstall(module, packages):
 
 def restore_files(changes):
     """Delete the files that the cluster created, and restore the files and links that it replaced."""
-    of_user = {path for path, mark in changes["placeholders"] if ledger.lacks_mark(path, mark)}
+    user_files = {path for path, mark in changes["placeholders"] if ledger.is_replaced_by_user(path, mark)}
     for path in changes["created"]:
-        if os.path.lexists(path) and path not in of_user:
+        if os.path.lexists(path) and path not in user_files:
             os.unlink(path)
     for path in changes["replaced"]:
-        kept = ledger.original_path(path)
-        if os.path.exists(kept) and path not in of_user:
+        original = ledger.original_path(path)
+        if os.path.exists(original) and path not in user_files:
             os.makedirs(os.path.dirname(path), exist_ok=True)
-            if os.path.ismount(path):  # such as /etc/hosts in a container: it can only be written
-                shutil.copyfile(kept, path)
+            if os.path.ismount(path):  # such as /etc/hosts in a container; it cannot be replaced, only overwritten
+                shutil.copyfile(original, path)
             else:
-                ledger.copy_with_owner(kept, path + ".cluster-old")
+                ledger.copy_with_owner(original, path + ".cluster-old")
                 os.rename(path + ".cluster-old", path)
-    for path, target in (link for link in changes["links"] if link[0] not in of_user):
+    for path, target in (link for link in changes["links"] if link[0] not in user_files):
         if os.path.lexists(path):
             os.unlink(path)
         os.makedirs(os.path.dirname(path), exist_ok=True)
@@ -147,14 +149,14 @@ def restore_files(changes):
 
 
 def restore_modes(changes):
-    """Restore the owner and mode of files that stay."""
+    """Restore the owner and mode of files that are kept."""
     for path, uid, gid, mode in changes["modes"]:
         if os.path.exists(path):
             os.chown(path, uid, gid)
             os.chmod(path, mode)
 
 
-def restore_names(initial):
+def restore_hostname_and_zone(initial):
     """Restore the host name and time zone. See `initial_state.localtime` for the format of the time zone."""
     socket.sethostname(initial["hostname"])
     if initial["localtime"] is not None and os.path.islink("/etc/localtime"):
@@ -164,7 +166,7 @@ def restore_names(initial):
 
 
 def undo(module, changes):
-    """Undo all changes. Return the units that run again, and a message for everything that stays."""
+    """Undo all changes. Return the units that run again, and a message for each item that remains."""
     initial = initial_state.read()
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
     units = Units(module, changes, initial, stopped, restart_previous)
@@ -176,7 +178,7 @@ def undo(module, changes):
     restore_files(changes)
     restore_modes(changes)
     if initial:
-        restore_names(initial)
+        restore_hostname_and_zone(initial)
     units.unmask()
     run(module, ["systemctl", "daemon-reload"])
     if units.exists("ssh"):
@@ -184,13 +186,13 @@ def undo(module, changes):
     restarted, kept = restore_services(module, units, changes)
     units.remove_broken_links()
     unlisted_files.remove(module, changes)
-    return restarted, [*kept, *remaining(initial, changes)]
+    return restarted, [*kept, *describe_remaining(initial, changes)]
 
 
 def restore_services(module, units, changes):
     """Purge and reinstall packages, and restore the services that the machine originally had.
 
-    Return the units that run again, and a message for everything that stays. If the initial state was not
+    Return the units that run again, and a message for each item that remains. If the initial state was not
     recorded, purge first, so that no service of a purged package is started.
     """
     before_purge, after_purge = (units.changed, []) if units.initial else ([], units.changed)

@@ -24,10 +24,10 @@ class CodeCache:
 
     def __init__(self, folder: str) -> None:
         self.folder = Path(folder)
-        self.usable = create_private(self.folder)
+        self.usable = create_private_folder(self.folder)
 
     def get(self, key: object, compute: Callable[[], Any]) -> Any:
-        """Return the stored value, or compute and store it. `repr(key)` must show all that it depends on."""
+        """Return the stored value, or compute and store it. `repr(key)` must cover all of its inputs."""
         if not self.usable:
             return compute()
         path = self.folder / hashlib.sha256(repr((sys.version, sys.flags.optimize, key)).encode()).hexdigest()
@@ -42,13 +42,13 @@ class CodeCache:
     def compile(
         self, source: str | bytes, filename: str, mode: str, flags: int = 0, dont_inherit: bool = True
     ) -> Any:
-        """Replace the built-in `compile`. The code never inherits the `__future__` imports of this file."""
+        """Call the built-in `compile`, with caching. This file's `__future__` imports are not inherited."""
         del dont_inherit
         digest = hashlib.sha256(source if isinstance(source, bytes) else source.encode()).digest()
         return self.get((digest, filename, mode, flags), lambda: compile(source, filename, mode, flags, True))
 
 
-def create_private(folder: Path) -> bool:
+def create_private_folder(folder: Path) -> bool:
     """Create a directory if it is missing. Return whether only this user has access to it."""
     try:
         folder.mkdir(mode=0o700, exist_ok=True)
@@ -60,10 +60,10 @@ def create_private(folder: Path) -> bool:
 
 def store(path: Path, content: bytes) -> None:
     """Write a file of the cache. A full or read-only disk is not an error."""
-    draft = path.with_suffix(f".{threading.get_native_id()}")
+    temp_path = path.with_suffix(f".{threading.get_native_id()}")
     with suppress(OSError):
         try:
-            draft.write_bytes(hashlib.sha256(content).digest() + content)
-            draft.rename(path)
+            temp_path.write_bytes(hashlib.sha256(content).digest() + content)
+            temp_path.rename(path)
         finally:
-            draft.unlink(missing_ok=True)
+            temp_path.unlink(missing_ok=True)

@@ -1,4 +1,4 @@
-"""Make Ansible and Mitogen reuse compiled code. Neither has a setting for that, so this replaces functions."""
+"""Make Ansible and Mitogen reuse compiled code. Neither has such a setting, so they are monkey-patched."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible._internal._templating import _jinja_bits
 from ansible_collections.cluster.core.plugins.plugin_utils import code_cache, node_tuning
 from ansible_mitogen import module_finder, services
 
-ON_NODE = """
+NODE_BOOTSTRAP = """
 for source in sources:
     exec(source)
 tune(CodeCache)
@@ -23,7 +23,7 @@ tune(CodeCache)
 
 
 def cache_templates(cache: code_cache.CodeCache) -> None:
-    """Cache the code of Jinja templates, which each worker would compile again. No variable's value is stored."""
+    """Cache the code of Jinja templates, which each worker would compile again. Variable values are not stored."""
     original = _jinja_bits.AnsibleEnvironment.compile
     embedded = constants.config.get_config_value("ALLOW_EMBEDDED_TEMPLATES")
     compiler = release.__version__, jinja2.__version__, embedded
@@ -53,7 +53,7 @@ def tune_nodes() -> None:
 
     def with_cache(service: Any, context: Any) -> None:
         if context.name.startswith("ssh."):
-            context.call_no_reply(exec, ON_NODE, {"sources": sources})
+            context.call_no_reply(exec, NODE_BOOTSTRAP, {"sources": sources})
         original(service, context)
 
     services.ContextService._send_module_forwards = with_cache

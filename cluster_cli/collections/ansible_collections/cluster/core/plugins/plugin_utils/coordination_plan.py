@@ -23,20 +23,20 @@ class NodeState(NamedTuple):
 
 
 class UnknownStateError(Exception):
-    """Raised if a node that did not answer may have the data."""
+    """Raised if a node that did not respond may have the data."""
 
 
 def is_new(states: Mapping[str, NodeState], members: Sequence[str]) -> bool:
     """Return whether all nodes are empty, so that they start a new cluster.
 
-    `states` has the nodes that answered. Raises UnknownStateError if none of them has data and another node did
-    not answer.
+    `states` contains the nodes that responded. Raises UnknownStateError if none of them has data and another node
+    did not respond.
     """
     if any(state.cluster or state.holds for state in states.values()):
         return False
-    if unseen := [name for name in members if name not in states]:
+    if unreachable := [name for name in members if name not in states]:
         raise UnknownStateError(
-            f"no node in this run has data, and {', '.join(unseen)} may have it. Nothing was started. "
+            f"no node in this run has data, and {', '.join(unreachable)} may have it. Nothing was started. "
             "Make all nodes reachable, then run `cluster up --full`."
         )
     return True

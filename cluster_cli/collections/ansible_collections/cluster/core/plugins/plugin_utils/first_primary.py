@@ -7,26 +7,26 @@ from typing import Any
 
 
 class UnknownPrimaryError(Exception):
-    """Raised if a node that did not answer may have the data of the cache."""
+    """Raised if a node that did not respond may have the data of the cache."""
 
 
-def first_primary(states: Mapping[str, Mapping[str, Any]], servers: Mapping[str, str]) -> str:
+def choose_primary(states: Mapping[str, Mapping[str, Any]], servers: Mapping[str, str]) -> str:
     """Return the address of the primary.
 
     This is the primary that the Sentinels report, or else a server that has data. If all servers are new, it is
-    the first one. Raises UnknownPrimaryError if a server that did not answer may have the data.
+    the first one. Raises UnknownPrimaryError if a server that did not respond may have the data.
 
     Args:
-        states: The answer of each node, by name.
+        states: The state of each node, by name.
         servers: The address of each server, by the name of its node.
     """
     for state in states.values():
         if state["primary"]:
             return str(state["primary"])
-    used = [node for node in servers if node in states and states[node]["used"]]
-    if not used and (missing := [node for node in servers if node not in states]):
+    with_data = [node for node in servers if node in states and states[node]["used"]]
+    if not with_data and (missing := [node for node in servers if node not in states]):
         raise UnknownPrimaryError(
             f"{', '.join(missing)} did not take part in this run, and may have the data of the cache. Next: "
-            "cluster up --only caches, when all nodes answer. If one is lost, remove it from the topology first"
+            "cluster up --only caches, when all nodes respond. If one is lost, remove it from the topology first"
         )
-    return servers[used[0] if used else next(iter(servers))]
+    return servers[with_data[0] if with_data else next(iter(servers))]

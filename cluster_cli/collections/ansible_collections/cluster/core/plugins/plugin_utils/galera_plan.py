@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 NO_GROUP = "00000000-0000-0000-0000-000000000000"
-MOVE_DATA = "systemctl stop mariadb && mv /var/lib/mysql /var/lib/mysql.old"
+MOVE_COMMAND = "systemctl stop mariadb && mv /var/lib/mysql /var/lib/mysql.old"
 
 
 @dataclass(frozen=True)
@@ -19,7 +19,7 @@ class NodeState:
 
     Attributes:
         running: Whether its unit is active or starting.
-        status: The value of wsrep_cluster_status, or "Inconsistent"; empty if the server does not answer.
+        status: The value of wsrep_cluster_status, or "Inconsistent"; empty if the server does not respond.
         group: The UUID of the group that its data belongs to; NO_GROUP if it was never in a group.
         seqno: The position of its data in that group; -1 if it was never in a group.
         alone: Whether its server runs without Galera, or as the only member of a group with another name.
@@ -37,7 +37,7 @@ class NodeState:
 
     @property
     def new(self) -> bool:
-        """Return whether the node never was in a group."""
+        """Return whether the node has never been in a group."""
         return self.group == NO_GROUP
 
     @property
@@ -53,32 +53,32 @@ class Plan:
     Attributes:
         first: The node that starts the group; empty if the group already runs.
         refused: Why no node may start the group; empty if one may.
-        unseen: The nodes that did not answer, if that is the reason in `refused`.
+        unreachable: The nodes that did not respond, if that is the reason in `refused`.
     """
 
     first: str = ""
     refused: str = ""
-    unseen: tuple[str, ...] = ()
+    unreachable: tuple[str, ...] = ()
 
 
-def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
+def plan_bootstrap(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
     """Return which node starts the group.
 
     Args:
-        states: The state of each node that answered.
+        states: The state of each node that responded.
         members: All nodes, in a fixed order.
     """
     if any(node.status == "Primary" for node in states.values()):
         return Plan()
-    silent = [name for name in members if name not in states]
-    if silent:
-        evidence = "; ".join(describe_state(name, node) for name, node in states.items())
+    unreachable = [name for name in members if name not in states]
+    if unreachable:
+        details = "; ".join(describe_state(name, node) for name, node in states.items())
         return Plan(
-            refused=f"no node is in a primary component, and {', '.join(silent)} did not answer: "
-            f"it may have writes that the others do not have. State of the others: {evidence}. "
+            refused=f"no node is in a primary component, and {', '.join(unreachable)} did not respond: "
+            f"it may have writes that the others do not have. State of the others: {details}. "
             "Nothing was started. Make all nodes of the database reachable, then run `cluster up` again. "
             "If a node is permanently lost, use `cluster recover`.",
-            unseen=tuple(silent),
+            unreachable=tuple(unreachable),
         )
     with_data = {name: node for name, node in states.items() if not node.new}
     if not with_data:
@@ -86,26 +86,26 @@ def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
         return Plan(first=[*with_databases, *members][0])
     groups = {node.group for node in with_data.values()}
     if len(groups) > 1:
-        evidence = "; ".join(describe_state(name, node) for name, node in with_data.items())
+        details = "; ".join(describe_state(name, node) for name, node in with_data.items())
         return Plan(
-            refused=f"the nodes have data of different groups: {evidence}. Nothing was started. "
+            refused=f"the nodes have data of different groups: {details}. Nothing was started. "
             "Rename the data directory on the nodes with the wrong data, then run `cluster up` again."
         )
     return Plan(first=max(members, key=lambda name: states[name].seqno))
 
 
-def replaces_data(name: str, states: Mapping[str, NodeState], first: str) -> bool:
+def replaces_data(name: str, states: Mapping[str, NodeState], bootstrap_node: str) -> bool:
     """Return whether joining the group would replace data of the node `name`.
 
-    `first` is the node that starts the group; it is empty if no node does.
+    `bootstrap_node` is the node that starts the group; it is empty if no node does.
     """
     state = states[name]
-    alive = (node.group for node in states.values() if node.status == "Primary")
-    group = next(alive, states[first].group if first in states else NO_GROUP)
-    return bool(state.data) and name != first and (state.new or state.group != group)
+    running_groups = (node.group for node in states.values() if node.status == "Primary")
+    group = next(running_groups, states[bootstrap_node].group if bootstrap_node in states else NO_GROUP)
+    return bool(state.data) and name != bootstrap_node and (state.new or state.group != group)
 
 
-def conflict(name: str, states: Mapping[str, NodeState]) -> str:
+def find_conflict(name: str, states: Mapping[str, NodeState]) -> str:
     """Return why a node must not start or join the group, or an empty string if it may.
 
     The node is refused if data that exists on only one node would be lost.
@@ -117,15 +117,15 @@ def conflict(name: str, states: Mapping[str, NodeState]) -> str:
             return ""
         return (
             f"{name} has databases that the others do not have: {states[name].data}. They were not changed. "
-            f"If you need them, import a dump of them into the database. Then, on {name}: {MOVE_DATA}; "
+            f"If you need them, import a dump of them into the database. Then, on {name}: {MOVE_COMMAND}; "
             "then run `cluster up` again"
         )
     if len({other if node.new else node.group for other, node in foreign.items()}) < 2:
         return ""
-    evidence = "; ".join(f"{other} has {node.data}" for other, node in foreign.items())
+    details = "; ".join(f"{other} has {node.data}" for other, node in foreign.items())
     return (
-        f"several nodes have different databases: {evidence}. They were not changed. "
-        f"Choose the node whose data is kept. On each other node: {MOVE_DATA}; then run `cluster up` again"
+        f"several nodes have different databases: {details}. They were not changed. "
+        f"Choose the node whose data is kept. On each other node: {MOVE_COMMAND}; then run `cluster up` again"
     )
 
 

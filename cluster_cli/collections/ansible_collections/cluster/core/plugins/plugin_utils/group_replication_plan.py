@@ -1,7 +1,7 @@
 """Decide which node starts a MySQL group, from the states of all nodes. These are pure functions.
 
 The rule is from the MySQL manual, "Restarting a Group": the group is started by the member whose transactions,
-both executed and received, are a superset of those of all others. A node that did not answer may have more.
+both executed and received, are a superset of those of all others. An unreachable node may have more.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
-MOVE_DATA = "systemctl stop mysql && mv /var/lib/mysql /var/lib/mysql.old"
+MOVE_COMMAND = "systemctl stop mysql && mv /var/lib/mysql /var/lib/mysql.old"
 
 
 @dataclass(frozen=True)
@@ -23,7 +23,7 @@ class NodeState:
         live: Whether it sees a group with a majority and a primary.
         has: The GTID set of its executed and received transactions.
         new: Whether it never had user data.
-        foreign: Whether it has user data but never was in this group. Such data may belong to no transaction.
+        foreign: Whether it has user data but was never in this group. Such data may have no GTIDs.
     """
 
     state: str = ""
@@ -51,19 +51,19 @@ class Plan:
     refused: str = ""
 
 
-def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
+def plan_bootstrap(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
     """Return which node starts the group.
 
     Args:
-        states: The state of each node that answered.
+        states: The state of each node that responded.
         members: All nodes, in a fixed order.
     """
     if any(node.live for node in states.values()):
         return Plan()
-    if silent := [name for name in members if name not in states]:
+    if unreachable := [name for name in members if name not in states]:
         return Plan(
-            refused=f"no node is in a group, and {', '.join(silent)} did not answer: "
-            f"it may have writes that the others do not have. State of the others: {evidence(states)}. "
+            refused=f"no node is in a group, and {', '.join(unreachable)} did not respond: "
+            f"it may have writes that the others do not have. State of the others: {describe_states(states)}. "
             "Nothing was started. Make all nodes of the database reachable, then run `cluster up` again. "
             "If a node is permanently lost: cluster recover --without NODE"
         )
@@ -71,23 +71,23 @@ def plan(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
     if not with_data:
         return Plan(first=members[0])
     if len(with_data) > 1 and (foreign := [name for name, node in with_data.items() if node.foreign]):
-        return Plan(refused=f"{' and '.join(foreign)} {data_conflict(foreign)}")
-    if first := superset(with_data, members):
+        return Plan(refused=f"{' and '.join(foreign)} {describe_conflict(foreign)}")
+    if first := find_complete_node(with_data, members):
         return Plan(first=first)
     return Plan(
-        refused=f"no node has the transactions of all nodes: {differences(with_data)}. Nothing was started. "
+        refused=f"no node has the transactions of all nodes: {describe_missing(with_data)}. Nothing was started. "
         "Choose the writes to keep: cluster recover --dry-run shows them, and "
         "cluster recover --without NODE excludes a node"
     )
 
 
-def data_conflict(nodes: Sequence[str]) -> str:
+def describe_conflict(nodes: Sequence[str]) -> str:
     """Return why nodes must not start or join the group: their data would be lost or differ from others."""
-    has = "has" if len(nodes) == 1 else "have"
+    verb = "has" if len(nodes) == 1 else "have"
     return (
-        f"{has} databases from before the cluster, and only one node's data can be kept. Nothing was deleted. "
+        f"{verb} databases from before the cluster, and only one node's data can be kept. Nothing was deleted. "
         "Choose the node whose data is kept, and import dumps of the other databases there if you need them. "
-        f"On each other node: {MOVE_DATA}; then run `cluster up` again"
+        f"On each other node: {MOVE_COMMAND}; then run `cluster up` again"
     )
 
 
@@ -98,7 +98,7 @@ def copy_receivers(states: Mapping[str, NodeState], decision: Plan, members: Seq
     return [name for name in members if name in states and states[name].new and name != decision.first]
 
 
-def superset(states: Mapping[str, NodeState], members: Sequence[str]) -> str:
+def find_complete_node(states: Mapping[str, NodeState], members: Sequence[str]) -> str:
     """Return the first node that has all transactions of all nodes, or an empty string if there is none."""
     everything = union(node.transactions for node in states.values())
     complete = (name for name in members if name in states and everything <= states[name].transactions)
@@ -106,20 +106,20 @@ def superset(states: Mapping[str, NodeState], members: Sequence[str]) -> str:
 
 
 def extra_transactions(node: NodeState, states: Mapping[str, NodeState]) -> GtidSet:
-    """Return the transactions that only this node has. Because of them, the group rejects the node."""
+    """Return the transactions that only this node has. The group rejects a node with such transactions."""
     group = union(state.transactions for state in states.values() if state.live)
     return GtidSet() if node.new else node.transactions - group
 
 
-def evidence(states: Mapping[str, NodeState]) -> str:
-    """Return the transactions of all nodes as text."""
+def describe_states(states: Mapping[str, NodeState]) -> str:
+    """Describe the transactions of all nodes."""
     return "; ".join(
         f"{name} {'never had data' if node.new else f'has {node.transactions}'}" for name, node in states.items()
     )
 
 
-def differences(states: Mapping[str, NodeState]) -> str:
-    """Return the transactions that each node lacks as text."""
+def describe_missing(states: Mapping[str, NodeState]) -> str:
+    """Describe the transactions that each node lacks."""
     everything = union(node.transactions for node in states.values())
     return "; ".join(
         f"{name} lacks {everything - node.transactions}"

@@ -10,7 +10,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 
-EXTRA_SECONDS = 20  # a node counts as lost if it still does not answer this long after the rollback
+GRACE_SECONDS = 20  # a node counts as lost if it still does not respond this long after the rollback
 
 
 class GuardedChange(ActionBase):  # type: ignore[misc]
@@ -23,9 +23,9 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
     After `load`, the node rolls the change back unless `confirm` arrives over a new connection in time.
     """
 
-    WHAT: ClassVar[str]  # name of the module and of the thing that it changes
-    NEW: ClassVar[str]  # phrase for the new state in messages
-    REMEDY: ClassVar[str]  # what to check after a rollback
+    MODULE: ClassVar[str]  # name of the module and of the thing that it changes
+    NEW_STATE: ClassVar[str]  # phrase for the new state in messages
+    HINT: ClassVar[str]  # what to check after a rollback
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
@@ -39,7 +39,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
     def _call(self, task_vars: dict[str, Any] | None, **args: Any) -> dict[str, Any]:
         """Run the module on the node."""
         result: dict[str, Any] = self._execute_module(
-            module_name=f"cluster.core.{self.WHAT}",
+            module_name=f"cluster.core.{self.MODULE}",
             module_args={**self._task.args, **args},
             task_vars=task_vars,
         )
@@ -47,20 +47,20 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
 
     def _change_in_turn(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Wait until the first node has succeeded, then change the others in parallel."""
-        messages = NodeMessages(self.WHAT, task_vars or {})
+        messages = NodeMessages(self.MODULE, task_vars or {})
         with messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if failed := messages.senders("failed"):
-                msg = f"the {self.WHAT} was not changed on this node, because the change failed on {failed[0]}"
+                msg = f"the {self.MODULE} was not changed on this node, because the change failed on {failed[0]}"
                 return {"failed": True, "msg": msg}
             if messages.senders("succeeded"):
                 fcntl.flock(lock, fcntl.LOCK_UN)
-            verdict = "failed"  # even if the connection is lost, which raises an exception
+            outcome = "failed"  # even if the connection is lost, which raises an exception
             try:
                 result = self._load_and_confirm(task_vars)
-                verdict = "failed" if result.get("failed") else "succeeded"
+                outcome = "failed" if result.get("failed") else "succeeded"
             finally:
-                messages.publish(verdict)
+                messages.publish(outcome)
             return result
 
     def _load_and_confirm(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
@@ -75,13 +75,16 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
             try:
                 # Without a caller (no SSH connection), the node is the control machine itself, and cannot become
                 # unreachable.
-                connected = not loaded["caller"] or self.connect_again(task_vars)
+                connected = not loaded["caller"] or self.reconnect(task_vars)
                 connected = connected and time.monotonic() < deadline
                 result = self._call(task_vars, **confirmation)
                 break
             except AnsibleConnectionFailure as error:
-                if time.monotonic() > deadline + EXTRA_SECONDS:
-                    return {"failed": True, "msg": self.lost_message(loaded["caller"], rollback, str(error))}
+                if time.monotonic() > deadline + GRACE_SECONDS:
+                    return {
+                        "failed": True,
+                        "msg": self.unreachable_message(loaded["caller"], rollback, str(error)),
+                    }
         if not result.get("rolled_back"):
             return result
         return {
@@ -89,7 +92,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
             "msg": self.late_message(rollback) if connected else self.blocked_message(loaded["caller"], rollback),
         }
 
-    def connect_again(self, task_vars: dict[str, Any] | None) -> bool:  # noqa: ARG002
+    def reconnect(self, task_vars: dict[str, Any] | None) -> bool:  # noqa: ARG002
         """Prepare a new connection for the next command. Return whether it is already open.
 
         Raises AnsibleConnectionFailure if the node cannot be reached.
@@ -100,26 +103,26 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
     def late_message(self, rollback: int) -> str:
         """Return the message for a rollback in which a new connection worked, but the confirmation came late."""
         return (
-            f"this control machine can connect with {self.NEW}, but the confirmation took more than {rollback} s, "
-            "so the node restored the previous state. Increase `rollback` in the topology."
+            f"this control machine can connect with {self.NEW_STATE}, but the confirmation took more than "
+            f"{rollback} s, so the node restored the previous state. Increase `rollback` in the topology."
         )
 
     def blocked_message(self, caller: str, rollback: int) -> str:
         """Return the message for a rollback in which no new connection worked."""
         return (
-            f"{self.NEW} blocked this control machine ({describe_connection(caller)}), so the node restored the "
-            f"previous state after {rollback} s. The other nodes were not changed. {self.REMEDY}"
+            f"{self.NEW_STATE} blocked this control machine ({describe_connection(caller)}), so the node "
+            f"restored the previous state after {rollback} s. The other nodes were not changed. {self.HINT}"
         )
 
-    def lost_message(self, caller: str, rollback: int, why: str) -> str:
+    def unreachable_message(self, caller: str, rollback: int, reason: str) -> str:
         """Return the message for a node that cannot be reached even after the rollback."""
         return (
-            f"the node does not answer ({describe_connection(caller)}): {why.strip()}. It should have rolled back "
-            f"{self.NEW} after {rollback} s. Check whether it is running."
+            f"the node is unreachable ({describe_connection(caller)}): {reason.strip()}. It should have "
+            f"rolled back {self.NEW_STATE} after {rollback} s. Check whether it is running."
         )
 
 
 def describe_connection(caller: str) -> str:
-    """Return a phrase about the addresses and ports of the connection, as the node sees it."""
+    """Describe the addresses and ports of the connection, as seen from the node."""
     source, _, destination, port = (caller.split() + [""] * 4)[:4]
     return f"from {source} to {destination} port {port}" if caller else "not over SSH"

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible import constants
 
-ANSWER_SECONDS = 60  # time limit for a node's answer, because a node that failed between two tasks never answers
+ANSWER_SECONDS = 60  # time limit for a reply, because a node that failed between two tasks never replies
 CHANGE_SECONDS = 600
 
 
@@ -27,42 +27,42 @@ class NodeMessages:
     def publish(self, message: str, text: str = "") -> None:
         """Tell the other nodes about an event. `message` names the event, and `text` holds its data, if any."""
         path = self.folder / f"messages-{self.service}.{message}.{self.node}"
-        draft = self.folder / f".{path.name}"
-        draft.write_text(text)
-        draft.rename(path)  # atomic, so that readers never see a partial text
+        temp_path = self.folder / f".{path.name}"
+        temp_path.write_text(text)
+        temp_path.rename(path)  # atomic, so that readers never see a partial text
 
     def senders(self, message: str) -> list[str]:
         """Return the nodes that published this message."""
-        start = f"messages-{self.service}.{message}."
-        return sorted(path.name.removeprefix(start) for path in self.folder.glob(f"{start}*"))
+        prefix = f"messages-{self.service}.{message}."
+        return sorted(path.name.removeprefix(prefix) for path in self.folder.glob(f"{prefix}*"))
 
     def text(self, message: str, node: str) -> str:
         """Return the text that a node published with this message."""
         return (self.folder / f"messages-{self.service}.{message}.{node}").read_text()
 
-    def wait_for(self, message: str, nodes: Collection[str], seconds: float) -> None:
+    def wait_for(self, message: str, nodes: Collection[str], timeout: float) -> None:
         """Wait until these nodes have published a message, or have failed."""
-        wait(lambda: set(nodes) <= {*self.senders(message), *self.senders("failed")}, seconds)
+        wait_until(lambda: set(nodes) <= {*self.senders(message), *self.senders("failed")}, timeout)
 
-    def states(self, members: Collection[str], seconds: float, message: str = "state") -> dict[str, Any]:
-        """Return the states that nodes published as JSON. First wait for those `members` that are in this play."""
-        self.wait_for(message, set(members) & set(self.nodes), seconds)
+    def states(self, members: Collection[str], timeout: float, message: str = "state") -> dict[str, Any]:
+        """Return the states that nodes published as JSON. First wait for all `members` in this play."""
+        self.wait_for(message, set(members) & set(self.nodes), timeout)
         return {node: json.loads(self.text(message, node)) for node in self.senders(message)}
 
     def wait_for_less_used_nodes(self, own_usage: int) -> None:
         """Wait until all nodes with fewer clients have applied the change, or until one of them fails.
 
-        Each node publishes its usage as the message `state`: a number that is higher if clients use the node more,
-        or an empty text if it has nothing to apply. The wait only sets the order. A lock keeps the changes apart.
+        Each node publishes its usage as the message `state`: its client load as a number, or an empty string if it
+        has nothing to apply. This wait only sets the order. A lock prevents concurrent changes.
         """
-        wait(lambda: set(self.nodes) <= set(self.senders("state")), ANSWER_SECONDS)
+        wait_until(lambda: set(self.nodes) <= set(self.senders("state")), ANSWER_SECONDS)
         usage = {node: self.text("state", node) for node in self.senders("state")}
         first = {node for node, text in usage.items() if text and int(text) < own_usage}
-        wait(lambda: bool(self.senders("failed")) or first <= set(self.senders("succeeded")), CHANGE_SECONDS)
+        wait_until(lambda: bool(self.senders("failed")) or first <= set(self.senders("succeeded")), CHANGE_SECONDS)
 
 
-def wait(condition: Callable[[], bool], seconds: float) -> None:
+def wait_until(condition: Callable[[], bool], timeout: float) -> None:
     """Wait until the condition is true or the time is up."""
-    deadline = time.monotonic() + seconds
+    deadline = time.monotonic() + timeout
     while not condition() and time.monotonic() < deadline:
         time.sleep(0.1)

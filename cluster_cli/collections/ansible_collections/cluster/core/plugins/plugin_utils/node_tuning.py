@@ -12,23 +12,23 @@ FOLDER = "/run/cluster-code"
 
 
 def tune(cache_class: Any) -> None:
-    """Keep compiled modules until the node reboots, and start programs with vfork(2)."""
+    """Cache compiled modules until the node reboots, and start programs with vfork(2)."""
     gc.set_threshold(100_000)  # most objects come from imports and are never garbage
     mitogen.core.compile = cache_class(FOLDER).compile
     original = subprocess.Popen.__init__
 
     def start(process: Any, *arguments: Any, **options: Any) -> None:
-        if does_nothing(options.get("preexec_fn")):
+        if is_noop_preexec(options.get("preexec_fn")):
             del options["preexec_fn"]
         original(process, *arguments, **options)
 
     subprocess.Popen.__init__ = start  # type: ignore[assignment, method-assign]
 
 
-def does_nothing(function: Any) -> bool:
+def is_noop_preexec(function: Any) -> bool:
     """Return whether this is the `preexec_fn` with which Ansible sets a umask, and no umask is wanted.
 
-    With any `preexec_fn`, Python copies the whole process. That takes longer than most commands.
+    With any `preexec_fn`, Python forks the whole process, which takes longer than most commands.
     """
     return (
         getattr(function, "__qualname__", "") == "AnsibleModule.run_command.<locals>.preexec"

@@ -18,7 +18,7 @@ class Successor:
     Attributes:
         old: The current primary.
         new: The replica that takes over; empty if no node can.
-        why: The reason why no node can take over.
+        why: The reason that no node can take over.
     """
 
     old: str = ""
@@ -26,11 +26,11 @@ class Successor:
     why: str = ""
 
 
-def successor(states: Mapping[str, NodeState], members: Sequence[str]) -> Successor:
+def choose_successor(states: Mapping[str, NodeState], members: Sequence[str]) -> Successor:
     """Return the replica that takes over if the primary has to restart. All replicas must be healthy."""
-    writers = [name for name in members if name in states and states[name].leads]
+    writers = [name for name in members if name in states and states[name].acts_as_primary]
     if len(writers) != 1:
-        return Successor(why="several nodes take writes" if writers else "no node takes writes")
+        return Successor(why="several nodes accept writes" if writers else "no node accepts writes")
     old = writers[0]
     others = [name for name in members if name != old]
     if unhealthy := [name for name in others if name not in states or not is_healthy_replica(states[name], old)]:

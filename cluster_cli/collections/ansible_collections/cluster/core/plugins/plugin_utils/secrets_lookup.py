@@ -21,17 +21,17 @@ class SecretsLookup(LookupBase):  # type: ignore[misc]
     Attributes:
         secrets: The secrets of the cluster.
         cluster: The name of the cluster.
-        dry: Whether Ansible runs in check mode, in which nothing is created.
+        dry_run: Whether Ansible runs in check mode, in which nothing is created.
     """
 
     secrets: Secrets
     cluster: str
-    dry: bool
+    dry_run: bool
 
     def run(self, terms: list[Any], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
         self.cluster = self.get_option("cluster")
-        self.dry = bool((variables or {}).get("ansible_check_mode"))
+        self.dry_run = bool((variables or {}).get("ansible_check_mode"))
         try:
             self.secrets = Secrets.open(Path(self.get_option("secrets")), self.cluster)
             return self.find(terms)
@@ -43,5 +43,5 @@ class SecretsLookup(LookupBase):  # type: ignore[misc]
         raise NotImplementedError
 
     def ssh_authority(self) -> SshAuthority:
-        """Return the SSH authorities of the cluster."""
-        return SshAuthority(self.secrets, self.cluster, dry=self.dry)
+        """Return the SSH certificate authorities of the cluster."""
+        return SshAuthority(self.secrets, self.cluster, dry=self.dry_run)

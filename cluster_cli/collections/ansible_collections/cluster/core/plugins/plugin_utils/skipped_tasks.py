@@ -12,7 +12,7 @@ from ansible.template import Templar
 
 
 def result_if_skipped(host: Any, task: Any, variables: dict[str, Any]) -> tuple[Any, ...]:
-    """Return what a worker would pass to `send_task_result` for a skipped task; empty if a worker is needed."""
+    """Return the arguments of `send_task_result` for a skipped task, or () if the task needs a worker."""
     if task.loop is not None or task.loop_with or task.delegate_to or task.no_log:
         return ()
     condition = false_condition(task, variables)
@@ -35,7 +35,7 @@ def false_condition(task: Any, variables: dict[str, Any]) -> Any:
         return None
     templar = Templar(task.get_loader(), variables | {"ansible_search_path": task.get_search_path()})
     try:
-        return next((each for each in conditions if not templar.evaluate_conditional(each)), None)
+        return next((condition for condition in conditions if not templar.evaluate_conditional(condition)), None)
     except AnsibleError:  # the worker reports it
         return None
 
@@ -43,7 +43,8 @@ def false_condition(task: Any, variables: dict[str, Any]) -> Any:
 def is_installed_by_base(task: Any, variables: dict[str, Any]) -> bool:
     """Return whether the task would install only packages that the role `base` has installed in this run.
 
-    Each role installs its own packages, so that it also works alone. A node that fails in `base` gets no more tasks.
+    Each role installs its own packages, so that it also works alone. The packages of `base` are known to be
+    installed, because a node that fails in `base` runs no further tasks.
     """
     if task.action != "cluster.core.packages" or task.register:
         return False

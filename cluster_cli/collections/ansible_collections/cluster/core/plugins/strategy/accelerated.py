@@ -21,9 +21,9 @@ DOCUMENTATION = r"""
 name: accelerated
 short_description: Run the roles of the cluster with Mitogen, and with less overhead
 description:
-  - Gives the same results as the strategy C(linear). It is meant for the cluster's roles, not for other playbooks.
+  - Gives the same results as the C(linear) strategy. It is meant for the cluster's roles, not for other playbooks.
   - Compiles templates and modules only once, and starts no worker for a task whose condition is false.
-  - Skips the package tasks of roles if the role C(base) has just installed their packages.
+  - Skips the package tasks of roles if the C(base) role has just installed their packages.
   - Starts the workers of a task together, after all of them are prepared.
   - Gathers only the facts that the roles use.
   - Uses internals of Ansible and Mitogen, so C(cluster) selects it only for the versions that it was tested with.
@@ -32,7 +32,7 @@ author: the cluster maintainers
 
 
 class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
-    """See the documentation above."""
+    """The `accelerated` strategy. See DOCUMENTATION above."""
 
     def __init__(self, tqm: Any) -> None:
         super().__init__(tqm)
@@ -40,12 +40,12 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
 
     def run(self, iterator: Any, play_context: Any, result: int = 0) -> Any:
         """Run a play."""
-        use_caches()
+        install_caches()
         return super().run(iterator, play_context, result)
 
     def _queue_task(self, host: Any, task: Any, task_vars: dict[str, Any], play_context: Any) -> None:
         """Start a worker for a task on a node, unless the task is skipped there."""
-        read_secrets(task_vars)
+        preload_secrets(task_vars)
         if task.action == "gather_facts" and not self._inventory_uses_facts:
             task_vars["ansible_facts_modules"] = ["cluster.core.node_facts"]
         if not (message := skipped_tasks.result_if_skipped(host, task, task_vars)):
@@ -72,14 +72,14 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
 
     @functools.cached_property
     def _inventory_uses_facts(self) -> bool:
-        """Whether a text of the topology refers to facts, which could be any of them."""
+        """Whether an inventory variable refers to `ansible_facts`. If so, all facts must be gathered."""
         owners = (*self._inventory.hosts.values(), *self._inventory.groups.values())
-        return any("ansible_facts" in repr(each.vars) for each in owners)
+        return any("ansible_facts" in repr(owner.vars) for owner in owners)
 
 
 @functools.cache
-def use_caches() -> None:
-    """Install the caches, once, before Mitogen forks its multiplexer."""
+def install_caches() -> None:
+    """Install the caches. This runs only once, before Mitogen forks its multiplexer."""
     compile_once.tune_nodes()
     with suppress(OSError):  # the home directory may be read-only
         cache = CodeCache(str(cache_dir() / "code"))
@@ -87,7 +87,7 @@ def use_caches() -> None:
         compile_once.cache_import_scans(cache)
 
 
-def read_secrets(task_vars: dict[str, Any]) -> None:
+def preload_secrets(task_vars: dict[str, Any]) -> None:
     """Decrypt and parse the secrets in the main process, so that workers inherit the result."""
     if path := task_vars.get("cluster_secrets"):
         with suppress(ClusterError):  # the task that needs a secret reports the error
