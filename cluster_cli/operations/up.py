@@ -123,7 +123,8 @@ def up(
         return outcome
     if "database" in {stage.name for stage in stages} - {task.stage for task in outcome.converged.failures}:
         data_machines.record_data_nodes(workspace, reachable)
-    if "load_balancer" in {stage.name for stage in stages} and order_due(run):
+    has_new_certificates = "load_balancer" in {stage.name for stage in stages} and order_due(run)
+    if has_new_certificates:
         outcome.converged = install_certificates(run, outcome.converged, reachable)
         if outcome.converged.stopped:
             return outcome
@@ -150,7 +151,9 @@ def up(
     if outcome.converged.failed or lost_nodes or (outcome.verified and not outcome.verified.ok):
         delete_records(run, [name for name in reachable if name not in lost_nodes])
     else:
-        record_applied_roles(run, work, stages, reachable, changed=outcome.converged.changed > 0)
+        # New certificates and replicated database changes also reach nodes that had no role to apply.
+        replicated = bool(workspace.topology.databases) and outcome.converged.changed > 0
+        record_applied_roles(run, work, stages, reachable, on_all_nodes=has_new_certificates or replicated)
     return outcome
 
 

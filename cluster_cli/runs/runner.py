@@ -35,6 +35,7 @@ MAX_OUTPUT_LINES = 200
 # up a fifth of all tasks and the variables come from a validated topology. Facts are still gathered, because fact
 # gathering has the tags of its play.
 WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
+ONE_INVENTORY_PLUGIN = {"ANSIBLE_INVENTORY_ENABLED": "yaml"}  # it also reads JSON; loading the others takes time
 
 
 @dataclass(frozen=True)
@@ -232,7 +233,7 @@ def ansible_environment(stop_file: Path, user_playbook: PlaybookSettings | None 
         "CLUSTER_STOP_FILE": str(stop_file),
         "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', os.defpath)}",
         "PYTHONPATH": str(PACKAGE.parent),
-        **(user_playbook.environment() if user_playbook else {**strategy(), **collections()}),
+        **(user_playbook.environment() if user_playbook else strategy() | collections() | ONE_INVENTORY_PLUGIN),
     }
 
 

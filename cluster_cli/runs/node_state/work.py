@@ -94,12 +94,16 @@ def report_skipped(run: Run, stages: Sequence[Stage]) -> None:
 
 
 def record_applied_roles(
-    run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str], *, changed: bool
+    run: Run, work: Work, stages: Sequence[Stage], nodes: Collection[str], *, on_all_nodes: bool
 ) -> None:
-    """Record on the nodes which roles a run with these stages has applied successfully."""
+    """Record on the nodes which roles a run with these stages has applied successfully.
+
+    Args:
+        on_all_nodes: Whether to also renew the records of nodes that had no role to apply.
+    """
     applied = {role for stage in stages for role in stage.roles}
     hosts = [host for host in work.inventory.hosts if host.name in nodes]
-    to_update = {host.name: host for host in hosts if changed or host.groups}
+    to_update = {host.name: host for host in hosts if on_all_nodes or host.groups}
 
     def write(host: Host) -> ssh.CommandResult:
         roles = dict(valid_roles(work, host, applied))
@@ -108,9 +112,8 @@ def record_applied_roles(
         argument = build_state_request(run.workspace.topology, host.name, roles=roles, at=at)
         return sessions.run(host, f"import sys\nsys.argv = {['-c', argument]!r}\n{SOURCE}")
 
-    ssh.on_all(
-        to_update.values(), write
-    )  # if a node cannot write the record, the next run applies all roles there
+    # If a node cannot write the record, the next run applies all roles there.
+    ssh.on_all(to_update.values(), write)
 
 
 def valid_roles(work: Work, host: Host, applied: Collection[str]) -> Iterator[tuple[str, str]]:

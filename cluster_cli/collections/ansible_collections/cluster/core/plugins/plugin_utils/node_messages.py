@@ -62,7 +62,7 @@ class NodeMessages:
 
 
 def wait_until(condition: Callable[[], bool], timeout: float) -> None:
-    """Wait until the condition is true or the time is up."""
-    deadline = time.monotonic() + timeout
-    while not condition() and time.monotonic() < deadline:
-        time.sleep(0.1)
+    """Wait until the condition is true or the time is up. The checks are frequent at first, and then slow down."""
+    start = time.monotonic()
+    while not condition() and (elapsed := time.monotonic() - start) < timeout:
+        time.sleep(min(0.01 + elapsed / 50, 0.1))
