@@ -1,5 +1,5 @@
 ---
-# Each play's name must start with the stage's title, "Set up databases", because `cluster` finds the stage by this prefix.
+# Each play's name must start with "Set up databases". `cluster` uses this prefix to tell which stage of `cluster up` is running.
 - name: Set up databases (stop the servers on spare nodes)
   hosts: spare
   gather_facts: false

@@ -2,7 +2,8 @@
 
 The environment variable JOBS is the number of parallel tests, 3 by default.
 Tests can exceed their time limits on a busy machine. So if only one or two
-tests fail, the script reruns each of them alone, and reports those that pass.
+tests fail, the script reruns each failed test alone, and names the tests that
+pass on that second attempt.
 """
 
 import os
@@ -34,10 +35,10 @@ class Job:
     """A long test.
 
     Attributes:
-        name: The name that `run` passes to `follow`.
-        minutes: Its approximate duration.
-        run: Runs it, and returns whether it passed.
-        end: Stops its process, and removes its nodes.
+        name: The name of the test. `run` must pass the same name to the function `follow`.
+        minutes: The approximate duration of the test.
+        run: Runs the test, and returns whether it passed.
+        end: Stops the test's process, and removes the test's nodes.
     """
 
     name: str
@@ -70,7 +71,7 @@ def follow(
 ) -> int | None:
     """Run a process, write its output to a log, and call a function for each line.
 
-    Return its exit code, or None after Ctrl-C.
+    Return the exit code of the process, or None after Ctrl-C.
     """
     if stopping.is_set():
         return None

@@ -31,7 +31,7 @@ def configuration() -> str:
 
 @contextmanager
 def volatile_storage() -> Iterator[dict[str, str]]:
-    """Yield the environment variables that make podman use the option."""
+    """Yield the environment variables that make podman use the option `volatile`."""
     with tempfile.NamedTemporaryFile("w", suffix=".conf") as file:
         file.write(text := configuration())
         file.flush()

@@ -50,7 +50,7 @@ def run(args: Sequence[object], env: Mapping[str, str], timeout: float = 600) ->
 
 @functools.cache
 def get_server(path: str) -> socket.socket:
-    """Return a socket to a fork server, which is started on first use and exits with this process.
+    """Return a socket to a fork server. The server is started on first use, and exits when this process exits.
 
     Each value of PATH has its own server, because some modules read that variable when they are imported.
     """
@@ -79,7 +79,7 @@ def serve() -> None:
 
 
 def preload() -> None:
-    """Import all commands. Read a topology, which loads the services and builds the validators."""
+    """Import all commands. Also parse a topology, because parsing loads the services and builds the validators."""
     os.environ["PYDANTIC_DISABLE_PLUGINS"] = "__all__"  # as in `main`
     from cluster_cli import commands
     from cluster_cli.render.load import parse

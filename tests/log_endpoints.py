@@ -21,7 +21,7 @@ from typing import Any
 
 MAX_AGE_NS = (
     3600 * 10**9
-)  # Loki accepts lines up to this many nanoseconds older than the newest one of their stream
+)  # Loki rejects a line that is more than this many nanoseconds older than the newest line of its stream
 INDEX = re.compile(r"[a-z0-9][a-z0-9_.-]*")
 LABEL = re.compile(r"[a-zA-Z_][a-zA-Z0-9_]*")
 Response = tuple[int, str]
@@ -32,7 +32,7 @@ class MalformedError(Exception):
 
 
 class Store:
-    """The accepted records, without duplicates. Records that an earlier process stored are loaded at startup."""
+    """The accepted records, without duplicates. At startup, the records from earlier runs are loaded."""
 
     def __init__(self, folder: Path, kind: str) -> None:
         self.path, self.duplicates_path, self.lock = (

@@ -1,7 +1,7 @@
 """Install the packages of all roles in the node image, so that the labs of a test run do not install them again.
 
 The package list comes from the topologies of the molecule scenarios. So if a role does not declare a package, the
-image lacks it, too. The extended image takes the name of the standard node image, so that labs use it.
+image lacks that package too. To make labs use the extended image, it gets the name of the standard node image.
 
     python -m tests.node_image            build the extended image
     python -m tests.node_image restore    make labs use the standard image again
@@ -22,15 +22,20 @@ from cluster_cli.lab.workspace_lab import node_suite
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
-STANDARD_SUFFIX = "-usual"  # suffix of the standard image while the extended image has its name
-# Services are disabled until a role configures them. Each node copies the new directories of /var/lib at its first
-# boot, because overlayfs cannot rename directories of the image. No role needs logind or SysV scripts, which
-# cause a third of the cost of each daemon-reload. The images of other releases keep both.
-# The image is a fifth smaller without the desktop libraries that ZooKeeper's package depends on, and with a small
-# first redo log of MariaDB. No role uses gsyncd, which glusterd would otherwise run many times at each start.
-# Java skips its optimizing compiler, which does not pay off in a short test.
-# `restic init` chooses a key derivation that takes half a second, and each later command repeats it. A wrapper
-# pauses `restic init` most of the time, so that restic measures a slow machine and chooses a cheaper derivation.
+STANDARD_SUFFIX = "-usual"  # added to the standard image's name while the extended image replaces it
+# This script installs the packages in the image. The reasons for its other steps:
+# - Services are disabled until a role configures them.
+# - overlayfs cannot rename directories that come from the image. So each node makes its own copy of the new
+#   directories in /var/lib at its first boot.
+# - logind and SysV scripts are disabled, because they cause a third of the cost of each daemon-reload, and no role
+#   needs them. They stay enabled in the images of other Debian releases.
+# - Two steps make the image a fifth smaller: the desktop libraries that ZooKeeper's package depends on are
+#   omitted, and MariaDB's initial redo log is small.
+# - gsyncd is removed, because glusterd would run it many times at each start, and no role uses it.
+# - Java's optimizing compiler is disabled, because it does not pay off in a short test.
+# - A wrapper makes restic commands faster. `restic init` chooses a key derivation that takes half a second, and
+#   each later command repeats the derivation. The wrapper keeps `restic init` paused most of the time, so that
+#   restic measures a slow machine and chooses a cheaper derivation.
 INSTALL = r"""set -eu
 export DEBIAN_FRONTEND=noninteractive
 folders() { find /var/lib -mindepth 1 -maxdepth 2 -type d | grep -Ev '/(apt|dpkg|systemd)/' | sort; }

@@ -15,7 +15,7 @@ ansible:
     CLUSTER_TOPOLOGY: ${MOLECULE_SCENARIO_DIRECTORY}/topology.yml
   executor:
     args:
-      # the inventory of `cluster up`, which also checks host keys
+      # Use the same inventory as `cluster up`. With this inventory, host keys are checked too.
       ansible_playbook: ["--inventory=${MOLECULE_SCENARIO_DIRECTORY}/topology.yml"]
   playbooks:
     create: ../shared/create.yml
@@ -26,7 +26,7 @@ verifier:
   name: testinfra
   directory: ../../tests/testinfra/${MOLECULE_SCENARIO_NAME}
   options:
-    import-mode: prepend # the tests import modules beside conftest.py
+    import-mode: prepend # the tests import modules from the directory of conftest.py
 
 scenario:
   # scripts/molecule removes the nodes of an aborted run

@@ -35,7 +35,7 @@ def input_available() -> bool:
         return True
     try:
         return not sys.stdin.isatty() and bool(select.select([sys.stdin], [], [], 0)[0])
-    except (io.UnsupportedOperation, ValueError):  # standard input is closed or not a file, so there is no wait
+    except (io.UnsupportedOperation, ValueError):  # reading does not block if stdin is closed or not a file
         return True
 
 

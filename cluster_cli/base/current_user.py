@@ -1,4 +1,4 @@
-"""Identify the user who runs the program. The kernel takes precedence over environment variables."""
+"""Identify the user who runs the program. Trust the kernel's data over environment variables."""
 
 import os
 import platform
@@ -35,7 +35,7 @@ def account_name(uid: int) -> str:
 
 
 def login_account() -> str:
-    """Return the account that logged in, or an empty string if that is the current account."""
+    """Return the account that logged in, or an empty string if it is the same as the current account."""
     try:
         uid = int(Path("/proc/self/loginuid").read_text())
     except (OSError, ValueError):

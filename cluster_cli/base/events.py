@@ -25,7 +25,7 @@ class RunStarted:
 
 @dataclass(frozen=True)
 class StageStarted:
-    """A stage started. The steps "lab", "contact" and "verify" are reported as stages, too.
+    """A stage started. A stage is a playbook, or one of the steps "lab", "contact" and "verify".
 
     Attributes:
         needed: False if the stage is skipped because nothing has changed since the last run.
@@ -65,7 +65,7 @@ class TaskEnded:
 
     Attributes:
         seconds: The wall time of the task.
-        message: Why the task failed, or how its change affects services.
+        message: Why the task failed, or how the task's change affects services.
     """
 
     stage: str
@@ -76,7 +76,7 @@ class TaskEnded:
     seconds: float
     message: str = ""
     diff: str = ""
-    ignored: bool = False  # the failure was rescued and does not count
+    ignored: bool = False  # the playbook handled the failure, so it does not count as a failure
 
 
 @dataclass(frozen=True)

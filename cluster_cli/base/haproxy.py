@@ -40,7 +40,7 @@ def stick_table_server(outcome: Outcome, table: str, servers: Sequence[str]) -> 
     """Parse `show table` (management guide, section 9.3). Return the server in a stick table's only entry.
 
     Args:
-        servers: The backend's servers in the order of the configuration, which determines their numeric IDs.
+        servers: The backend's servers, in the order of the configuration. That order gives them their numeric IDs.
     """
     section = outcome.stdout.partition(f"# table: {table},")[2].partition("# table:")[0]
     entry = re.search(r"\bserver_id=(\d+)", section)

@@ -11,12 +11,12 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import bundled_path
 
 PACKAGE = "cluster_node"
-# Matches statements that import from the package. Parsing only these is much faster than parsing whole files.
+# Matches statements that import from the package. Parsing just them is much faster than parsing whole files.
 IMPORT_PATTERN = re.compile(rf"^ *((?:from|import) {PACKAGE}\b[^(\n]*(?:\([^)]*\))?)", re.MULTILINE)
 VALIDATE_COMMAND = "python3 -m py_compile %s"
 MAIN_CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
-# The program must not write bytecode, because `cluster up` would mistake new files for manual changes. Instead,
-# the Ansible module `managed_files` compiles the program.
+# The program must not write bytecode, because `cluster up` would mistake the bytecode files for manual changes.
+# Instead, the Ansible module `managed_files` compiles the program.
 MAIN_TEMPLATE = '''"""Start the program."""
 
 import sys
@@ -81,7 +81,10 @@ def program_files(program: str) -> dict[str, str]:
 
 @cache
 def program_modules(program: str) -> tuple[str, ...]:
-    """Return a program's main module, then all `cluster_node` modules that it imports, even inside functions."""
+    """Return a program's main module, then all `cluster_node` modules that it imports.
+
+    Imports inside functions count too.
+    """
     names = [f"{PACKAGE}.{program}"]
     for name in names:  # the loop also visits modules that are appended here
         names += dict.fromkeys(

@@ -16,7 +16,7 @@ class Outcome:
     stderr: str
 
     def json(self, default: T) -> T:
-        """Parse stdout as JSON. Return `default` if the command failed or printed no JSON of the same type."""
+        """Parse stdout as JSON. Return `default` if the command failed or printed no JSON of `default`'s type."""
         try:
             value = json.loads(self.stdout) if self.rc == 0 else default
         except ValueError:

@@ -56,7 +56,7 @@ class ClusterPaths:
 
     @cached_property
     def sockets(self) -> Path:
-        """The directory of SSH control sockets. Its path is short, as socket paths are limited to 108 bytes."""
+        """The directory of SSH control sockets. Its path is short, because a socket path has at most 108 bytes."""
         folder = private_directory(runtime_root() / hashlib.sha256(str(self.state).encode()).hexdigest()[:8])
         if folder.stat().st_uid != os.getuid():
             raise PermissionError(f"{folder} belongs to another user")

@@ -1,1 +1,1 @@
-"""Define the commands, one per file. A command opens the workspace, does the work, and prints the result."""
+"""Define the commands, one per file. A command loads the topology, does the work, and prints the result."""

@@ -121,9 +121,9 @@ def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> Non
     on every node. Open sessions stay open. To remove an operator, delete the operator
     from the topology and run `cluster up`.
 
-    Revoke a node if its machine was stolen. The other nodes then reject its
-    certificate and its host key. Power a compromised node off first, because a node that
-    still answers gets a new key and certificate.
+    Revoke a node if its machine was stolen. The other nodes then reject that
+    node's certificate and host key. Power a compromised node off first,
+    because a node that still answers gets a new key and certificate.
 
     If a node is unreachable, the exit code is 4. The next `cluster up` applies the list on that node.
     """

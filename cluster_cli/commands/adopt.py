@@ -47,7 +47,8 @@ def command(
     ssh://user@host:port. Nothing is changed on the machines.
 
     If a line in the machines' configuration files has no equivalent in the topology, the command
-    lists that line. Each value in the topology has a comment that shows the line it came from.
+    lists that line. Each value in the topology has a comment that shows the
+    value's source line.
 
     \b
     cluster adopt -C office admin@10.0.0.11 admin@10.0.0.12

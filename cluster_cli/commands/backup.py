@@ -30,8 +30,8 @@ def command() -> None:
 def run(cluster: Path, database: str | None, full: bool, plain: bool, output: str) -> None:
     """Make a backup of NAME on every backup node (`backup.nodes` in the topology).
 
-    NAME is a database, a cache, an entry under `backup.files`, or the word `cluster`. That word
-    stands for the cluster's own files: the topology, the secrets and the certificate authorities.
+    NAME is a database, a cache, an entry under `backup.files`, or the word `cluster`. The
+    word `cluster` stands for these files: the topology, the secrets and the certificate authorities.
     Without NAME, the command backs up everything.
 
     The backup runs with low priority, and reads from a replica that is up to date.
@@ -153,8 +153,8 @@ def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | 
     """Print the keys and commands that you need to restore the data if this machine is lost.
 
     The output is called the recovery sheet. With it, you can restore the data even without this tool.
-    The sheet lists the addresses and keys of the backup repositories. It also has the key that
-    decrypts the backup of the topology and the secrets.
+    The sheet lists the addresses and keys of the backup repositories, and the
+    key that decrypts the backup of the topology and the secrets.
 
     Keep the sheet on paper, away from the cluster and this machine. The sheet is printed to a terminal
     or written to a file, and is never logged. `cluster history` records that the sheet was printed.

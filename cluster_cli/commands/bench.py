@@ -36,7 +36,7 @@ MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
     "--clients-on",
     metavar="NODE",
     shell_complete=node_names,
-    help="Node that generates the load. It must not be one of the nodes that serve TARGET. Default: this machine.",
+    help="Node that generates the load. This node must not serve TARGET. Default: this machine.",
 )
 @click.option("--force", is_flag=True, help="Start even if the cluster has problems.")
 @yes_option

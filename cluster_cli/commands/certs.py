@@ -23,10 +23,11 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """List and renew the TLS certificates of the cluster's services. Without a subcommand, list the certificates.
 
-    `cluster up` creates the certificates, and renews those that are due. A certificate is due in
-    the last third of its lifetime. The cluster's own certificate authority (CA) issues the
-    certificates. To make a client trust the services, import the root certificate of that CA on
-    the client.
+    `cluster up` creates the certificates, and renews those that are due. A
+    certificate is due for renewal in the last third of its lifetime. The
+    cluster's own certificate authority (CA) issues the certificates. To make
+    a client trust the services, import the root certificate of that CA on the
+    client.
 
     \b
     cluster certs -C shop                       list certificates and expiry dates
@@ -89,7 +90,8 @@ def renew(
     """Renew the certificates called NAME, even if they are not due. Without NAME, renew all that are due.
 
     A certificate is due in the last third of its lifetime. The nodes create new private keys.
-    The command reloads the services on one node at a time, and then verifies the certificates that they serve.
+    The command reloads the services on one node at a time. Then it verifies
+    the certificates that the services present.
 
     \b
     cluster certs renew -C shop                              renew all certificates that are due
@@ -208,8 +210,9 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 
     All certificates stay valid. The issuing CA, which is an intermediate CA below the root,
     continues to issue and renew certificates. Keep FILE on offline storage. You need FILE to
-    renew the issuing CA. That is necessary about every sixteen months, and whenever the cluster
-    needs certificates for a new name or network.
+    renew the issuing CA. This renewal is necessary about every sixteen
+    months, and whenever the cluster needs certificates for a new name or
+    network.
     """
     from cluster_cli.commands.show.passphrase import read_passphrase
     from cluster_cli.render.workspace import Workspace, command_line

@@ -1,4 +1,4 @@
-"""Suggest the correct command line when the cluster is given in the wrong place."""
+"""Suggest the correct command line when the CLUSTER argument is in the wrong place."""
 
 import shlex
 from collections.abc import Callable, Iterator, Sequence

@@ -56,7 +56,7 @@ def hold(node: str, database: str | None, **rest: Any) -> None:
 
     Use the command when a harmful statement, such as an accidental DROP TABLE, has not been applied
     on NODE yet. The node still receives changes, but does not apply them until you run
-    `cluster db release`. A restart or `cluster up` does not end the hold. The node appears as held in
+    `cluster db release`. A restart or `cluster up` does not end the pause. The node appears as held in
     `cluster status`. DATABASE is required if NODE is a standby of several databases.
     """
     run_operation("hold", database, {"node": node}, **rest)
@@ -80,14 +80,15 @@ def replace(node: str, database: str | None, by: str | None, **rest: Any) -> Non
     """Replace NODE, which is lost or no longer wanted, with one of the database's spare nodes.
 
     Spare nodes are listed in the database's `spares` field in the topology. The command swaps the
-    names of NODE and the spare in that file, and shows the changed lines. It changes nothing
-    else. The next `cluster up` stops the server on NODE, copies the data to the spare and updates
+    names of NODE and the spare in the topology file, shows the changed lines,
+    and changes nothing else. The next `cluster up` stops the server on NODE,
+    copies the data to the spare and updates
     the load balancers. `cluster plan` shows these changes in advance. NODE becomes a spare, so you
     can undo the replacement by swapping the names again.
 
     The command refuses to replace a node that accepts writes. In that case, first run `cluster failover`
     or `cluster switchover`. The command also refuses if NODE is unreachable from this machine while
-    other nodes can still reach its database server.
+    other nodes can still reach the database server on NODE.
 
     \b
     cluster db replace db2 --dry-run       show the state, and which spare would be used

@@ -10,7 +10,7 @@ from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
 SEED_LIMIT = 1_000_000
-# The duration of a fault. With this maximum, a fault ends within a minute even if this machine fails.
+# The duration of a fault. MAX_SECONDS ensures that it ends within a minute, even if the control machine fails.
 DEFAULT_SECONDS, MAX_SECONDS = 15, 45
 
 
@@ -30,7 +30,7 @@ DEFAULT_SECONDS, MAX_SECONDS = 15, 45
     "--seed",
     metavar="NUMBER",
     type=int,
-    help="Repeat the random choices of the earlier run that printed this seed. Default: a new seed.",
+    help="Use the seed that an earlier run printed, to repeat that run's random choices. Default: a new seed.",
 )
 @click.option(
     "--seconds",

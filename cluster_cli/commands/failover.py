@@ -16,8 +16,8 @@ def command(database: str | None, to: str | None, accept_loss: bool, **rest: Any
     """Promote a replica of DATABASE after its primary was lost. The database's mode must be `replication`.
 
     The command asks the replicas which changes they have received. The replica
-    with the latest data applies all of its changes and becomes the primary. A replica
-    that does not answer may have later data. In that case, the command stops unless you use
+    with the latest data applies all of its changes and becomes the primary. If a replica
+    that does not answer might have later data, the command aborts unless you use
     --accept-loss. If the old primary's database server is still running, the command stops that server
     first. Afterwards, use `cluster rejoin` to bring the old primary back as a replica.
 

@@ -34,7 +34,7 @@ from cluster_cli.base.topology_file import FILE_NAME
     "--from",
     "node",
     metavar="USER@ADDRESS",
-    help="Fetch a running cluster's topology and secrets from this node, so that this machine can manage it.",
+    help="Fetch a running cluster's topology and secrets from this node, to manage the cluster from this machine.",
 )
 @click.option(
     "--recovery-sheet",

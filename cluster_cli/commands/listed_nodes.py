@@ -81,7 +81,8 @@ def new_nodes(
         for machine in new_machines
     }
     if like and any("ssh" in entry for entry in entries.values()):
-        # Each new node starts as a copy of the previous node. Set `ssh` on all, so that none inherits that field.
+        # Each new node starts as a copy of the previous node. Set `ssh` on every new node, so that none inherits
+        # the previous node's value.
         entries = {name: {**entry, "ssh": copied_ssh | entry.get("ssh", {})} for name, entry in entries.items()}
     return {name: {key: format_flow(value) for key, value in entry.items()} for name, entry in entries.items()}
 

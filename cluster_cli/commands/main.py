@@ -45,7 +45,7 @@ class Commands(click.Group):
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        width = max(map(len, VERBS))  # one width aligns the descriptions of all groups
+        width = max(map(len, VERBS))  # use the same width in all groups, so that the descriptions line up
         for group, verbs in GROUPS.items():
             commands = [(verb, self.get_command(ctx, verb)) for verb in verbs]
             with formatter.section(group):
@@ -128,7 +128,7 @@ def main(arguments: list[str] | None = None) -> None:
 
 
 def print_error(error: ClusterError, session: Session) -> Exit:
-    """Print an error to stderr. With JSON output, also print it as JSON to stdout. Return its exit code."""
+    """Print an error to stderr. With JSON output, also print it as JSON to stdout. Return the exit code."""
     error.hint = add_cluster_option(error.hint, session.cluster)
     headline = paint("error: ", fg="red", bold=True) + error.what
     click.echo(str(error).replace(error.what, headline, 1), err=True)  # `what` may come after a list of problems

@@ -21,7 +21,7 @@ def prepare_machine(
     """In a lab, build the new node's image. Otherwise, accept the new machine's host key, and test the login.
 
     Return the node's new settings, including the host key if the topology sets one. The old machine keeps
-    serving clients during this step, unless the new machine is the old machine after a reinstallation.
+    serving clients during this step, unless it was reinstalled to serve as the new machine.
     """
     if workspace.topology.is_lab:
         build_images(workspace, [node], changed.topology.nodes[node].release)

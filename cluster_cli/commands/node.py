@@ -165,13 +165,14 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
 
     In a lab, the other nodes take over first. Then the node is deleted with its data.
 
-    On an existing machine, the services stop once the other nodes have taken over. Then the
+    On an existing machine, the services stop after the other nodes have taken over. Then the
     command uninstalls the cluster from the machine, as `cluster down` does, and lists what
     remains, such as databases. Unlike `down`, this command does not restart the services that `up` replaced,
-    because an old keepalived could claim the cluster's virtual IPs. If a machine does
+    because the machine's original keepalived could claim the cluster's
+    virtual IPs. If a machine does
     not answer, the command leaves it unchanged, and lists the services that remain on it.
 
-    The command refuses if NODE accepts the writes for a database or cache, if NODE may have
+    The command refuses if NODE accepts the writes for a database or cache, if NODE might have
     the only remaining copy of a service's data, or if a service needs NODE for its quorum. To
     replace a database node with a spare node, use `cluster db replace` first.
 
@@ -231,7 +232,7 @@ def replace(
     You must also confirm the host key of the new machine, as with `cluster trust`.
 
     The command refuses if NODE has the only copy of some data or the only tested backups,
-    if a service would lose its majority, or if the other nodes of a service are down. If a
+    if a service would lose its quorum, or if the other nodes of a service are down. If a
     service runs only on NODE, the replacement interrupts that service. The command warns you first.
 
     \b

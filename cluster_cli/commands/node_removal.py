@@ -63,7 +63,10 @@ def remove_nodes(nodes: Sequence[str], options: Options) -> int:
 
 
 def continue_removal(workspace: Workspace, nodes: Sequence[str], options: Options, result: Result) -> int:
-    """Apply the topology after an earlier command has already removed the nodes from it. Return the exit code."""
+    """Apply the topology when an earlier command has already removed the nodes from the file.
+
+    Return the exit code.
+    """
     if options.applying and not options.dry:
         confirm_name(" ".join(nodes), describe_removal({}, (), lab=workspace.topology.is_lab), options.yes)
         apply_topology(options, result, removed=nodes)
@@ -128,7 +131,8 @@ def write_without_nodes(options: Options, nodes: Sequence[str]) -> None:
 def needs_handover(topology: Topology, nodes: Sequence[str]) -> bool:
     """Return whether the nodes must hand over their services before they are removed from the topology.
 
-    An existing machine must always do so. A lab node must do so only if one of its services sets `leaves_first`.
+    An existing machine must always do so. A lab node (a container) must do so only if one of its services sets
+    `leaves_first`, which means that a node must leave the service before its container is deleted.
     """
     members = cluster_of(topology).members()
     return not topology.is_lab or any(group.leaves_first and {*nodes} & {*group.nodes} for group in members)

@@ -1,4 +1,7 @@
-"""Drain a node while it is changed. The topology file is not edited, so `cluster up` also undrains the node."""
+"""Drain a node (move its clients to other nodes) while the node is being upgraded or replaced.
+
+The drained state is not written to the topology file, so the next `cluster up` undrains the node.
+"""
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
@@ -72,7 +75,7 @@ def release_virtual_ips(workspace: Workspace, nodes: Sequence[str], options: Opt
 def direct_traffic(workspace: Workspace, options: Options) -> None:
     """Apply the workspace's topology to the load balancers. Raises ClusterError if that fails.
 
-    No other node is contacted. An unreachable load balancer keeps its settings.
+    No other node is contacted. An unreachable load balancer continues with its old settings.
     """
     if stages := stages_for(set(workspace.inventory.groups()), TRAFFIC_STAGES):
         roles = [role for stage in stages for role in stage.roles]

@@ -31,7 +31,7 @@ class NodeChange:
         description: The text that is printed after the node's name, for example "installs its updates".
         action: The function that makes the change. It receives the workspace in which the node is drained.
         rollback: The function that rolls the change back, or None if a rollback is not possible.
-        irreversible_packages: The packages that keep their new version after a rollback.
+        irreversible_packages: The packages that a rollback cannot return to their old version.
         replacing: Whether the node gets a new machine, and so loses its data.
     """
 
@@ -46,7 +46,8 @@ class NodeChange:
 def change_nodes(changes: Sequence[NodeChange], options: Options, timeline: Timeline) -> None:
     """Change the nodes in order. At the first failure, print which nodes are done, and raise ClusterError."""
     # To save an Ansible run, a single run undrains the previous node and drains the next node.
-    # An interrupted command may have left a tested node drained. That node counts as the first previous node.
+    # After an interrupted command, a node can still be drained although it passed its test. Start with that node
+    # as `previous_node`, so that it is undrained first.
     previous_node = next(iter(progress.tested_nodes(Workspace.open(options.cluster))), "")
     for index, change in enumerate(changes):
         try:
@@ -81,7 +82,7 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
     """Change one node. If that fails, roll the change back if possible, and raise ClusterError.
 
     Args:
-        previous_node: The node that was changed before this node, or "". This function undrains it.
+        previous_node: The node that was changed just before, or "". This function undrains `previous_node`.
     """
     node = change.node
     workspace = open_drained_workspace(options, serving=(node, previous_node))
@@ -92,7 +93,7 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
     except ClusterError:
         undrain_node(previous_node, options, timeline)
         raise
-    progress.mark_started(workspace, node)  # record this before draining, so the next command sees an interruption
+    progress.mark_started(workspace, node)  # before draining, so that a later command can detect an interruption
     drained = open_drained_workspace(options, serving=(previous_node,))
     if is_temporarily_drained(drained, workspace, node) and is_node_healthy(document, node):
         direct_traffic(drained, options)
@@ -110,7 +111,7 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
 
 
 def hand_over_writes(workspace: Workspace, document: Mapping[str, Any], node: str, timeline: Timeline) -> None:
-    """If the node accepts writes that another node can take over, switch these writes over."""
+    """Switch over each service whose primary is this node, if another node can take over the writes."""
     if services_to_switch_over(workspace.topology, document, node):
         timeline.log(node, "its writes move to another node")
         with record_run(workspace, "switchover", [MOVE_STAGE], arguments={"node": node}, detail="quiet") as run:

@@ -18,7 +18,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 LAB_DIRECTORY = Path("inventories/lab")
 CLUSTER_ENV_VAR = "CLUSTER_TOPOLOGY"
 DEFAULT_HELP = f"Default: ${CLUSTER_ENV_VAR}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
-# `context.meta` stores the -C of a command under the first key, and the -C of its group under the second key.
+# Keys in `context.meta`: OPTION_KEY for the value of a command's -C, and GROUP_KEY for that of its group's -C.
 OPTION_KEY, GROUP_KEY = f"{__name__}.option", f"{__name__}.noun"
 
 
@@ -35,7 +35,7 @@ class LazyChoice(click.Choice[str]):
 
 
 class StageChoice(LazyChoice):
-    """The name of a stage, or of a playbook in the topology. `selected_stages` checks later that it exists."""
+    """The name of a stage, or of a playbook in the topology. `selected_stages` later rejects an unknown name."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
         """Return the name. Raises BadParameter if it is neither a stage nor a valid name for a playbook."""
@@ -46,10 +46,10 @@ class StageChoice(LazyChoice):
 
 
 class RenamedOption(click.Option):
-    """An option whose last name is an old alias, kept for compatibility. The help omits the alias."""
+    """An option that still accepts its old name, which must be declared last. The help omits the old name."""
 
     def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
-        """Return the option's names, without the old alias, and its help text."""
+        """Return the option's names, without the old name, and its help text."""
         record = super().get_help_record(ctx)
         return record and (record[0].replace(f", {self.opts[-1]}", ""), record[1])
 
@@ -102,7 +102,7 @@ def is_on_command_line(context: click.Context, parameter: click.Parameter) -> bo
 
 
 def named_cluster(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
-    """Return the cluster that the user named on the command, on its group or in the environment, in that order.
+    """Return the cluster that the user named. The command overrides its group, which overrides the environment.
 
     Raises UsageError if the argument CLUSTER and the option -C name different clusters.
     """

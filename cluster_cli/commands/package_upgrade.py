@@ -122,7 +122,7 @@ def interrupted_first(nodes: Sequence[str], interrupted: Sequence[str]) -> list[
 def refuse_incomplete_upgrade(systems: Mapping[str, NodeUpdates]) -> None:
     """Raise ClusterError if a node's release upgrade is incomplete.
 
-    Such a node would get its package updates from the new release.
+    On such a node, a package upgrade would install packages from the new Debian release.
     """
     for node, system in systems.items():
         if system.upgrading:

@@ -55,9 +55,10 @@ def command(
     nodes. The diff of each change follows. On a terminal, the diffs are shown only if
     they fit on the screen, or with --diff.
 
-    Existing machines may already run services that `cluster` did not set up. The command lists
-    the services that `up` would replace, stop, or block with the firewall. For each service, it
-    says what you must add to the topology to keep the service.
+    Existing machines might already run services that `cluster` did not set
+    up. The plan lists the services that `up` would replace, stop, or block
+    with the firewall. For each service, the plan says what you must add to
+    the topology to keep the service.
 
     The plan for a new node is incomplete, because files from packages cannot be compared
     before the packages are installed.

@@ -23,9 +23,10 @@ def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None
     all nodes answer, the command knows which node has the latest data, and does not ask for
     confirmation. In that case, you can also use `cluster up` instead of this command.
 
-    A node that does not answer may have writes that the other nodes lack, so the command
-    stops. If that node is permanently lost, name it with --without. You must then confirm
-    that its writes may be lost.
+    If a node does not answer, the command stops, because that node might have
+    writes that the other nodes lack. If the node is permanently lost, name it
+    with --without. You must then confirm that you accept the loss of any such
+    writes.
 
     \b
     cluster recover main --dry-run         show the position of every node

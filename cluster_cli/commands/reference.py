@@ -1,4 +1,4 @@
-"""Generate the pages under docs/reference, the Grafana dashboards and the lists of stages from the code.
+"""Generate files from the code: the pages under docs/reference, the Grafana dashboards and the lists of stages.
 
 `python -m cluster_cli.commands.reference` writes these files. A test fails if they are out of date.
 """
@@ -158,7 +158,7 @@ def field_rows(root_schema: Field, path: str, field: Field, *, required: bool) -
 def unwrap_model(root_schema: Field, path: str, field: Field) -> tuple[str, Field]:
     """Unwrap maps, lists and optional values. Return the path and the schema of the model that they contain.
 
-    If the field contains no model, return the field's own path and schema.
+    If the field contains no model, return `path` and `field` unchanged.
     """
     if "$ref" in field:
         return path, root_schema["$defs"][field["$ref"].rpartition("/")[2]]

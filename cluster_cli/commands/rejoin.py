@@ -21,8 +21,9 @@ def command(node: str, database: str | None, clone: bool, **rest: Any) -> None:
     the command shows those writes, moves NODE's data aside, and copies all data from
     a healthy node over TLS.
 
-    A standby node (`standby` in the topology) that cannot resume replication also gets a full
-    copy. DATABASE is required if NODE is a standby of several databases.
+    If NODE is listed under `standby` in the topology and cannot resume
+    replication, the command also copies all data to NODE. DATABASE is
+    required if NODE is a standby of several databases.
 
     \b
     cluster rejoin db1 --dry-run           show the state, and what would be done

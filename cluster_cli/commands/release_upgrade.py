@@ -117,8 +117,8 @@ class ReleaseUpgrade:
     def node_change(self, plan: NodePlan) -> NodeChange:
         """Return the change that upgrades one node.
 
-        A lab node can be rolled back to its old release, unless it runs a database. An older MariaDB version
-        cannot use data that was copied from a newer version.
+        A lab node can be rolled back to its old release. Database nodes are the exception, because an older
+        MariaDB version cannot use data that was copied from a newer version.
         """
         if self.workspace.topology.is_lab:
             node_change, old_release = (
@@ -149,7 +149,7 @@ class ReleaseUpgrade:
         system_tables.upgrade_system_tables(workspace, node)
 
     def finish(self) -> None:
-        """If a whole lab was upgraded, replace the nodes' `release` with `lab.release` in the topology file."""
+        """If a whole lab was upgraded, move the new release from each node's settings to `lab.release`."""
         workspace = Workspace.open(self.options.cluster)
         topology = workspace.topology
         if not topology.is_lab or topology.lab.release == self.release or self.nodes:
@@ -165,7 +165,7 @@ class ReleaseUpgrade:
 
 
 def refuse_custom_image(topology: Topology) -> None:
-    """Raise ClusterError if the lab uses a custom image (`lab.image`), which determines its release."""
+    """Raise ClusterError if the lab uses a custom image (`lab.image`), because that image sets the release."""
     if topology.lab.image:
         raise ClusterError(
             "the release of this lab is determined by its custom image",

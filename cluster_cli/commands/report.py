@@ -41,8 +41,8 @@ def command(cluster: Path, name: str | None, write: Path | None, output: str) ->
             code=Exit.USAGE,
         )
     path = runs[0].path / "report.html"
-    # A report takes its nodes and endpoints from the current topology. If the topology has changed since the run,
-    # a rewritten report would show the wrong nodes and endpoints, so keep the stored report.
+    # Do not regenerate a stored report if the topology has changed since the run. The new report would take its
+    # nodes and endpoints from the current topology, so they would be wrong for that run.
     is_stored = path.is_file() and path.with_suffix(".json").is_file()
     if not is_stored or runs[0].facts().get("topology_sha256") == workspace.sha256:
         write_report(workspace, runs[0])

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     metavar="PATTERN",
     help="Restore to just before the statement that matches this regular expression.",
 )
-@click.option("--since", metavar="TIME", help="Start time of the search for --before-query. Default: one day ago.")
+@click.option("--since", metavar="TIME", help="Earliest time that --before-query searches. Default: one day ago.")
 @click.option(
     "--table",
     metavar="SCHEMA.TABLE",
@@ -64,14 +64,14 @@ if TYPE_CHECKING:
 @click.option(
     "--discard", "discard", is_flag=True, help="Delete the separate instance that `--to scratch` created."
 )
-@click.option("--undo", "undo", is_flag=True, help="Return to the data from before the restore.")
+@click.option("--undo", "undo", is_flag=True, help="Put back the data that the restore replaced.")
 @click.option(
     "--delete-previous",
     "--confirm",
     "delete_previous",
     cls=RenamedOption,
     is_flag=True,
-    help="Delete the data from before the restore. After that, you cannot use --undo.",
+    help="Delete the data that the restore replaced. After that, you cannot use --undo.",
 )
 @cluster_option
 @dry_run_option
@@ -114,23 +114,27 @@ def command(
     running database. The instance listens on a Unix socket until you delete it with
     --discard.
 
-    `--to cluster` restores in place: it replaces the data of the running database on all of
-    its nodes. The database stays available until the restored data is on the first node. After
-    that, a Galera database is briefly unavailable. Any other database is unavailable until all
-    nodes have copied the data. You must type the database's name to confirm. The nodes keep the
-    previous data: --undo returns to that data, and --delete-previous deletes it. If the command
-    is interrupted, repeat it to continue.
+    `--to cluster` restores in place: it replaces the data of the running
+    database on all of the database's nodes. The database stays available
+    until the restored data is on the first node. After that, a Galera
+    database is briefly unavailable, and a database without Galera is
+    unavailable until all nodes have copied the data. You must type the
+    database's name to confirm. The previous data stays on the nodes: --undo
+    puts it back, and --delete-previous deletes it. If the command is
+    interrupted, repeat it to continue.
 
     Files and caches are restored either to a new directory on this machine (`--into
     DIRECTORY`), or to their original paths on the nodes (`--to cluster`). With `--to cluster`,
     existing files are moved aside, and a cache stops briefly. To restore the topology and the
     secrets, you must use --into.
 
-    --node restores one node of the running database, for example after its disk was
-    lost or its data became corrupt. The node gets the latest backup and the binary logs,
-    and then replicates the remaining changes from the other nodes, which stay available. If
-    the node accepts writes, run `cluster switchover` first. As with `--to cluster`,
-    you can repeat an interrupted command, and use --undo and --delete-previous.
+    --node restores one node of the running database, for example after the
+    node's disk was lost or its data became corrupt. The node gets the latest
+    backup and the binary logs, and then replicates the remaining changes from
+    the other nodes. The other nodes stay available. If the node to restore
+    accepts writes, run `cluster switchover` first. As with `--to cluster`,
+    you can repeat an interrupted command, and use --undo and
+    --delete-previous.
 
     --table restores one table under the name `TABLE_restored_TIME`, without foreign keys and
     triggers. The existing table is not changed.
@@ -301,8 +305,8 @@ def run_restore(
     """Run the selected operation: restore, discard the separate instance, undo, or delete the previous data."""
     from cluster_cli.operations.backups import in_place, one_table, restoring, statement_search
 
-    # Do not search again when continuing an in-place restore. The search would not find the statement, because it
-    # does not read the binary logs from before the restore.
+    # When continuing an in-place restore, do not search for the --before-query statement again. The search would
+    # fail, because it does not read binary logs that were written before the restore.
     if search[0] and not (to == "cluster" and in_place.has_unfinished_restore(workspace, request)):
         search_result = statement_search.find_statement(workspace, request, search[0], search[1])
         if isinstance(search_result, restoring.RestoreResult):

@@ -22,10 +22,11 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """List, show and change the cluster's passwords and keys. By default, list them without their values.
 
-    `cluster up` creates missing secrets. They are stored encrypted in secrets.yml, in the
-    directory of the topology. Back up secrets.yml and its encryption key. The key is in
-    ~/.config/cluster/NAME/vault-key, unless CLUSTER_VAULT_KEY_FILE names another key file
-    or a program that prints the key.
+    `cluster up` creates missing secrets. All secrets are stored encrypted in
+    secrets.yml, in the directory of the topology. Back up secrets.yml and its
+    encryption key. The key is in ~/.config/cluster/NAME/vault-key, where NAME
+    is the cluster's name. To override this, set CLUSTER_VAULT_KEY_FILE to
+    another key file, or to a program that prints the key.
 
     \b
     cluster secrets -C shop                                list secrets and their purpose
@@ -92,10 +93,12 @@ def show(cluster: Path, name: str) -> None:
 def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, plain: bool) -> None:
     """Change the secret NAME in three steps. Each step runs on all nodes that use the secret.
 
-    First, the nodes accept the new value as well as the old value. Second, they use the
-    new value. Third, they reject the old value. Each step is a recorded run like `up`, and
-    is verified before the next one starts. If a step fails or is interrupted, run
-    the same command again to continue. You can run `cluster up` in between.
+    First, the nodes accept the new value as well as the old value. Second,
+    they use the new value. Third, they reject the old value. Like `up`, each
+    step is recorded in `cluster history`. Each step is verified before the
+    next step starts. If a step fails or is interrupted, run the same command
+    again to continue. You can run `cluster up` while a rotation is
+    unfinished.
 
     \b
     cluster secrets rotate stats_password -C shop
@@ -138,8 +141,9 @@ def rekey(cluster: Path) -> None:
     readable; run the command again. Afterwards, copy the new key to other machines that manage
     the cluster, to CI and to your backup.
 
-    The old key is kept next to the new key, so that other files encrypted with the old key
-    stay readable. An example is the private key of a certificate that you supplied.
+    The old key is kept next to the new key, because other files might still
+    be encrypted with the old key. An example of such a file is the private
+    key of a certificate that you supplied.
 
     If the key comes from a helper program, or the secrets are kept with sops, the
     command shows how to change the key with that program.

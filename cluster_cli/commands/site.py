@@ -12,8 +12,9 @@ def command() -> None:
     \b
     cluster site switch west               move the writes to west, without losing data
     cluster site promote west              move the writes to west after the other site was lost
-    cluster site rejoin east               make east a replica again; save its unreplicated writes
-    cluster site writes east               show the writes that rejoin saved
+    cluster site rejoin east               make east a replica again, and save
+                                           its unreplicated writes to a file
+    cluster site writes east               show those saved writes
     cluster site cut west                  in a lab: drop all packets to and from other sites
     cluster site reconnect                 reconnect all sites after a cut
     """

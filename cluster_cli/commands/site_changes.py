@@ -29,9 +29,11 @@ def switch(site: str, **rest: Any) -> None:
     Give one of these entries as SITE. To move all databases, shares and caches at once, give a location
     as SITE, such as `west`. A location is a value of the nodes' `site` field.
 
-    The other site stops accepting writes. SITE applies the remaining writes and takes over. The other site
-    then replicates from SITE. Clients must reconnect. If the command is interrupted, the nodes finish the
-    move by themselves, but you must repeat the command to run the topology's `hook`.
+    The active site stops accepting writes. SITE applies the remaining writes
+    and takes over. The formerly active site then replicates from SITE.
+    Clients must reconnect. If the command is interrupted, the nodes finish
+    the move by themselves. You must still repeat the command to run the
+    program that `hook` names in the topology.
 
     \b
     cluster site switch main-west          move the writes of database main to its second site
@@ -47,19 +49,22 @@ def switch(site: str, **rest: Any) -> None:
 @site_argument
 @operation_options
 def promote(site: str, **rest: Any) -> None:
-    """Move the writes to SITE, even if the other site cannot hand them over.
+    """Move the writes to SITE, even if the old site cannot hand them over.
 
-    SITE is a database, a share or a location, as for `site switch`. A location includes its caches.
+    SITE is a database, a share or a location, as for `site switch`. If SITE
+    is a location, the caches at that location are promoted, too.
 
     The command shows what SITE has received and how many seconds of writes are probably
     missing. To confirm, you must type the name that the command shows.
 
-    If the other site answers, the command makes it read-only. If the other site does not answer
-    and the topology has a `witness`, the command waits until that site stops accepting writes.
-    If the other site does not answer and there is no witness, you must power that site off
-    before you confirm.
+    The old site must stop accepting writes. If the old site answers, the
+    command makes it read-only. If it does not answer and the topology has a
+    `witness` (a node at a third site), the command waits until the old site
+    stops accepting writes by itself. If the old site does not answer and
+    there is no witness, you must power off the old site before you confirm.
 
-    When the other site is back, `cluster site rejoin` saves the missing writes.
+    When the old site is back, `cluster site rejoin` saves the missing writes
+    to a file for you to review.
 
     \b
     cluster site promote west --dry-run    show the state, and what would be missing
@@ -76,7 +81,7 @@ def promote(site: str, **rest: Any) -> None:
 @click.option(
     "--clone",
     is_flag=True,
-    help="Always make a new copy of all data. Also continue if the unreplicated writes cannot be saved.",
+    help="Always make a new copy of all data. Continue even if the unreplicated writes cannot be saved.",
 )
 @operation_options
 def rejoin(site: str, clone: bool, **rest: Any) -> None:
@@ -85,9 +90,10 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
     SITE is a database, a share or a location, as for `site switch`. Caches and shares resume replication
     automatically. For a share, the command waits until SITE has a complete copy of the files.
 
-    If a database has writes that the active site lacks, the command saves these writes to a file, and lists
-    the tables that they change. The command then moves the database's files aside, and copies all data from the
-    active site. If the command is interrupted, repeat it.
+    If a database at SITE has writes that the active site lacks, the command
+    saves these writes to a file, and lists the affected tables. The command
+    then moves the database's files aside, and copies all data from the active
+    site. If the command is interrupted, repeat it.
 
     \b
     cluster site rejoin east --dry-run     show the state, and the number of unreplicated writes
@@ -109,7 +115,7 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
 @cluster_option
 @output_option
 def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
-    """List the writes of SITE that never reached the active site. `cluster site rejoin` saves these writes.
+    """List SITE's writes that never reached the active site. `cluster site rejoin` saved them to a file.
 
     Review the writes before you apply them. A saved UPDATE can overwrite newer data, and a saved
     INSERT fails if another row now has the same key.
@@ -204,7 +210,7 @@ def run_on_sites(
 
 
 def run_despite_failures(names: Collection[str], run: Callable[[str], None]) -> None:
-    """Call `run` for each name even if a call fails, so that one failure does not keep other services down.
+    """Call `run` for each name even if a call fails, so that the remaining services are still handled.
 
     If any call failed, raise ClusterError at the end. If the user does not confirm, or if another run holds the
     lock, stop at once.

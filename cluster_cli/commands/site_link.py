@@ -34,7 +34,7 @@ def cut(cluster: Path, site: str) -> None:
     refuse_existing_machines(workspace)
     refuse_invalid_site(workspace.topology, site)
     lab = existing_lab(workspace)
-    # The command takes no lock, so that a cut can happen during another command, as a real outage can.
+    # Take no lock: like a real outage, a cut must be possible while another command is running.
     with record_command(workspace, "site-cut", {"site": site}, locked=False):
         pending = set_cuts(lab, workspace.topology, current_cuts(lab) | {site})
     others = [other for other in site_names(workspace.topology) if other != site]
@@ -106,7 +106,7 @@ def existing_lab(workspace: "Workspace") -> "Lab":
 
 
 def show_pending_nodes(states: Mapping[str, str]) -> None:
-    """Print the nodes that have not loaded the new packet filter rules, because they are not running."""
+    """Print the nodes that are not running, and so have not loaded the new packet filter rules."""
     for node, state in states.items():
         if state == "paused":
             click.echo(

@@ -1,6 +1,6 @@
 """Add `-C CLUSTER` to hints that suggest a command.
 
-This is done here, because the code that raises an error rarely knows how the user named the cluster.
+The code that raises an error cannot add the option itself, because it rarely knows which path the user gave.
 """
 
 import re
@@ -14,10 +14,10 @@ WORD_PATTERN = re.compile(r"'[^']*'|[^\s`;,]+")
 
 
 def add_cluster_option(hint: str, cluster: str) -> str:
-    """Return the hint, with `-C CLUSTER` added if its commands would otherwise act on the default cluster.
+    """Return the hint. Add `-C CLUSTER` if the suggested commands would otherwise act on the default cluster.
 
     Args:
-        cluster: The cluster as the user named it; empty if it is the default cluster.
+        cluster: The cluster's path as the user gave it; empty for the default cluster.
     """
     commands = {match[1] for match in COMMAND_PATTERN.finditer(hint)} - {"init"}
     if not cluster or not commands or names_cluster(hint, cluster):

@@ -18,9 +18,10 @@ if TYPE_CHECKING:
 def command(cluster: Path, yes: bool, node: str) -> None:
     """Replace the stored SSH host key of NODE with the key that the node presents now.
 
-    Use this command after a machine was reinstalled. It shows both fingerprints, and
-    you must type the node's name to confirm. Before you confirm, compare the new
-    fingerprint with the one on the node's console.
+    Use this command after a machine was reinstalled. The command shows the
+    fingerprints of both keys, and you must type the node's name to confirm.
+    Before you confirm, compare the new fingerprint with the fingerprint on
+    the node's console.
     """
     from cluster_cli.render.workspace import Workspace, command_line
     from cluster_cli.runs.run import record_command

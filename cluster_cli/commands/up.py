@@ -50,8 +50,8 @@ if TYPE_CHECKING:
 @click.option(
     "--replace-services",
     is_flag=True,
-    help="Replace services that are already in use on the machines, without asking. Without this option or "
-    "--yes, a run that has no terminal fails if it finds such a service.",
+    help="Replace services that are already in use on the machines, without asking. If there is no terminal to "
+    "ask on, such a service makes the command fail unless you give this option or --yes.",
 )
 @click.option(
     "--verify/--no-verify", "verifying", default=True, help="Test every node afterwards. Default: --verify."

@@ -45,9 +45,10 @@ def command(context: click.Context, /, **options: Any) -> None:
     package versions if the mirrors still have them. To continue after a failure or an
     interruption, repeat the command. Packages on hold (apt-mark hold) are not changed.
 
-    With --release, machines are upgraded in place. You can instead replace each machine with
-    `cluster node replace`, in the order that the plan shows. In a lab, --release recreates
-    each container, which then copies its data from the other nodes.
+    With --release, machines are upgraded in place. Alternatively, run
+    `cluster node replace` for each machine, in the order that the plan shows.
+    In a lab, --release re-creates each node's container, and the new node
+    copies its data from the other nodes.
 
     \b
     cluster upgrade --dry-run              show the plan for security updates

@@ -74,7 +74,7 @@ def command(
             raise ClusterError(
                 message, hint=f"these nodes have the role: {', '.join(role_nodes)}", code=Exit.USAGE
             )
-    if output != "json" and not junit and is_down(workspace):  # otherwise each check would be listed as failed
+    if output != "json" and not junit and is_down(workspace):  # one error, instead of a failure for each check
         raise ClusterError(
             f"the lab {workspace.topology.name} is down",
             hint=f"start it: cluster up {short_path(workspace)}",

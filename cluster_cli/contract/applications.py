@@ -1,4 +1,4 @@
-"""Find the ports of applications, meaning software that users install and the cluster does not manage."""
+"""Find the ports of applications. An application is user-installed software that the cluster does not manage."""
 
 from collections.abc import Iterator
 

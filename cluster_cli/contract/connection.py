@@ -75,7 +75,7 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
         "ConnectTimeout=10",
         "ServerAliveInterval=5",
         "ServerAliveCountMax=3",
-        "LogLevel=ERROR",  # otherwise the nodes' banner would be in every error message
+        "LogLevel=ERROR",  # otherwise the SSH login banner would be in every error message
     ]
     if is_lab:  # traffic stays on this machine, so avoid the post-quantum key exchange, which is six times slower
         options.append("KexAlgorithms=^curve25519-sha256")

@@ -12,7 +12,9 @@ from cluster_cli.topology.sources import Sources
 
 @dataclass(frozen=True)
 class Listener:
-    """A port on which a program listens on a node. Listeners determine the firewall rules and port conflicts.
+    """A port on which a program listens on a node.
+
+    Listeners are used to generate the firewall rules, and to detect port conflicts.
 
     Attributes:
         path: The field of the topology that sets the port.
@@ -22,9 +24,10 @@ class Listener:
         sources: The networks that may connect to the port; empty if the port is only used over loopback.
         address: The address that the program listens on; None for all addresses of the node.
         rate_limited: Whether the firewall limits the rate of new connections from each source address.
-        destination: If the program listens on several addresses, the only one that the sources may connect to.
-        needs_resets: Whether the program hangs until it learns that a connection is closed. If so, the firewalls
-            on the service's other nodes send a TCP reset in reply to packets of stale connections.
+        destination: For a program that listens on several addresses, the only address that `sources` may use.
+        needs_resets: Whether the program hangs on a stale connection until it learns that the connection is
+            closed. If so, the firewalls on the service's other nodes answer the packets of a stale connection with
+            a TCP reset.
     """
 
     path: FieldPath
@@ -47,7 +50,7 @@ class Listener:
     def conflicts_with(self, other: "Listener") -> bool:
         """Return whether this listener and `other` conflict, because they use the same port and address.
 
-        The result is False for two load balancers on one node, because a separate validation rule reports that.
+        The result is False for two load balancers on one node, because a separate rule reports that case.
         """
         same_port = (self.node, self.port, self.protocol) == (other.node, other.port, other.protocol)
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
@@ -93,7 +96,7 @@ class SecretDeclaration:
         purpose: The purpose of the secret. It can use the same placeholders as the name.
         generate: Generates a new value for the secret.
         needed_names: Returns the names of the secrets that a topology needs from this declaration.
-        stages: The stages that install the secret on the nodes. Each step of a rotation runs these stages.
+        stages: The stages of `cluster up` that install the secret. Each step of a rotation runs these stages.
         why_not_rotatable: Why the secret cannot be rotated; empty if it can. To allow rotation, the service must
             accept the old and the new value at the same time. The Ansible lookup `cluster.core.secret` returns
             both values if it is called with `valid=true`.

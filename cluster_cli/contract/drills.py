@@ -28,12 +28,12 @@ class DrillTarget:
         port: The port of the server; 0 if it has none.
         needs_force: Why the service does not tolerate the failure of a node; empty if it does. If a reason is
             given, the service's drills need `--force`.
-        not_survived: Maps the name of each fault that the service does not tolerate to the reason.
+        not_survived: The faults that the service does not tolerate, as {name of the fault: reason}.
         only_process: Whether to skip the faults that affect a whole node or its network.
-        clients_wait: Whether the service tolerates the failure of all its nodes, because its clients queue their
-            data until a node is back.
+        clients_wait: Whether clients queue their data until a node is back. If so, the service tolerates the
+            failure of all its nodes.
         data: The directory with the service's data; empty if it writes none.
-        self_contained: Whether `data` holds all of a database server's files, so that a drill can hide them.
+        self_contained: Whether all of a database server's files are in `data`. If so, a drill can hide them.
         copies_data: Whether a node that has lost its data fetches a new copy automatically, and at least two
             other nodes still have the data.
         relays_messages: Whether two nodes that cannot reach each other can still communicate through a third node.
@@ -41,7 +41,7 @@ class DrillTarget:
         configuration: The configuration file, which a drill can corrupt; empty if there is none.
         certificate: The name of the certificate that clients verify; empty if there is none.
         job: The systemd unit of a job that a drill can start and kill, such as a backup; empty if there is none.
-        restores_rows: Whether the job makes backups of a database, so that a drill can restore deleted rows.
+        restores_rows: Whether the job backs up a database. If so, a drill can restore deleted rows.
         file_nodes: The nodes whose files the job backs up; empty if it backs up a database or snapshots.
         key: The file with the job's key, or with the service's secrets; empty if there is none.
         repository: For each node, the directory of the restic repository to which the job writes.

@@ -1,4 +1,4 @@
-"""Frontends that a service, such as a database, adds to a load balancer so that clients can reach it."""
+"""Frontends that a service, such as a database, adds to a load balancer so that clients can reach the service."""
 
 from collections.abc import Iterable, Iterator
 from typing import Literal
@@ -60,7 +60,7 @@ def port_field(balancer: str, name: str, frontend: Frontend) -> FieldPath:
 
 
 def frontend_problems(topology: Topology, declared: Iterable[ServiceFrontend]) -> Iterator[Problem]:
-    """Report each frontend whose load balancer does not exist, is not haproxy, or already uses its name."""
+    """Report each frontend whose load balancer is missing, is not haproxy, or already uses the frontend's name."""
     for frontend in declared:
         name = frontend.balancer
         balancer = topology.load_balancers.get(name)

@@ -7,13 +7,13 @@ from typing import Any
 from cluster_cli.base.node_programs import source_path
 from cluster_cli.topology.model import Topology
 
-NodeOutputs = Mapping[str, Mapping[str, Any]]  # the output of the program, by node
+NodeOutputs = Mapping[str, Mapping[str, Any]]  # the output of `Precheck.program`, by node
 ValidSecrets = Mapping[str, Collection[str]]  # the valid values of each secret; a secret has two during a rotation
 
 
 @dataclass(frozen=True)
 class Precheck:
-    """A program that runs on all nodes, and a function that decides from its output whether the run can begin.
+    """A program that runs on all nodes, and a function that reads its output and decides if the run can begin.
 
     Attributes:
         program: A module of `cluster_node` that imports no other module of that package. Its function `main`

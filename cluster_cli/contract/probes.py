@@ -67,7 +67,7 @@ def probes(topology: Topology) -> Iterator[Probe]:
 
 
 def node_probes(topology: Topology, node: str) -> tuple[Probe, ...]:
-    """Return the probes that a monitoring node runs. A node outside the `service` network runs none."""
+    """Return the probes that a monitoring node runs. A node outside the `service` network runs no probes."""
     unreachable = separate_network(topology, "service") is not None and node not in separate_addresses(
         topology, "service"
     )
@@ -93,8 +93,8 @@ def can_be_probed(frontend: Frontend, backend: Backend | None) -> bool:
 def accepts_empty_connections(backend: Backend | None) -> bool:
     """Return whether the servers of a backend tolerate connections that close without sending data.
 
-    This is assumed if the load balancer's health check uses such connections. Databases do not tolerate them: they
-    log each one as a failed login (MariaDB's documentation, "log_warnings").
+    Servers are assumed to tolerate such connections if the load balancer's health check makes them, too. A
+    database logs each such connection as a failed login (MariaDB's documentation, "log_warnings").
     """
     return backend is not None and backend.check.type in (None, "tcp") and backend.check.port is None
 

@@ -13,7 +13,7 @@ from cluster_cli.topology.repositories import Repository
 def repository_vars(access: Access, name: str, repository: Repository) -> dict[str, Any]:
     """Return the variables that describe a package repository to the role `base`.
 
-    `origin` is the repository's host name, which APT's preferences use to pin packages.
+    `origin` is the repository's host name. APT uses this name to pin packages.
     """
     return {
         "name": name,

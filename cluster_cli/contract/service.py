@@ -70,9 +70,9 @@ class Service:
             receives those other roles as its third argument.
         rules: The validation rules that need only the topology.
         cluster_rules: The validation rules that need the declarations of all services.
-        members: Returns the service's groups of nodes, and what the loss of a node means for each. Commands such
-            as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out of
-            service.
+        members: Returns the service's groups of nodes, and what the loss of a node means for each group. Commands
+            such as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out
+            of service.
         frontends: Returns the frontends that load balancers need so that clients can reach the service.
         listeners: Returns the ports on which the service listens. The firewall opens them.
         certificates: Returns the TLS certificates that the service needs on a node.
@@ -86,10 +86,10 @@ class Service:
         drills: Returns the targets into which `cluster drill` can inject faults.
         status: The service's parts of the output of `cluster status`.
         precheck: Checks the nodes before a run changes them.
-        stop_if_removed: The units to stop on a node that no longer has the service.
+        stop_if_removed: The systemd units to stop on a node that no longer has the service.
         may_fail: Whether a run continues after this service's stage failed.
-        starts_jointly: Whether the nodes decide jointly which of them starts first. Such a stage can fail when it
-            runs on a single node, so error hints suggest repeating the stage on all nodes.
+        starts_jointly: Whether the nodes decide jointly which of them starts first. If so, the stage can fail when
+            it is limited to a single node. Error hints therefore suggest repeating the stage on all nodes.
     """
 
     name: str

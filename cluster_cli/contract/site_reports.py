@@ -16,7 +16,10 @@ MAX_AGE_SECONDS = 15  # an older report is ignored, because the service that wro
 
 
 def report_command(pair: Pair) -> str:
-    """Return the shell command that prints a node's report, and its note about an unfinished data copy, if any."""
+    """Return the shell command that prints a node's report and its copy note.
+
+    The copy note is a file that exists only while the node's data is being replaced with the other site's data.
+    """
     report = f"find {REPORT_DIRECTORY}/{pair.first}.json -newermt '-{MAX_AGE_SECONDS} seconds' -exec cat {{}} +"
     note = "" if pair.is_share else f"cat {COPY_NOTE} 2>/dev/null; "
     return f"{report} 2>/dev/null; echo; {note}true"
@@ -24,13 +27,14 @@ def report_command(pair: Pair) -> str:
 
 @dataclass(frozen=True)
 class Reports:
-    """The reports from the nodes at both sites, and from the witness.
+    """The reports from the nodes at both sites, and from the witness (a node at a third site).
 
     Attributes:
         reached: The nodes that responded over SSH.
         records: For each node on which cluster-sites.service runs, its record of which site is active.
         states: The state of each data node on which cluster-sites.service runs.
-        copies: For each node whose data is being replaced by a copy, a note with the keys `seed` and `began`.
+        copies: The copy note of each node whose data is being replaced with the other site's data. A note has the
+            keys `seed` (the node that received the data from the other site) and `began`.
     """
 
     pair: Pair
@@ -70,7 +74,7 @@ class Reports:
         return {node: self.copies[node] for node in nodes if node in self.copies}
 
     def unreported_members(self) -> list[str]:
-        """Return the nodes whose server is a group member, but whose cluster-sites.service does not report."""
+        """Return the nodes that are members of a site's replication group, but have no current report."""
         members = (node for state in self.states.values() for node in state.members)
         return sorted({node for node in members if node not in self.states})
 
@@ -96,7 +100,7 @@ class Reports:
         )
 
     def backlog(self, site: str) -> int | None:
-        """Return how many of the other site's transactions `site` is known to lack."""
+        """Return how many transactions the other site has reported that `site` lacks; None if that is unknown."""
         return min((state.backlog for state in self.states_at(site) if state.backlog is not None), default=None)
 
     def has_data(self, site: str) -> bool:
@@ -104,11 +108,11 @@ class Reports:
         return any(state.history or state.mark for state in self.states_at(site))
 
     def copy_seconds(self, site: str) -> float:
-        """Return how many seconds it last took to copy a share's files to this site; 0 if that is unknown."""
+        """Return how many seconds the last transfer of a share's files to this site took; 0 if unknown."""
         return max((state.copy_seconds or 0.0 for state in self.states_at(site)), default=0.0)
 
     def saved_directories(self, site: str) -> list[str]:
-        """Return the directories in which a share's site keeps the files that a copy has replaced."""
+        """Return the directories with a share's old files, which transfers from the other site have replaced."""
         return sorted({name for state in self.states_at(site) for name in state.saved})
 
     @property

@@ -16,7 +16,7 @@ class Snapshots(FileSet):
         paths: The files and directories that hold the data.
         units: The systemd units to stop during a restore, in this order.
         packages: The packages that a backup node needs for the restore test.
-        unused_units: The units that these packages install, and that must not start on the backup node.
+        unused_units: The systemd units from `packages` that must not start on the backup node.
         program: A module of `cluster_node` that implements the steps below.
 
     The program implements these steps:
@@ -49,7 +49,7 @@ def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topolog
 
 
 def without_unknown_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return a copy of `snapshots` without nodes that the topology lacks. Validation reports such nodes."""
+    """Return a copy of `snapshots` with only the nodes that are in the topology. Validation reports the rest."""
     nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
     return snapshots.model_copy(update={"nodes": nodes})
 

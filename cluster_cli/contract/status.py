@@ -65,8 +65,8 @@ class Status:
         describe: Builds this part of the document from the results of the queries.
         problems: Yields each problem that the document shows, as a StatusProblem or as a plain sentence.
         rows: Returns this part as (label, text) rows for the table of `cluster status`.
-        shows_split_brain: Returns whether this part shows a split brain. If so, the nodes are queried again: they
-            respond at different times, so a normal switchover can look like a split brain.
+        shows_split_brain: Returns whether this part shows a split brain. If so, the nodes are queried again to
+            confirm it. Nodes respond at different times, so a normal switchover can look like a split brain.
     """
 
     part: str

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from cluster_cli.contract.service import Role
 
-# Configuration files on nodes and `cluster status` both list units in this order of their roles.
-# Do not change the order: that would change the configuration of the Prometheus exporters, and restart them.
+# Units are sorted by their role's position here, both in configuration files on nodes and in `cluster status`.
+# Do not change the order: the Prometheus exporters would get a new configuration, and be restarted.
 ROLE_ORDER = (
     "ntp",
     "haproxy",

@@ -17,15 +17,15 @@ def active_site(live: LiveDatabase) -> LiveDatabase:
 
 
 def wake_site(live: LiveDatabase, node: str) -> bool:
-    """Wake cluster-sites.service on a new primary, and wait for its check. Return whether the node is writable.
+    """Ask cluster-sites.service on a new primary to check the server now. Return whether the node is writable.
 
-    If the database has only one site, return True at once.
+    This waits for the check to finish. If the database has only one site, return True at once.
     """
     return not pair_of(live.workspace.topology, live.name) or live.run(node, f"{PROGRAM} wake", seconds=30).rc == 0
 
 
 def delete_site_history(live: LiveDatabase, node: str) -> None:
-    """Delete the site history from restored data, so that the other site does not replicate from this data."""
+    """Keep the other site from replicating from restored data, by dropping the table with the site's history."""
     drop = "SET SESSION sql_log_bin = 0; DROP TABLE IF EXISTS mysql.cluster_site"
     drop_read_only = f"SET GLOBAL super_read_only = OFF; {drop}; SET GLOBAL super_read_only = ON"
     live.query(node, drop_read_only if live.database.engine == "mysql" else drop)

@@ -9,7 +9,7 @@ T = TypeVar("T")
 
 
 def run_with_progress(work: Callable[[], T], report: Callable[[], None], interval: float = 1.0) -> T:
-    """Run `work` and return its result. While it runs, call `report` every `interval` seconds.
+    """Run `work` and return its result. Meanwhile, call `report` every `interval` seconds.
 
     Exceptions from either function propagate. If this program is interrupted, it exits without waiting for `work`.
     """

@@ -1,4 +1,4 @@
-"""Read and change the node to which the load balancers of a database send writes.
+"""Find out which node gets a database's writes from the load balancers, and redirect the writes.
 
 The load balancers store this node as the only entry of a stick table (docs/adr/0021). The commands used here are
 described in haproxy's management guide, section 9.3.
@@ -47,7 +47,7 @@ def healthy_nodes(live: LiveDatabase) -> set[str]:
 
 
 def refuse_reachable(live: LiveDatabase, excluded: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if a load balancer still reaches an excluded node, as that node could accept writes."""
+    """Raise ClusterError if a load balancer still reaches an excluded node, which could then accept writes."""
     if excluded and (running := sorted(set(excluded) & healthy_nodes(live))):
         reason = "the load balancers still reach it, so it could be accepting writes:"
         raise refusal_error(
@@ -59,9 +59,9 @@ def refuse_reachable(live: LiveDatabase, excluded: Sequence[str], lines: tuple[s
 def pause_writes(live: LiveDatabase, node: str) -> Iterator[None]:
     """Pause writes: close the sessions of a node, and queue new connections at the load balancers.
 
-    First, the node is made to report itself as not writable; otherwise the next health check would undo the pause.
-    If this process is killed, the node becomes writable again after a short time. Raises ClusterError if the node
-    does not respond.
+    First, the node's health check for writes is made to fail; otherwise the next check would undo the pause. If
+    this process is killed, the check passes again after a short time. Raises ClusterError if the node does not
+    respond.
     """
     backend = write_backend(live)
     if (result := live.run(node, f"touch {LEAVING_FILE}")).rc != 0:
@@ -80,9 +80,9 @@ def pause_writes(live: LiveDatabase, node: str) -> Iterator[None]:
 def redirect_writes(live: LiveDatabase, to: str, old_primary: str | None = None) -> None:
     """Send all writes to the node `to`, and close the sessions of `old_primary`.
 
-    The function sets the servers' health state directly, so that the change takes effect before the next health
-    check confirms it. If the database has two sites, the function first waits until the node is writable. At the
-    passive site, it changes nothing. Raises ClusterError if the load balancers do not agree afterwards.
+    To avoid waiting for the next health check, the function sets the servers' health state directly. If the
+    database has two sites, the function first waits until `to` is writable. If `to` is at the passive site,
+    nothing is changed. Raises ClusterError unless the load balancers send writes to `to` afterwards.
     """
     if not wake_site(live, to):
         return

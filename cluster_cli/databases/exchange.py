@@ -84,8 +84,8 @@ def stream_files(
 ) -> None:
     """Copy restored files from a backup node to a node of the database, over SSH via this machine.
 
-    The data takes this route because database nodes accept data only from the operator. Raises ClusterError if the
-    transfer fails; an incomplete copy is not used.
+    The data passes through this machine because database nodes accept data only from the operator. Raises
+    ClusterError if the transfer fails; an incomplete copy is not used.
 
     Args:
         source: The backup node.

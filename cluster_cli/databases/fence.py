@@ -19,7 +19,7 @@ def make_plan(live: LiveDatabase) -> Plan:
 
 
 def carry_out(live: LiveDatabase, _plan: Plan) -> None:
-    """Block the writes. The configuration files are written first, so that a restarted server stays read-only."""
+    """Block the writes. First write a configuration file that keeps each server read-only after a restart."""
     write_fence(live, live.nodes)
     get_mode(live).writes.block(live, live.nodes)
     live.report("", f"{live.name} accepts no writes")

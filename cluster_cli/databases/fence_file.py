@@ -42,7 +42,7 @@ def remove_fence(live: LiveDatabase, nodes: Sequence[str]) -> None:
 
 
 def run_on_nodes(live: LiveDatabase, nodes: Sequence[str], command: str, stdin: str) -> None:
-    """Run a command on all these nodes. If it fails on any of them, raise a ClusterError that names them."""
+    """Run a command on all these nodes. Raises a ClusterError that names the nodes on which it failed."""
     results = {node: live.run(node, command, stdin=stdin) for node in nodes}
     if failures := [f"{node}: {result.err.strip()}" for node, result in results.items() if result.rc != 0]:
         raise refusal_error(

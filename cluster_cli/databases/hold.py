@@ -1,4 +1,4 @@
-"""Stop applying changes on a delayed node, to keep data that was deleted by mistake."""
+"""Stop a delayed replica from applying changes, so that an accidental deletion does not reach its data."""
 
 from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.modes import hold_functions

@@ -96,7 +96,7 @@ class LiveDatabase(NodeAccess):
         return self.database.nodes
 
     def address(self, node: str) -> str:
-        """Return the address at which the other nodes reach this node. It is also in the server's certificate."""
+        """Return the address at which other nodes reach this node. The server's certificate has this address."""
         return str(self.host(node).vars["doorbell_address"])
 
     def query(self, node: str, sql: str, seconds: float = TIMEOUT_SECONDS) -> Rows:

@@ -178,10 +178,10 @@ class Recovery:
 
 @dataclass(frozen=True)
 class Preconditions:
-    """The result of checking whether one node can be restored while the others stay in use.
+    """The result of checking whether one node can be restored while the other nodes stay in use.
 
     Attributes:
-        no_source: A reason and a hint if no other node has all data, and None otherwise.
+        no_source: A reason and a hint if no other node has the complete data, and None otherwise.
         hint_if_in_use: What to do first if the node accepts writes, and "" otherwise.
         description: A description of what the restore will do.
         stake: A warning about what may be lost or interrupted.

@@ -36,12 +36,12 @@ def require_support(live: LiveDatabase, functions: Functions | None, command: st
 
 
 def hold_functions(live: LiveDatabase, node: str, command: str) -> HoldAndRelease:
-    """Return the functions that hold and release a node. For a standby, they do not depend on the mode."""
+    """Return the functions for `db hold` and `db release`. A standby has the same functions in every mode."""
     return standby.HOLD if node in live.database.standby else require_support(live, get_mode(live).hold, command)
 
 
 def rejoin_functions(live: LiveDatabase, node: str) -> Rejoin:
-    """Return the functions that let a node rejoin. For a standby, they do not depend on the mode."""
+    """Return the functions that let a node rejoin. A standby has the same functions in every mode."""
     return (
         standby.REJOIN if node in live.database.standby else require_support(live, get_mode(live).rejoin, "rejoin")
     )

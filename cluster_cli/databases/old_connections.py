@@ -1,8 +1,8 @@
-"""Close the connections to a server that were opened before haproxy was reloaded.
+"""Close a server's old connections: those that were opened before haproxy was reloaded.
 
 After a reload, the old haproxy processes keep serving their open connections, which can last for days. These
-processes can be reached only through the master socket (haproxy's management guide, section 9.4). They refuse
-`shutdown sessions server`, so each session is closed individually.
+processes can be reached only through the master socket (haproxy's management guide, section 9.4). They reject the
+command `shutdown sessions server`, so each session is closed individually.
 """
 
 from collections.abc import Iterable

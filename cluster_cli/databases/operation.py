@@ -1,4 +1,4 @@
-"""Run a database command: make a plan, ask for confirmation, plan again under the lock, and carry the plan out."""
+"""Run a database command: plan, ask for confirmation, lock the cluster, plan again, and carry the plan out."""
 
 import importlib
 import json
@@ -121,8 +121,8 @@ def locked_run(live: LiveDatabase, request: Request, title: str) -> Iterator[Liv
 def refuse_changed_risk(plan: Plan, current: Plan, *, yes: bool) -> None:
     """Raise ClusterError if the risk of the current plan differs from the risk that the user confirmed.
 
-    If the first plan had no risk, `yes` accepts a new risk. If it had one, a different risk is refused even with
-    `yes`.
+    A plan's risk is its `stake`. If the first plan had no risk, `yes` accepts a new risk. If the first plan
+    already had a risk, a different risk is refused even with `yes`.
     """
     if current.stake and (current.node, current.stake) != (plan.node, plan.stake) and (plan.stake or not yes):
         reason = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"

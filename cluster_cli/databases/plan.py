@@ -10,7 +10,7 @@ from cluster_cli.databases.live import LiveDatabase
 
 @dataclass(frozen=True)
 class Preparation:
-    """A step that must run before the nodes can be compared.
+    """A step that must run before the nodes' data can be compared, such as starting a stopped server.
 
     Attributes:
         description: A description of the step for the user.

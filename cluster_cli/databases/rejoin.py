@@ -1,4 +1,4 @@
-"""Bring a node back into its database. If its data has diverged, replace it with another node's data."""
+"""Bring a node back into its database. If the node has diverged, replace its data with another node's data."""
 
 from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.modes import rejoin_functions

@@ -6,7 +6,7 @@ from cluster_cli.databases.plan import Plan, refusal_error
 
 
 def make_plan(live: LiveDatabase, node: str) -> Plan:
-    """Return the plan. Raises ClusterError if the node is not on hold."""
+    """Return the plan. Raises ClusterError if `cluster db hold` has not paused the node."""
     state = hold_functions(live, node, "release").applier_state(live, node)
     if not state.held:
         raise refusal_error(f"{node} is not held", "there is nothing to do", "see: cluster status", state.evidence)

@@ -1,4 +1,7 @@
-"""Edit the topology so that a spare replaces a failed database node. `cluster up` then applies the change."""
+"""Edit the topology so that a spare replaces a failed database node. `cluster up` then applies the change.
+
+A spare is a node without data that the topology lists under the database's `spares`.
+"""
 
 from collections.abc import Collection, Sequence
 
@@ -19,7 +22,7 @@ PROBE = "timeout 3 bash -c '</dev/tcp/{}/{}'"
 
 
 def make_plan(live: LiveDatabase, node: str, by: str | None) -> Plan:
-    """Return the plan. Raises ClusterError if the node accepts writes, or if it may be running but unreachable."""
+    """Return the plan. Raises ClusterError if the node accepts writes, or might be running but unreachable."""
     refuse_unknown_nodes(live, node)
     refuse_during_restore(live)
     command = state_command(live.database)
@@ -34,8 +37,8 @@ def make_plan(live: LiveDatabase, node: str, by: str | None) -> Plan:
     if row["primary"] == node:
         hint = f"move the writes first: cluster switchover {live.name}"
         raise refusal_error(f"{node} accepts writes for {live.name}", "it cannot be replaced now:", hint, lines)
-    # If the primary's writes are waiting for the dead node, the database is not writable. Continue in that case,
-    # because the primary's data can still be copied.
+    # The database also counts as not working if the primary's writes are blocked, waiting for the failed node.
+    # Continue in that case, because the primary's data can still be copied.
     if not is_working(row) and not row.get("writers"):
         hint = (
             f"{get_mode(live).recovery_command} {live.name}; "

@@ -18,7 +18,7 @@ from cluster_cli.services.database.status import describe_database, state_comman
 
 
 def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
-    """Open the database client on `node`, and return its exit code. The default node is the writer.
+    """Open the database client on `node`, by default on the node that accepts writes. Return the exit code.
 
     Raises ClusterError if there is no such database or node, or if no node accepts writes.
     """
@@ -42,7 +42,7 @@ def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
 
 
 def find_writer(live: LiveDatabase) -> str:
-    """Return the node that accepts writes, according to the servers. It may be at the other site."""
+    """Return the node that accepts writes, according to the servers. With two sites, the active site is asked."""
     live = active_site(live)
     results = collect_outcomes(live, live.nodes, state_command(live.database))
     row = describe_database(live.workspace.topology, live.name, results, balancers.current_writer(live))

@@ -25,7 +25,7 @@ def make_plan(live: LiveDatabase) -> Plan:
 
 
 def carry_out(live: LiveDatabase, plan: Plan) -> None:
-    """Remove the fence's configuration files, then allow writes. An unreachable node stays fenced."""
+    """Remove the files that keep the servers read-only, then allow writes. An unreachable node stays read-only."""
     responding = [node for node in live.nodes if node not in plan.details["silent"]]
     remove_fence(live, responding)
     live.on_all([plan.node] if plan.node else responding, partial(get_mode(live).writes.allow, live))

@@ -17,7 +17,7 @@ COPIED_OPTIONS = r'(Acquire::(?:https?::Proxy|Check-Valid-Until|Check-Date)) "([
 
 
 def host_sources(suite: str, apt: Path = APT_DIR) -> list[str]:
-    """Return apt sources for a suite, including updates and security fixes, that use this host's mirrors.
+    """Return apt sources that point to this host's mirrors, for a suite and its updates and security fixes.
 
     The list is empty if the host does not run Debian, or if its sources cannot be parsed. mmdebstrap then uses its
     default mirror.
@@ -58,7 +58,7 @@ def translate_sources(texts: list[tuple[str, str]], codename: str, suite: str) -
 
 
 def apt_options(dump: str | None = None) -> dict[str, str]:
-    """Return the host's apt settings that its mirror may need: a proxy, or options that relax date checks.
+    """Return the host's apt settings that might be needed to use its mirror: a proxy, or relaxed date checks.
 
     A proxy on a loopback address is left out, because nodes cannot reach it.
     """

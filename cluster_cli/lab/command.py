@@ -22,7 +22,7 @@ def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = No
             capture_output=True,
             timeout=timeout,
             check=False,
-            start_new_session=True,  # ignore Ctrl-C, because an interrupted engine leaves incomplete objects
+            start_new_session=True,  # shield it from Ctrl-C, or podman or docker would leave incomplete objects
         )
     except FileNotFoundError as error:
         raise ClusterError(

@@ -1,6 +1,6 @@
 """Simulate a network partition between the sites of a lab, with an nftables table on each node.
 
-The container engine copies the rules to the nodes, which also works for stopped nodes. A systemd unit loads the
+The rules are copied with the container engine, so that stopped nodes get them too. A systemd unit loads the
 rules at boot. The files are outside /etc and /usr/local, so `cluster up` does not mistake them for manual changes.
 """
 
@@ -55,7 +55,7 @@ def nft_script(topology: Topology, node: str, isolated_sites: Collection[str]) -
 def dropped_addresses(
     topology: Topology, node: str, isolated_sites: Collection[str]
 ) -> Iterator[tuple[str, list[str]]]:
-    """Yield each site in `isolated_sites`, with the addresses that its isolation puts out of the node's reach."""
+    """Yield each isolated site, with the addresses that the node must not reach while that site is cut off."""
     own_site = topology.nodes[node].site
     others = [site for site in site_names(topology) if site != own_site] if own_site else []
     for site in sorted(isolated_sites):
@@ -74,7 +74,7 @@ def current_cuts(lab: Lab) -> set[str]:
 def set_cuts(lab: Lab, topology: Topology, isolated_sites: Collection[str]) -> dict[str, str]:
     """Cut these sites off, and reconnect all other sites. Return the state of each node that is not running.
 
-    Such a node loads the rules when it boots. Raises ClusterError if a running node cannot load the rules.
+    A stopped node loads the rules when it boots. Raises ClusterError if a running node cannot load the rules.
     """
     states = {node: state for node, state in lab.states().items() if node in topology.nodes}
 

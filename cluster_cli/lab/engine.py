@@ -25,8 +25,8 @@ RUNNING_STATES = ("running", "paused")
 # The state of a container that the engine reports as running, but that has no processes. It can only be removed.
 DEAD = "dead"
 ATTEMPTS = 5  # `inspect` is retried, because other processes may remove the listed objects meanwhile
-# Nodes that can hold a virtual IP get eight times the usual share of processor time. The reason is that another
-# node takes over the address if keepalived is not scheduled for 0.3 s.
+# If keepalived gets no processor time for 0.3 s, another node takes over its virtual IP. To prevent that, nodes
+# that can hold a virtual IP get eight times the usual share of processor time.
 HIGH_PRIORITY_FLAG = "--cpu-shares=8192"
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # For each network of a container: the network's name in the engine, and the container's address in it.

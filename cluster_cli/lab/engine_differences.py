@@ -34,7 +34,7 @@ class Dialect:
     install_hint: str  # how to install it
     storage_dir: str  # directory of its images and containers
     needs_daemon: bool  # whether it needs a daemon
-    multiple_networks: bool  # whether `run` accepts several networks; if not, they are connected before the start
+    multiple_networks: bool  # whether `run` accepts several networks; if not, connect them before `start`
     runtimes: Mapping[str, tuple[str, ...]]  # OCI runtimes to try, by cgroup layout; empty if the daemon chooses
     node_flags: tuple[str, ...]
     cgroup_flags: Mapping[str, tuple[str, ...]]  # by cgroup layout
@@ -55,13 +55,13 @@ PODMAN = Dialect(
     storage_dir="/var/lib/containers",
     needs_daemon=False,
     multiple_networks=True,
-    # On a hybrid host, runc is tried first, because crun fails there while any controller is in cgroup v2. A
-    # running lab can move the last controller to v1, and a reboot moves it back. So crun could work at first, but
-    # fail after a reboot.
+    # On a hybrid host, runc is tried first, because crun could work at first but fail after a reboot. On such a
+    # host, crun works only while no cgroup controller is in v2. A running lab can move the last v2 controller to
+    # v1, but a reboot moves that controller back.
     runtimes={"v2": ("crun", "runc"), "v1": ("crun", "runc"), "hybrid": ("runc", "crun"), "none": ("runc",)},
     node_flags=("--systemd=always", "--security-opt=label=disable"),
     cgroup_flags={},
-    # podman's systemd mode mounts the v1 hierarchies, so it is turned off. The other flags replace that mode.
+    # Turn off podman's systemd mode, because it mounts the v1 hierarchies. The other flags replace that mode.
     unified_flags=("--systemd=false", *_TMPFS_FLAGS, "--env=container=podman", *_CGROUP_V2_FLAGS),
     full_listing=True,
     import_changes=("STOPSIGNAL SIGRTMIN+3",),

@@ -5,8 +5,8 @@ import resource
 import shutil
 from pathlib import Path
 
-# A node's limit on processes and on open files. It is enough for a database, and it is the highest process limit
-# that podman gives to a container.
+# A node's limit on processes and on open files. This value is enough for a database. It is also the highest
+# process limit that podman gives to a container.
 NODE_LIMIT = 32768
 ROOT_CONTROLLERS = "/sys/fs/cgroup/cgroup.subtree_control"  # the cgroup v2 controllers for containers
 SEARCH_PATH = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])

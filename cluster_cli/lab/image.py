@@ -1,4 +1,7 @@
-"""Build the node image, either from Debian packages or from an existing image. Each recipe is built only once."""
+"""Build the node image, either from Debian packages or from an existing image.
+
+A `Recipe` holds the inputs that determine an image. The image for each recipe is built only once.
+"""
 
 import os
 import shlex
@@ -84,7 +87,7 @@ def ensure_image(engine: Engine, recipe: Recipe, notify: Notify) -> str:
 
 
 def prune(engine: Engine, keep: Recipe) -> None:
-    """Remove older images of the same kind, unless a container uses them."""
+    """Remove older images that have the same `Recipe.kind` as `keep`, unless a container uses them."""
     images = engine.run(
         "images", "--filter", f"label={LABEL}={keep.kind}", "--format", "{{.Repository}}:{{.Tag}}"
     ).split()
@@ -93,7 +96,7 @@ def prune(engine: Engine, keep: Recipe) -> None:
 
 
 def mmdebstrap_command(recipe: Recipe, target: Path) -> list[str]:
-    """Return the mmdebstrap command for the root file system. It keeps apt's index and cache for the nodes."""
+    """Return the mmdebstrap command for the root file system. apt's index and cache stay in the image."""
     return [
         "mmdebstrap",
         "--variant=minbase",
@@ -144,7 +147,7 @@ def _build_on_base(engine: Engine, recipe: Recipe, notify: Notify) -> None:
 
 
 def _run_builder(argv: Sequence[str], notify: Notify) -> None:
-    """Run a builder, and pass its progress to `notify`.
+    """Run a builder (mmdebstrap or the container engine), and pass its progress to `notify`.
 
     If the builder fails, raise ClusterError with the last lines of its output and a hint.
     """
@@ -179,7 +182,7 @@ def _run_builder(argv: Sequence[str], notify: Notify) -> None:
 
 def _stop(builder: subprocess.Popen[str]) -> None:
     """Send SIGTERM to a builder and its child processes."""
-    with suppress(ProcessLookupError, PermissionError):  # it has exited, or it runs under sudo
+    with suppress(ProcessLookupError, PermissionError):  # the builder has exited, or runs under sudo
         os.killpg(builder.pid, signal.SIGTERM)
 
 

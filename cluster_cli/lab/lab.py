@@ -1,4 +1,7 @@
-"""Run a topology's nodes as systemd containers on this machine. The lab's state is stored only in labels."""
+"""Run a topology's nodes as systemd containers on this machine.
+
+The lab's state is stored only in the labels of its containers and networks.
+"""
 
 import uuid
 from collections.abc import Callable, Mapping, Sequence
@@ -84,8 +87,8 @@ class Lab:
         Args:
             notify: Called with a node and a progress message, from several threads. The node is "" for messages
                 about the whole lab.
-            may_delete: Whether to re-create stopped nodes that cannot be started again, which deletes their data.
-                If false, NodesWithDataError is raised for such nodes.
+            may_delete: Whether to re-create stopped nodes that cannot be started again. Re-creating a node deletes
+                its data. If `may_delete` is false, NodesWithDataError is raised for such nodes.
         """
         plan.validate_addresses(nodes, self.subnets)
         containers = self._existing_containers()
@@ -181,7 +184,7 @@ class Lab:
         return removed + network.remove_networks(self.engine, self.name)
 
     def remove(self, nodes: Sequence[str], notify: Notify) -> None:
-        """Remove nodes and their volumes. They are shut down first, so that databases leave their groups."""
+        """Remove nodes and their volumes. The nodes are shut down first, so that databases leave their groups."""
         for name in nodes:
             notify(name, "removed with its data")
         self.engine.run("stop", "--time=30", *map(self._container_name, nodes), timeout=40 * len(nodes))
@@ -203,7 +206,7 @@ class Lab:
         return self.engine.exec(self._container_name(node), argv, stdin=stdin, timeout=timeout)
 
     def copy_to(self, node: str, files: Mapping[str, str], links: Mapping[str, str]) -> None:
-        """Write files and symbolic links on a node, which may be stopped. `tar_archive` explains the arguments."""
+        """Write files and symbolic links on a running or stopped node. `tar_archive` explains the arguments."""
         self.engine.run("cp", "-", f"{self._container_name(node)}:/", stdin=tar_archive(files, links))
 
     def kill(self, node: str) -> None:

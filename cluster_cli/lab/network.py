@@ -41,7 +41,7 @@ def network_purpose(lab: str, bridge: str) -> str:
 def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]) -> dict[str, Bridge]:
     """Create the lab's networks. Raises ClusterError if a subnet overlaps with one that this machine uses.
 
-    Each network gets a new name, because podman 4 keeps address reservations by name until the next boot.
+    Network names are never reused, because podman 4 remembers a name's reserved addresses until the next boot.
     """
     with FileLock(cache_dir() / f"network-{engine.name}.lock"):  # only one lab at a time may create networks
         used_subnets = parse_routes(command.run(["ip", "-json", "-4", "route", "show"], timeout=10))
@@ -68,7 +68,7 @@ def pin_mac_address(subnet: IPv4Network) -> None:
     """Pin the MAC address of the lab's bridge to its current value.
 
     By default, a bridge takes the lowest MAC address of its ports. So when a node stops, the bridge's address
-    could change, and the other nodes would keep sending to the old one for several seconds.
+    could change, and the other nodes would keep sending to the old address for several seconds.
     """
     rows = json.loads(command.run(["ip", "-json", "-4", "route", "show", str(subnet)], timeout=10) or "[]")
     for bridge in {row["dev"] for row in rows if "dev" in row}:

@@ -201,7 +201,7 @@ def has_moved_topology(container: Container, topology: str) -> bool:
         Path(path).stat()
     except (FileNotFoundError, NotADirectoryError):
         return path != topology
-    except OSError:  # the file belongs to another user, so it may still exist
+    except OSError:  # for example no permission, so the file might still exist
         return False
     return False
 

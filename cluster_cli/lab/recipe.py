@@ -28,7 +28,7 @@ PACKAGES = (
     "systemd-sysv",
     "unattended-upgrades",  # also in Debian's cloud images
 )
-# Packages that the roles install on nearly every node. Having them in the image saves installing them each time.
+# Packages that the roles install on nearly every node. They are in the image to save installation time.
 COMMON_PACKAGES = (
     "chrony",
     "libpam-passwdqc",
@@ -53,24 +53,25 @@ DPKG_OPTIONS = (
     "path-exclude=/usr/share/locale/*",
 )
 
-# Both builders (mmdebstrap and the engine) run this script in the image, as root, after the packages are
-# installed. The reasons for its steps:
-# - Host keys differ per node, so each node creates one at its first boot. It creates only an ed25519 key, because
-#   an RSA key takes a second.
+# Both builders (mmdebstrap and the container engine) run this script in the image, as root, after the packages
+# are installed. The reasons for the script's steps:
+# - Host keys differ per node, so each node creates its key at its first boot. It creates only an ed25519 key,
+#   because generating an RSA key takes about one second.
 # - /etc/machine-id is emptied, so systemd sets it to the container's uuid. The file is not deleted, because a
 #   missing file triggers systemd's "first boot", which enables all presets.
 # - The engine mounts /proc/sys read-only, because vm.* and kernel.* belong to the host. net.* belongs to the node,
-#   so a unit makes it writable.
+#   so a systemd unit makes /proc/sys/net writable.
 # - /etc/hosts and /etc/hostname are emptied, because they contain the values of the build environment.
 # - Updates and services are disabled until roles enable them. The unattended-upgrades service would do nothing
 #   but delay a shutdown.
-# - Most systemd generators are masked, because a container has no disk or TPM to detect. They would run at every
-#   reload of systemd, and installing packages triggers such reloads.
+# - Most systemd generators are masked, because a container has no disk or TPM to detect. The generators would run
+#   at every reload of systemd, and installing packages triggers such reloads.
 # - The scripts for the message of the day are removed, because they run at every SSH login.
 # - apt's cache is generated here once, not on every node. The cache is valid only while the index files keep their
-#   modification times. mmdebstrap resets all times that are later than its start, so the files are backdated.
-# - wait-online is masked because it can delay the boot by two minutes, and path units are masked because each
-#   uses one of the host's 128 inotify instances.
+#   modification times. mmdebstrap resets every modification time that is later than the start of the build. To
+#   prevent that reset, the script backdates the index files.
+# - wait-online is masked, because it can delay the boot by two minutes.
+# - Path units are masked, because each uses one of the host's 128 inotify instances.
 # - /usr/share/man/man1 is created, because Debian's Java packages cannot be installed without it.
 FINISH_SCRIPT = r"""set -eu
 mkdir -p /usr/share/man/man1

@@ -15,7 +15,7 @@ from cluster_cli.lab.engine_differences import Dialect, node_flags
 def find_working_runtime(dialect: Dialect, prefix: Sequence[str]) -> str:
     """Return the first OCI runtime that can run a container with the options of a lab node.
 
-    Return "" if the engine's daemon chooses the runtime. The result is cached until the next boot.
+    Return "" if the container engine's daemon chooses the runtime. The result is cached until the next boot.
     If no runtime works, raise ClusterError with each runtime's error.
 
     Args:

@@ -70,9 +70,9 @@ def node_suite(topology: Topology, node: str) -> str:
 
 
 def suites_with_mariadb(topology: Topology) -> set[str]:
-    """Return the suites whose image includes MariaDB. In these suites, all databases use Galera.
+    """Return the suites whose image includes MariaDB. A suite qualifies only if all its databases use Galera.
 
-    All nodes of a suite share one image, and MySQL cannot be installed on an image that has MariaDB.
+    The reason: all nodes of a suite share one image, and MySQL cannot be installed on an image that has MariaDB.
     """
     modes: dict[str, set[str]] = {}
     for database in topology.databases.values():
@@ -111,7 +111,7 @@ def build_images(workspace: Workspace, nodes: Sequence[str], release: str | None
     """
     lab, topology = open_lab(workspace), workspace.topology
     recipes = {}
-    # Simulate the upgrades in order, because the nodes that use a suite determine whether its image has MariaDB.
+    # Whether a suite's image has MariaDB depends on which nodes use the suite. So simulate the upgrades in order.
     for name in nodes:
         if release:
             changed = {name: topology.nodes[name].model_copy(update={"release": release})}

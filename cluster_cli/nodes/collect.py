@@ -61,7 +61,7 @@ def build_script(commands: Mapping[str, Command], seconds: int) -> str:
 
     Args:
         seconds: The time limit of each command. It must be shorter than the timeout of the round trip. Otherwise,
-            commands that the caller gave up on would pile up on a busy node.
+            commands would keep running after the caller has stopped waiting, and would pile up on a busy node.
     """
     request = {
         "commands": {name: command for name, command in commands.items() if isinstance(command, str)},

@@ -3,9 +3,9 @@
 The request is {"commands": {name: text}, "programs": {name: [source, argument, ...]}, "seconds": timeout}.
 The timeout applies to each command and each program.
 
-Starting a process takes longer than most commands. So one shell runs all commands in parallel, and this process
-runs the Python programs one after the other. Each program can import its own copy of `cluster_node`, from the
-directory where a role installed it.
+Starting a process takes longer than running most commands. So one shell runs all commands in parallel, and this
+process runs the Python programs one after the other. Each program can import its own copy of the package
+`cluster_node`, from the directory where an Ansible role installed that copy.
 """
 
 import io
@@ -75,7 +75,7 @@ def main(request: dict[str, Any]) -> None:
     outcomes = {name: run_program(argv, seconds) for name, argv in request["programs"].items()}
     while shell:
         outcomes.update(shell.wait_for_outcomes(seconds))
-        # Commands that were queued behind one that timed out have not started yet, so a new shell runs them.
+        # If a command timed out, the commands behind it in its queue have not started. A new shell runs them.
         remaining = {name: text for name, text in remaining.items() if name not in outcomes}
         shell = Shell(remaining) if remaining else None
     json.dump(outcomes, sys.stdout)

@@ -21,7 +21,7 @@ LOGIN_SECONDS = 15
 # The timeout after the login is longer, because programs run with a low priority and the node may be overloaded.
 BUSY_SECONDS = 90
 
-SYSLOG_TAG = "cluster-history"  # the syslog tag of the notes that runs write to a node's journal
+SYSLOG_TAG = "cluster-history"  # the syslog tag of the record that each run writes to a node's journal
 LOG_NOTE_COMMAND = f"logger -t {SYSLOG_TAG} -p authpriv.notice -- {{note}} || true"
 
 
@@ -187,7 +187,7 @@ def fingerprint(key: str) -> str:
 
 
 def refuse_changed_keys(contacts: Mapping[str, Contact]) -> None:
-    """Raise ClusterError if a node presents a host key other than the stored one, as it may be another machine."""
+    """Raise ClusterError if a node's host key is not the stored key, because another machine may be answering."""
     changed = [contact for contact in contacts.values() if contact.verdict in ("key-changed", "key-unknown")]
     if not changed:
         return

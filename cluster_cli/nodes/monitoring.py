@@ -14,7 +14,7 @@ BASE_TIMEOUT_SECONDS, CONNECT_SECONDS = 20, 5
 def query(
     workspace: Workspace, program: str, paths: Sequence[str], *, description: str, seconds: int = 5
 ) -> dict[str, Outcome]:
-    """Send API requests to a program on each monitoring node, and return the responses by node.
+    """Send API requests to Prometheus or Alertmanager on each monitoring node, and return the responses by node.
 
     Raises ClusterError if monitoring is not configured (exit 2), or if no monitoring node responds (exit 4).
 
@@ -47,7 +47,7 @@ def query(
 
 
 def reasons_by_node(responses: Mapping[str, Outcome]) -> dict[str, dict[str, str]]:
-    """Return why each node did not respond, as {node: {"why": reason}}. It is empty for a node that responded."""
+    """Return why each node did not respond, as {node: {"why": reason}}. The reason is "" if the node responded."""
     return {node: {"why": failure_reason(response)} for node, response in responses.items()}
 
 

@@ -1,8 +1,8 @@
 """Run Python programs as root on nodes.
 
 The first contact with a node opens a session, which is a Python process that runs all later programs. This saves
-time, because starting a process takes longer than most of the programs. Without a session, each program runs in a
-new process.
+time, because starting a process takes longer than running most of the programs. Without a session, each program
+runs in a new process.
 
 While Ansible changes a node, the node's session is closed. The next program for the node reopens the session.
 """
@@ -142,8 +142,8 @@ def run(
 
     Args:
         options: The SSH options to use if a new connection is needed.
-        urgent: Whether a new process runs with normal priority. By default, its priority is lower than that of the
-            node's services.
+        urgent: Whether to use normal priority if the program needs a new process. By default, that process has a
+            lower priority than the node's services.
     """
     if _to_reopen.pop(session_key(host), None):
         return open_session(

@@ -42,7 +42,7 @@ def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
     args = [
         "ssh",
         *(arg for option in options for arg in ("-o", option)),
-    ]  # ssh uses the first value of an option, so these override the options below
+    ]  # ssh uses the first value of an option, so the caller's options override the options below
     args += ["-o", path_option("ControlPath", f"{host_vars['ansible_control_path_dir']}/%C")]
     args += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
     args += shlex.split(str(host_vars["ansible_ssh_common_args"]))
@@ -64,7 +64,7 @@ def run(
 ) -> CommandResult:
     """Run a shell command on a node, by default as root.
 
-    The timeout is in seconds. The output of a command that times out is returned only with `partial_output`.
+    The timeout is in seconds. If the command times out, its output is returned only if `partial_output` is true.
     """
     try:
         result = subprocess.run(

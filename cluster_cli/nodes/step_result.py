@@ -11,8 +11,8 @@ def parse_step_result(command_result: CommandResult, failure: str, where: str, h
     """Return the JSON object on the last line of a program's output.
 
     If the program failed, raise ClusterError with the message `failure` and the program's error output. The
-    error's exit code is 1 if the program reported a failure. It is 4 if the connection failed, which leaves the
-    result unknown.
+    error's exit code is 1 if the program reported a failure. The exit code is 4 if the connection failed, in which
+    case the step's result is unknown.
     """
     if command_result.rc == 0:
         result: dict[str, Any] = json.loads(command_result.out.splitlines()[-1])

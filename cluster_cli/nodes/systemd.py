@@ -75,7 +75,7 @@ def call_methods(calls: Iterable[Call]) -> "list[Any]":
         with connection.makefile("rb") as stream:
             if not stream.readline().startswith(b"OK"):
                 raise ConnectionRefusedError(socket_path)
-            # The calls are sent after the login, because systemd ignores messages that arrive together with it.
+            # systemd ignores messages that arrive together with the login, so the calls are sent afterwards.
             connection.sendall(hello + b"".join(messages))
             while len(results) < len(messages) + bool(hello):
                 results.update(read_reply(stream))

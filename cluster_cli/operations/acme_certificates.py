@@ -48,7 +48,7 @@ def requested_certificates(topology: Topology) -> tuple[RequestedCertificate, ..
 
 
 def is_due(current: ExternalCertificate | None, names: Sequence[str], moment: datetime) -> bool:
-    """Return whether a certificate is missing, lacks a name, or is in the last third of its lifetime."""
+    """Return whether a certificate is missing, lacks one of `names`, or is in its lifetime's last third."""
     if current is None:
         return True
     certificate = describe(read_chain(current.chain)[0])

@@ -33,7 +33,7 @@ class UninstallReport:
     """What the uninstallation restored, removed and kept on a node.
 
     Attributes:
-        back: The systemd units that run again with their previous configuration.
+        back: The systemd units that are running again with their configuration from before the installation.
         removed: How many packages and files were removed.
         left: The items that were kept, each with the reason.
     """

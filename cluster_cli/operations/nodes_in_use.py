@@ -58,7 +58,7 @@ def refuse_backup_nodes(workspace: Workspace, nodes: Sequence[str]) -> None:
 def unreachable_machines(workspace: Workspace, nodes: Sequence[str]) -> dict[str, str]:
     """Return the SSH error of each unreachable machine.
 
-    Raises ClusterError if other nodes can still reach the database server of such a machine, because that server
+    Raises ClusterError if SSH fails but other nodes can still reach the machine's database server. That server
     could still accept writes.
     """
     hosts = [workspace.host(node) for node in nodes]

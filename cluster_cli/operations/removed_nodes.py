@@ -61,7 +61,7 @@ def remove(run: Run, names: Sequence[str]) -> None:
 
 
 def postpone_removal(run: Run, names: Sequence[str]) -> None:
-    """Tell the user that these nodes stay, because the other nodes may not have taken over."""
+    """Tell the user that these nodes are not removed yet, because the other nodes might not have taken over."""
     for name in names:
         run.emit(
             Step(
@@ -71,7 +71,7 @@ def postpone_removal(run: Run, names: Sequence[str]) -> None:
 
 
 def backup_report(lab: Lab, node: str) -> Mapping[str, Any] | None:
-    """Return a node's report of its last backups, which can be empty. Return None if the node is unreachable."""
+    """Return a node's report of its last backups, or None if the node is unreachable. The report can be empty."""
     result = lab.exec(node, ["sh", "-c", f"{QUERY} 2>/dev/null || echo '{NO_BACKUPS}'"])
     return Outcome(result.returncode, result.stdout, result.stderr).json({}) or None
 

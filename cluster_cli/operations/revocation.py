@@ -1,4 +1,4 @@
-"""Revoke SSH certificates and keys: add them to the topology's revocation list, then apply it on every node."""
+"""Revoke SSH certificates and keys: add them to the topology's revocation list, and install the list on nodes."""
 
 from collections.abc import Sequence
 

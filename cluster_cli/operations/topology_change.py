@@ -1,4 +1,4 @@
-"""Change nodes in the topology file. Refuse if the result is invalid, or if other nodes would change too."""
+"""Edit nodes in the topology file. Refuse if the result is invalid, or if the edit affects other nodes too."""
 
 import os
 from collections.abc import Callable, Sequence

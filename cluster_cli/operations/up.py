@@ -160,8 +160,8 @@ def up(
 def nodes_with_user_playbooks(work: Work, stages: Sequence[Stage], nodes: Sequence[str]) -> list[str]:
     """Return the nodes on which one of the user's playbooks was due to run.
 
-    A node's recorded state does not show what such a playbook has changed. After a run that stopped early, the
-    record of these nodes must therefore be deleted.
+    Each node stores a record of the roles that were applied, but the record does not show what a user's playbook
+    has changed. So after a run that stopped early, the records on the returned nodes must be deleted.
     """
     playbooks = {stage.name for stage in stages if stage.file is not None}
     return [host.name for host in work.inventory.hosts if host.name in nodes and playbooks & set(host.groups)]
@@ -208,7 +208,7 @@ def replace_services(run: Run, replaced: Sequence[ReplacedService], consent: Con
 def roles_to_verify(
     stages: Sequence[Stage], converged: ConvergeResult, groups: set[str], *, all_stages: bool
 ) -> Sequence[str] | None:
-    """Return the roles to verify. Roles of failed stages are left out.
+    """Return the roles to verify. Roles of failed stages are omitted.
 
     Return an empty sequence to verify all roles, and None to skip the verification.
 
@@ -226,7 +226,7 @@ def roles_to_verify(
 def back_up_own_files(run: Run, reachable: Sequence[str]) -> None:
     """Back up the topology, secrets and keys to the reachable nodes that should keep them.
 
-    If a new version was stored, the copies on all other nodes are deleted.
+    If a new version was stored, old copies are deleted from the nodes that should no longer keep one.
     """
     workspace = run.workspace
     copy_nodes = all_copy_nodes(workspace.topology)
@@ -284,7 +284,7 @@ def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
 
 
 def no_usable_node_error(errors: Sequence[ClusterError]) -> ClusterError:
-    """Return the error for a run without a usable node. It is the first node's error plus the number of nodes."""
+    """Return the error for a run without a usable node. Reuse the first node's error, and add the node count."""
     first = errors[0]
     others = f" (none of the {len(errors)} nodes is usable)" if len(errors) > 1 else ""
     return ClusterError(first.what + others, why=first.why, hint=first.hint, code=Exit.UNREACHABLE)

@@ -1,4 +1,4 @@
-"""Find the backends that depend on applications. Users install applications; the cluster does not manage them."""
+"""Find the backends that depend on an application: software that users install and `cluster` does not manage."""
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.backends import Backend
@@ -22,7 +22,7 @@ def application_backends(topology: Topology) -> frozenset[str]:
 
 
 def is_managed(topology: Topology, url: str) -> bool:
-    """Return whether a service that the cluster manages listens at the URL of an `upstream`."""
+    """Return whether the URL of an `upstream` points to a service that the cluster manages."""
     host, port = host_and_port(url)
     return any(
         listener.port == port and host in names_of(topology, listener.node)

@@ -136,8 +136,8 @@ def in_file_order(
 def common_path(path: FieldPath) -> FieldPath:
     """Return the path of a node's setting without the node's name.
 
-    Many nodes can get a setting from one line, through a range or node_defaults. Without the name, their paths
-    are equal, so a problem in that line is shown only once.
+    One line can give a setting to many nodes, through a range or node_defaults. A problem in that line should be
+    shown only once. Without the node names, the paths of these problems are equal, so they can be merged.
     """
     if path[:1] == ("node_defaults",):
         return ("nodes", *path[1:])

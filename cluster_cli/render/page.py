@@ -30,7 +30,7 @@ PATH = "/consoles/index.html"
 ANY_NODE = "ANY-NODE"  # a placeholder; it cannot clash with node names, which are in lower case
 HOUR, BAR_SECONDS = 3600, 120  # the time that a chart covers, and that one bar covers
 MIN_REFRESH_SECONDS = 5  # browsers reload the page no more often than this
-# The format and the query of each figure in a node's row. In the queries, % stands for the node's label selector.
+# The format and the query of each number in a node's row. In the queries, % stands for the node's label selector.
 FIGURES = (
     ("%.2f", "node_load1{%}"),
     ("%.0f %%", "100 - 100 * node_memory_MemAvailable_bytes{%} / node_memory_MemTotal_bytes{%}"),
@@ -166,7 +166,7 @@ def database_rows(topology: Topology) -> Iterator[Row]:
 
 
 def writers_query(name: str, database: Database) -> str:
-    """Return the query for the nodes that accept writes. For Galera, this is the load balancers' choice."""
+    """Return the query for the nodes that accept writes. For Galera, the load balancers choose that node."""
     writable = f'cluster_database_writable{{database="{name}"}} == 1'
     if database.mode != "galera" or not database.through:
         return writable
@@ -215,7 +215,7 @@ def request_rate_query(topology: Topology, bar_seconds: int) -> str:
 
 
 def possible_holders(topology: Topology) -> list[str]:
-    """Return the nodes that can hold a virtual IP or accept writes. The page gives each a colour."""
+    """Return the nodes that can hold a virtual IP or accept writes. The page gives each node a colour."""
     node_lists = [service.nodes for service in topology.load_balancers.values() if service.virtual_ips]
     node_lists += [service.nodes for service in topology.databases.values()]
     return list(dict.fromkeys(name for names in node_lists for name in names))

@@ -39,7 +39,7 @@ def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
 
 
 def with_playbooks(inventory: Inventory, topology: Topology) -> Inventory:
-    """Return the inventory with one added role per playbook. Each node that the playbook may run on has it."""
+    """Return the inventory with a role for each playbook, added to the nodes on which the playbook may run."""
 
     def playbooks_for(node: str) -> tuple[str, ...]:
         return tuple(

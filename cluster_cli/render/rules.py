@@ -64,7 +64,7 @@ def copy_with_snapshots(topology: Topology) -> Topology:
 
 
 def check_file_set_names(topology: Topology) -> Iterator[Problem]:
-    """Report file sets that have the same name as a backed-up service."""
+    """Report entries of `backup.files` that have the same name as a backed-up service."""
     for snapshots in declared_snapshots(topology):
         if topology.backup and snapshots.name in topology.backup.files:
             path: FieldPath = ("backup", "files", snapshots.name)

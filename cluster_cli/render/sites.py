@@ -39,8 +39,8 @@ def site_risks(topology: Topology) -> list[SiteRisk]:
     sites = sorted({node.site for node in topology.nodes.values() if node.site})
     if len(sites) < 2:
         return []
-    # A service can have several groups of nodes. Keep only the last group's risk: that group has the voters, so it
-    # explains best why the service stops.
+    # A service can have several groups of nodes. Keep only the last group's risk. That group has the nodes that
+    # vote in the service's quorum, so its risk best explains why the service stops.
     risks = {(risk.site, risk.service): risk for site in sites for risk in risks_of_site(topology, site)}
     return list(risks.values())
 
@@ -62,7 +62,7 @@ def counterparts(topology: Topology) -> Iterator[tuple[str, str]]:
     """Yield (service, counterpart) for each service whose counterpart at another site can take over.
 
     The two sites of a database or a share are counterparts. The load balancers of these sites are counterparts
-    too, if every database and share that they serve has two sites, and they serve nothing else.
+    too, but only if they serve nothing except databases and shares with two sites.
     """
     two_site_frontends = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
     for pair in all_pairs(topology):

@@ -56,7 +56,7 @@ ROLES: tuple[str, ...] = tuple(role for stage in STAGES for role in stage.roles)
 def stages_for(
     groups: set[str], only: tuple[str, ...] = (), stages: Sequence[Stage] = STAGES
 ) -> tuple[Stage, ...]:
-    """Return the stages of the user's playbooks, and each stage that has a role listed in `groups`.
+    """Return the stages that run the user's playbooks, and each stage with a role that is in `groups`.
 
     Args:
         only: If not empty, the result is limited to the stages with these names.

@@ -38,7 +38,7 @@ class Workspace:
         return cls(topology, ClusterPaths(path, topology.name))
 
     def render(self) -> Inventory:
-        """Return the inventory. In a lab, it lets the admin user log in with the operator's key, if one exists."""
+        """Return the inventory. In a lab, it authorises the operator's key (if any) for the admin user."""
         from cluster_cli.contract.connection import Access
         from cluster_cli.render.hosts import render
 

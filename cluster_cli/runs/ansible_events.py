@@ -31,7 +31,7 @@ class Translator:
         emit: Receives the translated events.
         clock: Returns the time of a monotonic clock, in seconds.
         redact: Removes secrets from a string. It is called before the string is truncated.
-        playbook: When a user playbook runs, the stage to which all of its plays belong. Otherwise None.
+        playbook: The stage to which all plays belong if one of the user's playbooks is running. Otherwise None.
     """
 
     def __init__(
@@ -88,7 +88,7 @@ class Translator:
                 self.emit(StageStarted(stage.name, stage.title))
 
     def resolve_pending_failure(self, *, rescued: bool) -> None:
-        """Report the pending failure, if there is one, now that it is known whether it was rescued."""
+        """Report the pending failure, if there is one. `rescued` says whether a `rescue` block handled it."""
         data, self.pending_failure = self.pending_failure, None
         if data is not None:
             self.result("failed", data, rescued=rescued)

@@ -42,8 +42,8 @@ def strategy() -> dict[str, str]:
 def with_one_python(inventory: Inventory) -> Inventory:
     """Return a copy of the inventory that makes Mitogen start one Python process on each node instead of two.
 
-    By default, Mitogen starts one process as the login user, which starts a second one as root for all tasks. Both
-    would receive and compile the same modules.
+    By default, Mitogen starts one process as the login user. That process starts a second one as root, which runs
+    all tasks. This wastes time, because both processes receive and compile the same modules.
     """
     root_vars = {"ansible_become": False, "ansible_python_interpreter": "sudo -n -H /usr/bin/python3"}
     new_vars = ({**host.vars, **(root_vars if host.vars["ansible_become"] else {})} for host in inventory.hosts)

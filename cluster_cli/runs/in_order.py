@@ -1,7 +1,7 @@
 """Run the built-in stages and the user's playbooks in order.
 
-Consecutive built-in stages share one Ansible process. Each user playbook has its own process, so that its
-variables, plugins and settings do not affect the built-in roles.
+Consecutive built-in stages share one Ansible process. Each user playbook runs in a separate process, so that the
+playbook's variables, plugins and settings do not affect the built-in roles.
 """
 
 from collections.abc import Iterator, Sequence
@@ -33,7 +33,7 @@ def converge_in_order(
     After a failure, no further Ansible process is started. In check mode, only an interruption stops the run.
 
     Args:
-        inventory: The inventory in which each node is only in the groups of the roles that it needs.
+        inventory: An inventory with one group per role. A group has only the nodes that need the role applied.
     """
     total = ConvergeResult()
     for group in group_stages(stages):

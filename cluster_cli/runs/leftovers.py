@@ -56,7 +56,7 @@ def kill_leftovers(state: Path) -> list[int]:
     cases in which the supervisor has not done so yet, or was killed itself.
 
     Args:
-        state: The cluster's state directory. The caller must hold its lock.
+        state: The cluster's state directory. The caller must hold the cluster's lock.
     """
     mark = f"{RUN_FOLDER_VARIABLE}={state}/runs/".encode()
     pids = [pid for pid, _ in supervise.process_parents() if mark in environment_of(pid)]

@@ -18,10 +18,10 @@ from cluster_cli.runs.leftovers import kill_leftovers
 
 @contextmanager
 def held(path: Path, verb: str) -> Iterator[None]:
-    """Hold the cluster's lock. If it is already held, raise ClusterError (exit 75) with its owner and age.
+    """Hold the cluster's lock. If it is taken, raise ClusterError (exit 75) with the lock's owner and age.
 
-    The lock uses flock(2). The kernel releases it when its holder exits, so there are no stale locks. Processes
-    that a killed run left on this machine are stopped first.
+    The lock uses flock(2). The kernel releases the lock when the holder exits, so there are no stale locks. If an
+    earlier run was killed, its remaining processes on this machine are stopped before the block starts.
     """
     owner_file = path.with_suffix(".owner.json")
     lock = FileLock(path)

@@ -116,7 +116,8 @@ def collect_errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterE
 def task_error(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
     """Return the error for a failed task, with the module's message and the command to repeat only that stage.
 
-    If the nodes of the stage decide jointly which of them starts first, the command covers all nodes.
+    The suggested command is limited to the failed node. The exception is a stage whose nodes decide jointly which
+    node starts first: such a stage must be repeated on all nodes.
     """
     node_option = "" if task.stage in COORDINATED_STAGES else f" --node {task.node}"
     return ClusterError(

@@ -25,10 +25,10 @@ class PlaybookSettings:
     cluster: str
 
     def environment(self) -> dict[str, str]:
-        """Return the environment variables that a user playbook needs, as opposed to the built-in roles.
+        """Return the environment variables that are specific to user playbooks.
 
         Ansible looks for roles and collections in the topology's directory, and then in its default paths.
-        Files can be encrypted with the key of the cluster's secrets, or with an earlier key that was replaced.
+        Ansible can decrypt files that were encrypted with the cluster's current vault key or with an earlier one.
         """
         key = VaultKey.for_cluster(self.cluster)
         user_identities = os.environ.get("ANSIBLE_VAULT_IDENTITY_LIST")

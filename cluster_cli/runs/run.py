@@ -86,7 +86,10 @@ class Run:
         return contact_and_lock(self.workspace, self.lease, self.lock_request, str(self.head), self.report_waiting)
 
     def lock_nodes(self) -> None:
-        """Lock the nodes with no `contact` stage. Raises ClusterError (exit 75) if another run holds a lock."""
+        """Lock the nodes for a run that has no `contact` stage.
+
+        Raises ClusterError (exit 75) if another run holds a lock.
+        """
         lock_known_nodes(self.workspace, self.lease, self.lock_request, self.report_waiting)
 
     @property
@@ -124,11 +127,11 @@ def record_run(
 ) -> Iterator[Run]:
     """Hold the cluster's lock and record the run until the block ends.
 
-    The nodes are locked in the stage `contact`, or immediately if the run has no such stage. At the end, the run
-    is stored on the monitoring nodes.
+    The nodes are locked in the stage `contact`, or immediately if the run has no such stage. At the end, the
+    run's result is stored on the monitoring nodes.
 
-    Raises ClusterError (exit 75) if another run holds the lock. An error in the block ends the run with its exit
-    code, and is raised again.
+    Raises ClusterError (exit 75) if another run holds the lock. If the block raises an error, the run ends with
+    that error's exit code, and the error is raised again.
 
     Args:
         skip_secrets: Whether to skip reading the secrets, so that their key is not required.
@@ -173,11 +176,11 @@ def record_run(
 
 @contextmanager
 def store_run_afterwards(workspace: Workspace) -> Iterator[None]:
-    """When the block ends, store the run on the monitoring nodes, whatever its result. Print any failure."""
+    """When the block ends, store the run's result on the monitoring nodes. Print a message if storing fails."""
     try:
         yield
     finally:
-        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, the next run stores this run
+        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, the next run stores the result
             for node, reason in last_runs.store_on_nodes(workspace).items():
                 click.echo(f"{node or 'monitoring'}: this run was not recorded: {reason}", err=True)
 
@@ -186,7 +189,7 @@ def store_run_afterwards(workspace: Workspace) -> Iterator[None]:
 def record_command(
     workspace: Workspace, verb: str, arguments: Mapping[str, object], *, locked: bool = True
 ) -> Iterator["HistoryEntry"]:
-    """Record in the history who runs a command that has no stages, and how it ends.
+    """Record in the history who runs a command that has no stages, and how the command ends.
 
     Args:
         locked: Whether to hold the cluster's lock during the block.

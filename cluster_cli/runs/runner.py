@@ -31,9 +31,9 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
 MAX_OUTPUT_LINES = 200
-# Ansible checks the variables of each role in a task with the tag `always`. Skip these checks, because they make
-# up a fifth of all tasks and the variables come from a validated topology. Facts are still gathered, because fact
-# gathering has the tags of its play.
+# Ansible checks the variables of each role in a task with the tag `always`. These checks make up a fifth of all
+# tasks. They can be skipped, because the variables come from a validated topology. Facts are still gathered,
+# because fact gathering has the tags of its play.
 WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 ONE_INVENTORY_PLUGIN = {"ANSIBLE_INVENTORY_ENABLED": "yaml"}  # it also reads JSON; loading the others takes time
 
@@ -84,7 +84,7 @@ def converge(
     Args:
         folder: The run's directory. It receives the inventory and, with `debug`, Ansible's output.
         limit: The nodes to run on. If it is empty, all nodes are used.
-        untouched: The nodes on which the stages have no tasks. Their sessions stay open.
+        untouched: The nodes on which the stages have no tasks. The SSH sessions to these nodes stay open.
         check: Whether to use Ansible's check mode, which changes nothing.
         redact: Removes secrets from output and files.
         user_playbook: The settings for a user playbook. Set this only if that playbook is the only stage.
@@ -145,7 +145,10 @@ class AnsibleOutput:
                 self._file.write(stdout + "\n")
 
     def last(self) -> str:
-        """Return the last lines with "ERROR", or else the last lines, for a failure that no event explains."""
+        """Return the error text for a failure that no event explains.
+
+        The text consists of the last lines that contain "ERROR". If there are none, it is the end of the output.
+        """
         lines = [line.strip() for line in self._lines if line.strip()]
         errors = [line for line in lines if "ERROR" in line]
         return "\n".join((errors or lines)[-6:]) or "Ansible exited without a message"

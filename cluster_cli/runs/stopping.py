@@ -1,4 +1,4 @@
-"""Stop Ansible on signals. The first Ctrl-C stops it after the current task, and the second immediately."""
+"""Stop Ansible on signals. The first Ctrl-C lets the current task finish. The second stops Ansible at once."""
 
 import signal
 from collections.abc import Callable, Iterator
@@ -11,12 +11,12 @@ from types import FrameType
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_handler
 
-UNATTENDED_SECONDS = 20  # time limit for the current task after SIGTERM or SIGHUP, as no second signal follows
+UNATTENDED_SECONDS = 20  # time limit for the current task after SIGTERM or SIGHUP; no second signal follows
 
 
 @dataclass
 class StopController:
-    """Stops Ansible after the current task on the first signal, and immediately on the second or on a timeout."""
+    """Stops Ansible. The first signal lets the current task finish; a second signal or a timeout does not."""
 
     stop_file: Path
     emit: Callable[[Event], None]
@@ -49,6 +49,6 @@ class StopController:
 
     @contextmanager
     def handling_signals(self) -> Iterator[None]:
-        """Handle the signals that stop a run during the block."""
+        """During the block, handle the signals that stop a run."""
         with use_signal_handler(self.handle_signal):
             yield

@@ -2,11 +2,11 @@
 
 Usage: python supervise.py PARENT PROGRAM [ARGUMENT...], where PARENT is the ID of the parent process.
 
-Ansible's workers and Mitogen create their own process sessions. So they are not in the process group of the
-program, and outlive it. The kernel reparents such orphans to this process (PR_SET_CHILD_SUBREAPER, prctl(2)). This
-process stops them in three cases: the program has exited, SIGTERM arrives, or PARENT dies.
+Ansible's workers and Mitogen create their own process sessions. They are therefore outside the program's process
+group, and outlive the program. The kernel reparents such orphans to this process (PR_SET_CHILD_SUBREAPER,
+prctl(2)). This process stops them in three cases: the program exits, SIGTERM arrives, or PARENT dies.
 
-Shared SSH connections are not stopped, because other programs may use them and they exit by themselves.
+Shared SSH connections are not stopped, because other programs might be using them. They exit by themselves.
 
 This file uses only the standard library, so that it starts in a few milliseconds.
 """
@@ -72,7 +72,7 @@ def start_child(program: list[str]) -> int:
 
 
 def wait_for_child(child: int) -> int:
-    """Wait for a child, and reap orphans meanwhile. Return its exit code as a shell does."""
+    """Wait for a child, and reap orphans meanwhile. Return the child's exit code as a shell reports it."""
     while True:
         pid, status = os.wait()
         if pid == child:

@@ -26,7 +26,7 @@ DISABLE_SLOW_PLUGINS = (
     "-p",
     "no:logging",
 )  # these plugins take as long as the tests
-NOTE_PROPERTY = "note"  # the user property in which a passed test can leave a note
+NOTE_PROPERTY = "note"  # the pytest user property in which a passed test can leave a remark
 hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
 
@@ -154,7 +154,8 @@ def verify(
 def unload_tests(folder: Path) -> None:
     """Make the next verification in this process import the tests again.
 
-    Some tests choose a random marker on import. If they reused it, they would find the records of their last run.
+    Some tests choose a random marker on import. With the old marker, they would find the log records that the
+    previous verification wrote.
     """
     for name, module in list(sys.modules.items()):
         path = str(getattr(module, "__dict__", {}).get("__file__") or "")
@@ -177,7 +178,7 @@ def readable_test_name(nodeid: str) -> str:
 
 
 def report_message(report: Any) -> str:
-    """Return why a test failed or was skipped, without source code. For a passed test, return its note."""
+    """Return why a test failed or was skipped, without source code. For a passed test, return any remarks."""
     if report.outcome == "passed":
         return "; ".join(str(text) for name, text in report.user_properties if name == NOTE_PROPERTY)
     if report.outcome == "skipped":

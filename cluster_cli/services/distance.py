@@ -1,4 +1,7 @@
-"""Simulate delay and packet loss between the sites of a lab, and report the sites that are cut off."""
+"""Simulate delay and packet loss between the sites of a lab, and report the sites that are cut off.
+
+A lab is a test cluster in local containers.
+"""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -57,7 +60,7 @@ def cut_sites(rules: str) -> list[str]:
 
 
 def queries(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the command that lists the rules that cut sites off. Only lab nodes with a site have such rules."""
+    """Return the command that lists the nftables rules for cut-off sites. Only lab nodes with a site have any."""
     return {"cuts": LIST_CUTS_COMMAND} if topology.is_lab and topology.nodes[host.name].site else {}
 
 

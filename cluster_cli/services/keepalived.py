@@ -48,9 +48,10 @@ def keepalived_vars(topology: Topology, name: str) -> dict[str, Any]:
 
 
 def servers_check_vars(topology: Topology, balancer: LoadBalancer, name: str) -> dict[str, Any]:
-    """Return the variables with which keepalived checks which load balancer nodes reach a healthy server.
+    """Return the variables for the keepalived check that asks each node whether it reaches a healthy server.
 
-    The result is empty if no backend has a health check, and for nginx, which does not check its servers.
+    The result is empty if no backend has a health check. It is also empty for nginx, which does not check its
+    servers.
     """
     checks = [backend.check for backend in balancer.backends.values() if backend.check_type != "none"]
     if balancer.engine != "haproxy" or not checks:
@@ -79,8 +80,9 @@ def watch_vars(topology: Topology, balancer: LoadBalancer, name: str) -> dict[st
 def checked_servers(topology: Topology, balancer: LoadBalancer) -> list[str]:
     """Return the health check address of each backend server, as "ADDRESS:PORT".
 
-    The result is empty if a server has no health check, or has a name instead of an address. Such a server
-    cannot be probed, and a node must not give up its virtual IPs while it might still reach a server.
+    A node probes these addresses, because it must not give up its virtual IPs while it might still reach a server.
+    The result is empty if any server cannot be probed, which is the case if the server has no health check, or has
+    a name instead of an address.
     """
     address_of, addresses = address_texts(topology, "cluster"), []
     for backend in balancer.backends.values():
@@ -119,9 +121,9 @@ def instance_vars(
 def priority(balancer: LoadBalancer, vip: VirtualIp, name: str, *, drained: bool) -> int:
     """Return the VRRP priority of a node. The preferred node ranks highest, and the others follow in order.
 
-    A drained node has a lower priority than every node that is not drained, but a higher one than a node whose
-    service fails. Draining does not change the priorities of the other nodes, so only the drained node is
-    reloaded.
+    A drained node ranks below every node that is not drained, with one exception: it ranks above a node whose
+    load balancer has failed. Draining does not change the priorities of the other nodes, so keepalived is reloaded
+    only on the drained node.
     """
     nodes = balancer.nodes
     first = nodes.index(vip.prefer) if vip.prefer else 0

@@ -107,7 +107,7 @@ def jump_hosts(topology: Topology) -> set[str]:
 def key_id(topology: Topology, name: str) -> str:
     """Return the key ID of a node's user certificate.
 
-    If that ID is revoked, a number is appended, so that the node gets a new certificate.
+    If the usual ID is revoked, a number is appended, so that the node gets a new certificate.
     """
     base_id = f"{ssh_settings(topology, topology.nodes[name]).user or DEFAULT_USER} of {name}"
     ids = (base_id if number == 1 else f"{base_id}, {number}" for number in count(1))

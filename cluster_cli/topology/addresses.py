@@ -28,7 +28,7 @@ def cluster_subnet(topology: Topology) -> IPv4Network | None:
 
 
 def lab_subnet(name: str) -> IPv4Network:
-    """Return the default subnet of a lab. It depends only on the name, and usually differs between names."""
+    """Return the default subnet of a lab. It depends only on the lab's name, so two labs rarely collide."""
     third_octet = 40 + zlib.crc32(name.encode()) % 200
     return IPv4Network(f"10.89.{third_octet}.0/24")
 
@@ -104,7 +104,7 @@ def ipv6_addresses(topology: Topology) -> Mapping[str, IPv6Address]:
 
 
 def address_on_network(topology: Topology, node: str, network: NetworkName) -> IPv4Interface | None:
-    """Return a node's address on a network, with the prefix length; None if the node has none in the subnet."""
+    """Return a node's address on a network, with the prefix length; None if it has no address in the subnet."""
     address_of = cluster_addresses(topology) if network == "cluster" else separate_addresses(topology, network)
     address, subnet = address_of.get(node), traffic_subnet(topology, network)
     return IPv4Interface(f"{address}/{subnet.prefixlen}") if address and subnet and address in subnet else None

@@ -10,8 +10,8 @@ from cluster_cli.topology.fields import DAY, MINUTE, DurationRange, Name, NodeKe
 from cluster_cli.topology.stores import Store
 
 OWN_FILES = "cluster"  # name under which the topology, secrets, CAs and host keys are backed up
-SOURCE_PORT = 9201  # port on database nodes from which backup nodes download backups (mutual TLS)
-FILES_PORT = 9202  # port on the nodes of a file set from which backup nodes download the files (mutual TLS)
+SOURCE_PORT = 9201  # backup nodes download backups from this port of the database nodes (mutual TLS)
+FILES_PORT = 9202  # backup nodes download files from this port of the nodes that have the files (mutual TLS)
 
 BackupPath = Annotated[
     str,

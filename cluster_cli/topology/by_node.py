@@ -53,7 +53,7 @@ def voting_databases(topology: Topology) -> ByNode[Database]:
 
 @cached_per_topology
 def standbys(topology: Topology) -> ByNode[Database]:
-    """Return the databases of which each node is a standby."""
+    """Return the databases of which each node is a standby. A standby keeps a replica for local use only."""
     return by_node(topology.databases, lambda database: database.standby)
 
 

@@ -45,8 +45,8 @@ def first_invalid_character(line: str) -> tuple[int, Problem | None]:
 def invalid_characters(text: str, error_lines: Iterable[int]) -> list[tuple[Position, Problem]]:
     """Return a problem for each line of `text` that has an invalid character.
 
-    `error_lines` holds the numbers of the lines with errors. If none of those lines has an invalid character,
-    such characters did not cause the errors, so the result is empty.
+    The characters are reported only if they might explain an error that was already found. `error_lines` holds the
+    line numbers of those errors. If none of these lines has an invalid character, the result is empty.
     """
     problems = {
         number: (Position(number, column), problem)

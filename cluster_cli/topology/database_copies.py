@@ -1,4 +1,7 @@
-"""Find the nodes that receive copies of each database: backup nodes, standbys, and the nodes at its other site."""
+"""Find the nodes that receive copies of each database: backup nodes, standbys, and the nodes at its other site.
+
+A standby is a node that is not in the database's `nodes`, but keeps a replica for local use.
+"""
 
 from cluster_cli.topology import by_node
 from cluster_cli.topology.cache import cached_per_topology

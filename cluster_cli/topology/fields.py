@@ -38,7 +38,8 @@ class TextFormat:
         noun: The name of the format in messages, for example "a host name".
         hint: A description or an example of the format, for messages.
         max_chars: The maximum number of characters.
-        hide_value: If true, messages omit the value, because a user might have entered a secret, not its name.
+        hide_value: If true, messages omit the value, because a user might have entered a secret itself instead of
+            the secret's name.
         ranges: If true, the text can be a range such as `web[1:3]`. Ranges are expanded before the check.
     """
 
@@ -69,10 +70,9 @@ class TextFormat:
         return core_schema.no_info_before_validator_function(self.check_number, text)
 
     def check_number(self, value: object) -> object:
-        """Return the value unchanged.
+        """Reject a number that would not match the format even if it were quoted. Return other values unchanged.
 
-        Raises ValueError for a number that would not match the format even if it were quoted. The type check
-        would otherwise give the useless hint to quote the number.
+        Without this ValueError, the type check would tell the user to quote the number, which would not help.
         """
         if type(value) in (int, float) and not re.fullmatch(self.regex, str(value), re.ASCII):
             subject = "this value" if self.hide_value else value
@@ -214,8 +214,8 @@ HOST_NAME = HostFormat(
 SECRET = TextFormat(
     r"[a-z][a-z0-9_.-]*", "the name of a secret", "such as alert_mail_password", 100, hide_value=True
 )
-# Markers for type annotations. NODE_MARK marks a reference to a node that must exist. NODE_KEY_MARK marks all
-# other node names, such as the keys under `nodes`.
+# These markers in type annotations identify the fields that hold node names. NODE_MARK is for a reference to a
+# node that must exist. NODE_KEY_MARK is for all other node names, such as the keys under `nodes`.
 NODE_MARK, NODE_KEY_MARK = "node", "key"
 # Regular expressions from which the formats below are built.
 PATH_CHARACTER = r"[^\s\"';{}\\\x00-\x1f\x7f]"
@@ -248,7 +248,7 @@ InterfaceAddress = Annotated[
     IPv4Interface, BeforeValidator(require_prefix), Field(json_schema_extra={"examples": ["192.0.2.5/24"]})
 ]
 Milliseconds = Annotated[int, DurationRange("1ms", "1d"), PlainSerializer(duration_text)]
-# VRRP sends the interval as a 12-bit number of centiseconds, which sets these limits (RFC 5798 section 5.2.7).
+# These limits exist because VRRP sends the interval as a 12-bit number of centiseconds (RFC 5798 section 5.2.7).
 AdvertInterval = Annotated[int, DurationRange("10ms", "40s"), PlainSerializer(duration_text)]
 SecretName = Annotated[str, SECRET]
 Setting = Annotated[

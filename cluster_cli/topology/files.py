@@ -22,7 +22,7 @@ def resolve_path(topology: Path, name: str) -> Path:
 
 
 def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
-    """Report each file in the topology that is missing or unusable. `path` is the topology file."""
+    """Report missing or unusable files to which the topology refers. `path` is the topology file."""
     for name, web in topology.web.items():
         if web.site and not exists(resolve_path(path, web.site), folder=True):
             hint = f"create {resolve_path(path, web.site)}, or omit `site` for a default page"

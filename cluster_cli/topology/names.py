@@ -14,7 +14,7 @@ from cluster_cli.topology.walks import networks
 
 
 def domain(topology: Topology) -> str:
-    """Return the cluster's domain. .internal is reserved for private use (ICANN resolution 2024.07.29.06)."""
+    """Return the cluster's domain. Its suffix is reserved for private use (ICANN resolution 2024.07.29.06)."""
     return f"{topology.name}.internal"
 
 
@@ -85,7 +85,7 @@ def virtual_names(topology: Topology, balancer: LoadBalancer) -> tuple[list[str]
 
 
 def group_name(topology: Topology, database: str) -> str:
-    """Return the name of a database's replication group. To be unique, it includes the cluster's name."""
+    """Return the name of a database's replication group. The cluster's name is included to make it unique."""
     return f"{topology.name}-{database}"
 
 

@@ -1,6 +1,6 @@
 """Define separate networks, and the network interfaces of existing machines.
 
-A separate network carries one kind of traffic and is named after it: `management`, `service` or `storage`.
+A separate network carries one kind of traffic and is named after that kind: `management`, `service` or `storage`.
 `traffic_addresses` returns each node's address for a kind of traffic. If that kind has no separate network, the
 address is on the cluster's network.
 """

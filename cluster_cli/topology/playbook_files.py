@@ -25,7 +25,7 @@ CLUSTER_FILES = ("secrets.yml", "secrets.sops.yml", "access.jsonl")
 VAULT_HEADER = "$ANSIBLE_VAULT;"
 FILE_NAME = re.compile(r"[\w./~-]*\w\.\w+")  # matches a word that could be a file name
 PLAYBOOK_DIR = re.compile(r"\{\{\s*playbook_dir\s*\}\}")
-MAX_READ_BYTES = 1 << 20  # a larger file is not read; only its size and modification time are compared
+MAX_READ_BYTES = 1 << 20  # a larger file is not read; its size and modification time stand in for its content
 IMPORT_KEYWORDS = {f"{prefix}import_playbook" for prefix in ("", "ansible.builtin.", "ansible.legacy.")}
 
 
@@ -77,8 +77,8 @@ def playbook_files(topology: Topology, path: Path) -> Iterator[Path]:
 def used_files(playbook: Path, topology: Path) -> list[Path]:
     """Return the files that a playbook uses.
 
-    These are the playbook, the files that Ansible finds next to it, and the roles and variables next to the
-    topology file. Every file to which a YAML file among them refers is included too.
+    These are the playbook, the files that Ansible finds next to the playbook, and the roles and variables next to
+    the topology file. If one of these is a YAML file, the files that it refers to are included too.
     """
     folders = [topology.parent / name for name in (*VARIABLE_DIRECTORIES, "roles")]
     excluded = {topology, *(topology.parent / name for name in CLUSTER_FILES)}

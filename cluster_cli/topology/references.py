@@ -44,7 +44,7 @@ def marked_values(value: Any, annotation: Any, mark: object, path: FieldPath) ->
 
 
 def has_mark(annotation: Any, mark: object) -> bool:
-    """Return whether a type, or a type inside it, has this mark."""
+    """Return whether a type, or a type inside it, has `mark` in its `Annotated` metadata."""
     if isinstance(annotation, type) and issubclass(annotation, Model):
         return model_has_mark(annotation, mark)
     if get_origin(annotation) is Annotated:
@@ -54,7 +54,7 @@ def has_mark(annotation: Any, mark: object) -> bool:
 
 @cache
 def model_has_mark(model: type[Model], mark: object) -> bool:
-    """Return whether a model's fields have this mark at any depth. Results are cached, as models are nested."""
+    """Return whether a model's fields have this mark at any depth. Cached, because models are nested."""
     return any(has_mark(annotation, mark) for annotation in field_types(model).values())
 
 

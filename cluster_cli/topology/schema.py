@@ -27,8 +27,8 @@ def schema() -> dict[str, Any]:
 def adjust_field(field: dict[str, Any]) -> None:
     """Adjust the schema of a field for editors.
 
-    A default duration is written as text, an empty default is removed, and a map rejects keys that do not match
-    its pattern.
+    A default that is a duration is written as text, and an empty default is removed. If the field is a map with a
+    pattern for its keys, all other keys are forbidden.
     """
     if "patternProperties" in field:
         field["additionalProperties"] = False

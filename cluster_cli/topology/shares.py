@@ -20,8 +20,8 @@ from cluster_cli.topology.fields import (
 
 BRICKS_DIRECTORY = "/var/lib/cluster-shares"  # directory in which a node keeps its GlusterFS bricks
 MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # the registered ports of GlusterFS and NFS
-# Each brick has its own port. A restarted brick gets a different port, because its old port is blocked for a
-# minute. Each share therefore needs two ports.
+# Each brick (a node's copy of a share) has its own port. A restarted brick gets a different port, because the old
+# port is blocked for a minute. Each share therefore needs two ports.
 BRICK_PORTS = range(49152, 49160)
 MAX_SHARES = len(BRICK_PORTS) // 2  # maximum number of shares on one node
 

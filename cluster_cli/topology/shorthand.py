@@ -89,7 +89,7 @@ class RangeExpander:
         return Tree([part.plain for _, part in entries], tree.size, dict(enumerate(entries)))
 
     def expand_mapping(self, tree: Tree, key_type: Any, value_type: Any, path: FieldPath) -> Tree:
-        """Return a map with expanded ranges in its keys. A node's own entry overrides the entry of a range."""
+        """Return a map with expanded ranges in its keys. An entry for one node overrides that of a range."""
         parts: Parts = {}
         for key, (position, part) in tree.parts.items():
             names = self.expand_names(str(key), position, (*path, key)) if is_node_type(key_type) else [str(key)]
@@ -111,7 +111,7 @@ class RangeExpander:
     def merge_entries(
         self, old: tuple[Position, Tree], new: tuple[Position, Tree], name: str, path: FieldPath
     ) -> tuple[Position, Tree]:
-        """Merge a node's own settings with the settings that it gets from a range. Its own settings win.
+        """Merge a node's individual settings with those that it gets from a range. The individual ones win.
 
         If both entries come from ranges, the overlap is recorded as a problem.
         """

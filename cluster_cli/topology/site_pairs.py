@@ -1,6 +1,7 @@
 """Find the databases and shares that have two sites.
 
-Each site is its own entry under `databases` or `shares`. The two entries together are called a pair.
+Each site is a separate entry under `databases` or `shares`. The two entries together are called a pair. A pair can
+have a witness, which is a node at a third site that holds no data of the pair.
 """
 
 from collections.abc import Mapping
@@ -120,7 +121,10 @@ def pairs_on(topology: Topology, node: str) -> tuple[Pair, ...]:
 
 
 def first_site(topology: Topology, database: str) -> str:
-    """Return the name of a database's first site. Both sites use it for passwords, GTID domain and backends."""
+    """Return the name of a database's first site.
+
+    At both sites, this name determines the passwords, the GTID domain and the load balancer backends.
+    """
     pair = pair_of(topology, database)
     return pair.first if pair else database
 
@@ -146,7 +150,7 @@ def balancers_of(topology: Topology, database: str) -> tuple[str, ...]:
 
 @cached_per_topology
 def linked_balancers(topology: Topology, balancer: str) -> tuple[str, ...]:
-    """Return this load balancer and all others that must send a database's writes to the same node as it does."""
+    """Return the load balancers that must agree on which node gets a database's writes, including `balancer`."""
     linked, groups = {balancer}, [set(balancers_of(topology, name)) for name in pairs(topology)]
     while overlapping := [group for group in groups if group & linked and not group <= linked]:
         linked = linked.union(*overlapping)

@@ -29,7 +29,7 @@ ANY_IPV6: Sources = (IPv6Network("::/0"),)
 
 
 def balancers_using(topology: Topology, node: str, port: int) -> tuple[str, ...]:
-    """Return the load balancer nodes that have a backend which connects to this node and port."""
+    """Return the load balancer nodes that connect to this node and port for one of their backends."""
     return all_balancers_using(topology).get((node, port), ())
 
 
@@ -199,7 +199,7 @@ def collapse_sources(topology: Topology, *sources: Sources) -> list[str]:
 
 @cached_per_topology
 def collapse_cache(_: Topology) -> dict[tuple[int, ...], tuple[tuple[Sources, ...], list[str]]]:
-    """Return the cache of `collapse_sources`. Each key holds the `id` values of the source tuples in one call.
+    """Return the cache of `collapse_sources`. A key consists of the `id()` of each source tuple in one call.
 
     The cache also keeps the source tuples alive, so that Python does not reuse their IDs.
     """

@@ -1,4 +1,4 @@
-"""Define where a backup node keeps its repository: in a directory or in an S3 bucket."""
+"""Define where a backup node stores its restic repository: in a directory or in an S3 bucket."""
 
 from typing import Annotated, Literal
 

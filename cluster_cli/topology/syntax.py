@@ -78,7 +78,8 @@ class Tree:
         plain: The value as plain Python data.
         size: The number of values in the tree, including its root.
         parts: The children of a map or list, each with its position.
-        range_key: If the value's key was expanded from a range of several keys, that range as written in the file.
+        range_key: The range from which the value's key was expanded, as written in the file, such as `web[1:3]`.
+            Empty unless the key comes from a range of several keys.
     """
 
     plain: Any
@@ -243,7 +244,7 @@ class Reader:
         return Tree.from_list(parts)
 
     def read_mapping(self, path: FieldPath) -> Tree:
-        """Read all events of a map, and return the map. Its own keys override keys that `<<` merges in."""
+        """Read all events of a map, and return the map. Keys written in the map override keys merged with `<<`."""
         parts: dict[str | int, tuple[Position, Tree]] = {}
         merged: list[Tree] = []
         size = 1

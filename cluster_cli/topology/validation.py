@@ -50,9 +50,10 @@ class ValidParts:
 
 
 def affected_path(path: FieldPath) -> FieldPath:
-    """Return the path of the part that depends on the value at `path`.
+    """Return the path of the part of the topology that is affected if the value at `path` is removed.
 
-    If the value is one or two levels below a service, the whole service depends on it.
+    If the value is one or two levels below a service (such as `databases.main.nodes`), the whole service is
+    affected.
     """
     return path[:2] if len(path) in (3, 4) else path
 
@@ -85,14 +86,14 @@ def without_redundant(details: list[ErrorDetails]) -> list[ErrorDetails]:
 
 
 def is_essential(path: FieldPath) -> bool:
-    """Return whether most rules depend on the part at this path, even if its key is misspelt."""
+    """Return whether most rules depend on the part at this path. A misspelt section name is recognised too."""
     if not path or path == ("nodes",):
         return True
     return bool(ESSENTIAL_SECTIONS.intersection(similar_section(path)))
 
 
 def similar_section(path: FieldPath) -> list[str]:
-    """Return a list with the section that the path's first key most resembles. It is empty if none is similar."""
+    """Return the section name that is closest to the path's first key, as a list; [] if no name is close."""
     return difflib.get_close_matches(str(path[0])[:80], Topology.model_fields, n=1) if path else []
 
 

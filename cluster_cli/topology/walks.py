@@ -1,4 +1,4 @@
-"""Iterate over the parts of a topology, with their field paths or names. Several rules share these iterators."""
+"""Provide the iterators that validation rules share. Each yields topology entries with their paths or names."""
 
 from collections.abc import Iterator
 from typing import get_args
@@ -49,7 +49,10 @@ def frontends(topology: Topology) -> Iterator[tuple[FieldPath, LoadBalancer, Fro
 
 
 def server_certificates(topology: Topology) -> Iterator[tuple[FieldPath, int, Frontend, ServerCertificate]]:
-    """Yield every frontend certificate as (path, index, frontend, certificate). The main one has index 0."""
+    """Yield every frontend certificate as (path, index, frontend, certificate).
+
+    A frontend's main certificate has index 0.
+    """
     for path, _, frontend in frontends(topology):
         for index, certificate in enumerate(frontend.tls.all_certificates if frontend.tls else ()):
             suffix = ("certificates", index - 1) if index else ()

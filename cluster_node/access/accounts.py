@@ -4,12 +4,12 @@ Usage: python3 - REQUEST
 
 REQUEST is a JSON object with the keys:
     operators: A list of objects, each with `name`, `role`, `keys` and `principal`.
-    make: Whether to make the changes. If false, they are only reported.
+    make: Whether to make the changes. If false, the changes are only reported.
 
 The program prints a JSON object with the keys:
     done: A description of each change.
     problems: The conflicts with existing accounts. If there is a conflict, nothing is changed.
-    files: The files that sshd needs to permit the logins. The caller writes them.
+    files: The files that sshd needs to permit the logins. The caller writes these files.
 
 Every account that this program creates joins the group GROUP. The program uses the group to find former operators.
 """
@@ -136,11 +136,12 @@ def kill_processes(uid: int) -> None:
 
 
 def sshd_files(operators: Sequence[Mapping[str, Any]], existing: Collection[str]) -> Iterator[dict[str, str]]:
-    """Yield the sshd files of each operator. The files of former operators are yielded with the state `absent`."""
+    """Yield each operator's keys file and principals file. A former operator's files have the state `absent`."""
     names = {operator["name"] for operator in operators}
     former = ({os.path.basename(path) for path in glob.glob(f"{KEYS_DIR}/*")} | set(existing)) - names
     for operator in operators:
-        key_options = "" if operator["role"] == "admin" else "restrict,pty "  # no forwarding, as with certificates
+        # Only admins may use forwarding, which is also the rule for logins with a certificate.
+        key_options = "" if operator["role"] == "admin" else "restrict,pty "
         text = "".join(f"{key_options}{key}\n" for key in operator["keys"])
         yield {"path": f"{KEYS_DIR}/{operator['name']}", "content": text}
         yield {"path": f"{PRINCIPALS_DIR}/{operator['name']}", "content": f"{operator['principal']}\n"}

@@ -8,7 +8,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def list_servers() -> list[dict[str, str]]:
-    """Return one row of statistics per backend server (columns: haproxy's management guide, section 9.1)."""
+    """Return one row of statistics per backend server (see haproxy's management guide, section 9.1)."""
     rows = csv.DictReader(io.StringIO(send_command("show stat").lstrip("# ")))
     return [row for row in rows if row["svname"] not in ("FRONTEND", "BACKEND")]
 

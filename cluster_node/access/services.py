@@ -37,7 +37,7 @@ def run(*args: str) -> int:
 
 
 def execute(args: Sequence[str], verbs: Mapping[str, Verb], usage: str) -> int:
-    """Run the verb in the first argument. Return its exit code, or 2 if the command is invalid or refused."""
+    """Run the subcommand that `args[0]` names. Return its exit code, or 2 if it is invalid or refused."""
     if not args or args[0] not in verbs:
         print(usage, file=sys.stderr)
         return EXIT_USAGE

@@ -1,5 +1,5 @@
-"""Back up databases, files and the cluster's own files to a restic repository (role backup).
+"""Back up databases, files on nodes and the control machine's files to a restic repository (role backup).
 
-For a database, a "copy" is a full or incremental backup of its data files. Its binary logs are backed up
+A "copy" of a database is a full or incremental backup of its data files. The database's binary logs are backed up
 separately.
 """

@@ -1,6 +1,7 @@
 """Describe a backup, and convert the description to and from the tags of its restic snapshot.
 
-A snapshot counts as a backup only if its tags say that it is complete.
+A snapshot counts as a backup only if its tags say that it is complete. A "copy" is a full or incremental backup of
+a database's data files.
 """
 
 import base64
@@ -30,22 +31,23 @@ class Backup:
 
     Attributes:
         kind: `full` or `incremental` (a copy of the data files), `binlogs`, `cluster`, `files` or `restored`.
-            An entry of the kind `restored` is a "mark": it begins a new history (see histories.py).
+            An entry of the kind `restored` is a "mark": it records that a new history began. A history is a
+            series of backups that continue each other, without a restore or a gap in between (see histories.py).
         at: When the backup began, in seconds since 1970.
         base: For an incremental copy, the id of the copy on which it builds.
-        lineage: Identifies the data files to which the log sequence numbers `from_lsn` and `to_lsn` belong.
+        lineage: An id of the data files to which the log sequence numbers `from_lsn` and `to_lsn` belong.
         start: For binary logs, the GTID position at which they begin. For a copy whose exact position is unknown,
             the earliest position that its data can have.
         position: For binary logs, the GTID position at which they end. For a copy, the position of its data, or
-            the latest possible one if `start` is set. For a mark, the reason for the new history.
+            the latest possible position if `start` is set. For a mark, the reason for the new history.
         topology: A hash of the database's description in the topology.
         digest: The SHA-256 of all bytes of the backup.
         history: The id of the mark that begins this backup's history, or "" for the first history. For a mark,
-            this is the history that the mark ends.
+            the id of the history that the mark ends.
         until: For a mark, the time of the last download of binary logs before the mark.
-        replaced: For a mark, whether the history began with a new database that lacks the earlier data.
+        replaced: For a mark, whether the new history began with a new database that lacks the earlier data.
         plain: For the kind `cluster`, the SHA-256 of the files before encryption.
-        files: For the kind `files`, the name of the file set.
+        files: For the kind `files`, the name of the file set (a list of paths, or a service's snapshot).
         proven: Whether a restore test of this backup succeeded.
         snapshot: The id of the restic snapshot that holds this backup.
     """

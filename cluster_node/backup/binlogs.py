@@ -1,4 +1,7 @@
-"""Download binary logs. Any node with the same history can provide them, so losing a node leaves no gap."""
+"""Download a database's binary logs into the repository.
+
+Any node whose transactions continue the earlier backups can provide the logs, so losing a node leaves no gap.
+"""
 
 import io
 import json
@@ -26,14 +29,14 @@ STATUS_PURGED = 410  # the HTTP status with which a node reports that it has pur
 
 
 class GapError(RefusedError):
-    """No node still has the changes that follow the last download, so a new full copy is needed."""
+    """No node still has the changes that follow the last download, so a new full backup is needed."""
 
 
 def fetch(settings: Settings, database: Database, repository: Repository) -> Backup | None:
     """Download and store the binary logs that were written since the last download.
 
-    Return None if there are no new changes, or if the database has no copy yet. Raise GapError if the next changes
-    are lost, and RefusedError if they are temporarily unavailable.
+    Return None if there are no new changes, or if the database has no full backup yet. Raise GapError if the next
+    changes are lost, and RefusedError if those changes are temporarily unavailable.
     """
     name = database["name"]
     with hold_lock(f"binlogs-{name}", wait=False):
@@ -46,7 +49,7 @@ def fetch(settings: Settings, database: Database, repository: Repository) -> Bac
 def fetch_after(
     settings: Settings, database: Database, repository: Repository, after: str, history: str
 ) -> Backup | None:
-    """Fetch the binary logs after a position from the first node that can provide them."""
+    """Fetch the binary logs that follow the position `after`. Use the first node that can provide them."""
     nodes, errors = query_states(settings, database)
     check_gtid_numbering(database["name"], nodes, after)
     sources, purged_count = sources_with_position(nodes, after), 0
@@ -70,10 +73,10 @@ def fetch_after(
 
 
 def check_gtid_numbering(name: str, nodes: Mapping[CopySource, State], after: str) -> None:
-    """Raise RefusedError while nodes use the wrong GTID domain, and GapError once they have corrected it.
+    """Raise RefusedError while nodes use the wrong GTID domain, and GapError after the domain was corrected.
 
     The correction makes the sequence numbers jump (see galera/numbering.py). Only the nodes that can continue
-    after the position `after` are checked for a jump, because the others may have higher numbers without a gap.
+    from the position `after` are checked for a jump. On other nodes, higher numbers do not imply a gap.
     """
     if wrong_nodes := ", ".join(
         source.name for source in usable_sources(nodes) if nodes[source].get("wrong_domain")
@@ -89,7 +92,7 @@ def check_gtid_numbering(name: str, nodes: Mapping[CopySource, State], after: st
 def fetch_from(
     source: CopySource, database: Database, repository: Repository, after: str, history: str
 ) -> Backup | None:
-    """Download the binary logs after a position from `source`. Return None if there are no new changes."""
+    """Download from `source` the binary logs that follow the position `after`. Return None if there are none."""
     name, run_id, started = database["name"], secrets.token_hex(8), time.time()
     chunks = source.stream("/binlogs", after=after)
     if chunks is None:

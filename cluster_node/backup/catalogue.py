@@ -1,4 +1,8 @@
-"""Select the backups that a restore needs."""
+"""Select the backups that a restore needs.
+
+A "copy" is a full or incremental backup of a database's data files. A "history" is a series of backups that
+continue each other. A new history begins after a restore or a loss of transactions (see histories.py).
+"""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -71,8 +75,8 @@ def copy_before(backups: Backups, database: str, *, timestamp: float | None = No
 def most_advanced_copy(copies: Backups) -> Backup:
     """Return the last copy whose position includes the positions of all earlier copies.
 
-    That is not always the newest copy. If all nodes were lost, earlier versions of this program added copies of
-    the new, empty database to the same history. A repository may still contain such copies.
+    The result is not always the newest copy. After the loss of all nodes, earlier versions of this program added
+    copies of the new, empty database to the lost database's history. A repository can still contain such copies.
     """
     best = copies[0]
     for copy in copies[1:]:

@@ -1,4 +1,4 @@
-"""Delete a database's backups once the retention policy no longer keeps them."""
+"""Delete the backups of a database that have expired under the retention policy."""
 
 import time
 
@@ -22,9 +22,9 @@ def delete_expired(settings: Settings, database: Database, repository: Repositor
 
 
 def last_proven_copy(database: str) -> set[str]:
-    """Return a set with the id of the full copy that last passed a restore test, or an empty set.
+    """Return a set with the id of the full backup that last passed a restore test, or an empty set.
 
-    This copy is kept until another copy passes a restore test.
+    This backup is kept until another backup passes a restore test.
     """
     last_success = results.read()["databases"].get(database, {}).get("proof", {}).get("good") or {}
     return set(last_success.get("chain", [])[:1])

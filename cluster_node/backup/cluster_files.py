@@ -1,7 +1,8 @@
-"""Store the files that a new control machine needs to manage the cluster. They arrive here already encrypted.
+"""Store the files that a new control machine needs to manage the cluster. The files arrive already encrypted.
 
-The encryption key is only on the control machine and on the recovery sheet. An attacker on this backup node can
-therefore read the database backups, but not the cluster's CAs and passwords.
+The encryption key is only on the control machine and on the recovery sheet, which the operator keeps for
+disasters. An attacker on this backup node can therefore read the database backups, but not the cluster's CAs and
+passwords.
 """
 
 import json
@@ -26,7 +27,7 @@ def store(settings: Settings, repository: Repository) -> dict[str, Any]:
     """Store the files from standard input, unless the last stored version has the same digest.
 
     Standard input is a JSON object with `sealed` (the encrypted files) and `digest` (their SHA-256 before
-    encryption). The result has the `id` of the version, and `new`, which says whether it was stored just now.
+    encryption). The result has the `id` of the version, and `new`, which is true if this call stored the version.
     """
     files = json.loads(sys.stdin.read())
     if not files["sealed"].startswith(VAULT_HEADER):

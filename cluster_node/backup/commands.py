@@ -1,4 +1,8 @@
-"""Implement the commands that act on one database or file set, and the reports that cover all of them."""
+"""Implement the commands that act on one database or file set, and the reports on all databases and file sets.
+
+A "copy" is a full or incremental backup of a database's data files. A "history" is a series of backups that
+continue each other (see histories.py).
+"""
 
 from collections.abc import Callable, Mapping
 from dataclasses import asdict
@@ -134,9 +138,10 @@ COMMANDS: dict[str, Command] = {
     "mark": new_history.mark_restored, "files": snapshot_proof.fetch_and_test, "files-verify": file_sets.verify,
     "files-prove": snapshot_proof.run_restore_test,
 }  # fmt: skip
-# The commands that download data from nodes. They are refused while a moved repository awaits its restore.
+# The commands that download data from nodes. If the repository was moved here from another machine, they are
+# refused until the database or file set has been restored.
 DOWNLOAD_COMMANDS = ("full", "incremental", "binlogs", "prove", "files")
-# For each command, the entry in the stored results (see results.py) under which its failure is recorded.
+# Maps a command to the key under which results.py records the command's failure. `proof` means restore tests.
 RESULT_KINDS = {
     "full": "copies", "incremental": "copies", "binlogs": "binlogs", "prove": "proof", "files": "files",
     "files-prove": "proof",

@@ -1,4 +1,4 @@
-"""Copy a database from one of its nodes to the repository."""
+"""Make a "copy" of a database: a full or incremental backup of the data files on one of its nodes."""
 
 import secrets
 import time
@@ -33,7 +33,7 @@ def make_copy(settings: Settings, database: Database, repository: Repository, ki
     """Make a full or an incremental copy. If there is no earlier copy to build on, always make a full copy.
 
     Raises:
-        ReplacedError: The database does not continue the current history.
+        ReplacedError: The database does not have the data of its earlier backups.
         BusyError: Another copy is being made.
         RefusedError: The copy failed.
     """

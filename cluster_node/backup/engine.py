@@ -1,4 +1,7 @@
-"""Define the interface that backups need from a database engine. mariadb.py and mysql.py implement it."""
+"""Define the interface that backups need from a database engine. mariadb.py and mysql.py implement the interface.
+
+A "copy" is a full or incremental backup of a database's data files.
+"""
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -30,7 +33,7 @@ class Engine(ABC):
     def prepare(self, copies: Sequence[Backup], folder: str) -> str:
         """Make unpacked copies consistent, and return the data directory.
 
-        `copies` is a full copy followed by its incremental copies. They are unpacked in folder/0, folder/1, ...
+        `copies` is a full copy followed by its incremental copies, already unpacked in folder/0, folder/1, ...
         """
 
     @abstractmethod
@@ -66,7 +69,7 @@ class Engine(ABC):
 
 
 def run_prepare_command(copy: Backup, *command: str) -> None:
-    """Run a command that prepares a copy. If it fails, raise RefusedError with its last messages."""
+    """Run a command that prepares a copy. On failure, raise RefusedError with the command's last messages."""
     try:
         run(*command)
     except RefusedError as error:

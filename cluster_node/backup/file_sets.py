@@ -1,4 +1,7 @@
-"""Back up file sets. A file set is either a list of paths, copied from each node, or a snapshot of a service."""
+"""Back up file sets. A file set is either a list of paths, copied from each node, or a snapshot of a service.
+
+A "copy" is one stored backup of a file set: either one node's files, or one snapshot.
+"""
 
 import secrets
 import tarfile
@@ -122,7 +125,7 @@ def send(repository: Repository, name: str, id_or_node: str, target: IO[bytes]) 
 
 
 def last_copies(backups: Iterable[Backup], file_set: FileSet) -> list[Backup]:
-    """Return the last copy of every node, or the last snapshot. Raises RefusedError if one is missing."""
+    """Return the last copy from every node, or the last snapshot. Raises RefusedError if any is missing."""
     if is_snapshot(file_set):
         if copies := list_copies(backups, file_set["name"]):
             return copies[-1:]
@@ -131,7 +134,7 @@ def last_copies(backups: Iterable[Backup], file_set: FileSet) -> list[Backup]:
 
 
 def verify(_settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
-    """Read the last copy of every node, and count the files in each. Raise RefusedError if a copy is damaged."""
+    """Read the last copy from every node, and count each copy's files. Raise RefusedError if a copy is damaged."""
     backups, _ = repository.snapshots()
     counts = {}
     for copy in last_copies(backups, file_set):

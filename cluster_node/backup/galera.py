@@ -3,7 +3,7 @@
 Every change in a Galera group has a sequence number (seqno). In binary logs, the seqno is the Xid of a
 transaction; DDL statements have none. InnoDB stores the seqno of the last commit, and a joining node asks its
 group for the changes after that seqno. Replaying binary logs does not update the stored seqno. This module
-therefore sets it by committing an XA transaction whose id has Galera's format (wsrep_xid_init in MariaDB's
+therefore sets that seqno by committing an XA transaction whose id has Galera's format (wsrep_xid_init in MariaDB's
 sql/wsrep_xid.cc).
 """
 
@@ -22,8 +22,8 @@ POSITION = re.compile(r"Recovered position:\s*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0
 NO_GROUP = uuid.UUID(int=0)
 GTID, XID = re.compile(r"\sGTID (\d+-\d+-\d+)"), re.compile(r"\sXid = (\d+)\s*$")
 # With these options, the server prints its position and exits, without loading Galera or contacting other nodes.
-# The options keep prepared transactions. If a Galera node is told to roll them back, it exits before it prints the
-# position.
+# The options do not roll back prepared transactions, because a Galera node that is told to roll them back exits
+# without printing its position.
 RECOVER_OPTIONS = (
     "--wsrep-on=ON", "--wsrep-recover", "--wsrep-provider=/nowhere", "--wsrep-cluster-address=gcomm://",
     "--binlog-format=ROW", "--disable-log-error", "--tc-heuristic-recover=OFF",
@@ -66,7 +66,7 @@ def find_last_seqno_in_logs(paths: Sequence[str], domain: int) -> tuple[str, int
 
 
 def read_position(data_dir: str) -> tuple[str, int]:
-    """Return the group UUID and the seqno in a stopped server's files. Raises RefusedError if there are none."""
+    """Return the group UUID and the seqno in a stopped server's files. Raises RefusedError if missing."""
     command = [*MariaDB().server_command(data_dir, f"{data_dir}.sock"), *RECOVER_OPTIONS]
     result = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
     match = POSITION.search(result.stderr)
@@ -77,7 +77,7 @@ def read_position(data_dir: str) -> tuple[str, int]:
 
 
 def format_xid(group: str, seqno: int, gtid: str) -> str:
-    """Return a transaction id in Galera's format, written as XA statements expect it."""
+    """Return a transaction id in Galera's format, as a literal for XA statements."""
     domain, server, sequence = parse_one(gtid)
     packed = b"WSREPXif" + uuid.UUID(group).bytes + struct.pack("<q", seqno)
     return f"X'{(packed + struct.pack('=IIQ', domain, server, sequence)).hex()}','',1"

@@ -1,9 +1,10 @@
-"""Group a database's backups into histories.
+"""Group a database's backups into histories. A history is a series of backups that continue each other.
 
 When a database is restored to an earlier state, or loses transactions, its GTIDs can be reused for other
 transactions. A new history therefore begins, and the repository gets a "mark": an entry of the kind `restored`
-that records the time. Each copy and each backup of binary logs belongs to one history, and stores the id of the
-mark that begins that history. Binary logs of one history cannot be applied to a copy of another history.
+that records when the history began. Each copy (a full or incremental backup) and each backup of binary logs
+belongs to one history, and stores the id of the mark that begins that history. Binary logs of one history cannot
+be applied to a copy from another history.
 """
 
 from collections.abc import Iterable

@@ -1,6 +1,6 @@
-"""Make, keep and test backups. Timers and `cluster backup` run these commands.
+"""Make, store and test backups. systemd timers and `cluster backup` run these commands.
 
-  full|incremental DATABASE       copy a database
+  full|incremental DATABASE       back up a database's data files
   binlogs DATABASE                fetch binary logs
   prove DATABASE                  run a restore test: restore the latest backup, and compare all tables
   verify DATABASE                 read and check the whole repository
@@ -11,11 +11,11 @@
   give DATABASE                   write the restored files to standard output as a tar archive
   discard DATABASE                delete the restored files
   find DATABASE                   search binary logs for statements, as specified in requests/DATABASE-find.json
-  mark DATABASE < RESTORE         begin a new history after the database was restored
-  files SET                       copy the nodes' files, or copy and test a service's snapshot
-  files-verify SET                read the last copy of every node
+  mark DATABASE < RESTORE         record that the database was restored, and begin a new series of backups
+  files SET                       back up the nodes' files, or back up and test a service's snapshot
+  files-verify SET                read the last backup of every node's files
   files-prove SET                 test the last snapshot of a service
-  files-give SET NODE|ID          write a node's last copy, or the copy with this id, as a tar archive
+  files-give SET NODE|ID          write a node's last backup, or the backup with this id, as a tar archive
   own < FILES                     store the encrypted files of the control machine, if they changed
   own-give [ID]                   print a stored version of the control machine's files
   list                            report all backups

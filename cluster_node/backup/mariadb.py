@@ -1,4 +1,4 @@
-"""Implement the engine interface (engine.py) for MariaDB."""
+"""Implement the engine interface (engine.py) for MariaDB. A "copy" is a backup of the data files."""
 
 import os
 import shutil
@@ -65,7 +65,7 @@ class MariaDB(Engine):
     def replay_command(
         self, position: str, start: str, domain: int, goal: str, stop: str, *, last: bool
     ) -> list[str]:
-        """See the base class. mariadb-binlog needs a start position for every domain, even for those it skips."""
+        """See the base class. mariadb-binlog needs a start position for every domain, even a skipped domain."""
         other_domains = gtid.outside_domain(start, domain)
         args = ["mariadb-binlog", "--no-defaults", f"--do-domain-ids={domain}"]
         args += [f"--start-position={','.join(filter(None, (position, other_domains)))}"]

@@ -1,7 +1,7 @@
 """Handle a repository that was moved here from another machine, and whose data is not restored yet.
 
 A database or file set is not backed up until it has been restored. Before the restore, the database is empty, so a
-backup of it would not continue the earlier backups.
+new backup would not continue the earlier backups.
 """
 
 import os
@@ -16,7 +16,7 @@ WAITING_DIR = f"{DATA_DIR}/waiting"  # one empty file per database or file set t
 
 
 def take_ownership(settings: Settings, account: str) -> None:
-    """Make an account the owner of the repository and of WAITING_DIR, unless it already is. This needs root."""
+    """Make an account the owner of the repository and of WAITING_DIR, if necessary. This needs root."""
     owner = pwd.getpwnam(account)
     folders = [(WAITING_DIR, "")] if settings.get("s3") else [(settings["store"], "config"), (WAITING_DIR, "")]
     for folder, sample in folders:

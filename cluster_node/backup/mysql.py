@@ -1,4 +1,4 @@
-"""Implement the engine interface (engine.py) for MySQL."""
+"""Implement the engine interface (engine.py) for MySQL. A "copy" is a backup of the data files."""
 
 import os
 from collections.abc import Iterable, Iterator, Sequence
@@ -15,8 +15,8 @@ SERVER_OPTIONS = (
     "--skip-name-resolve",
 )  # fmt: skip
 INIT_FILE = "rights.sql"
-# The backup program logs in with this account. In the copy, the account has only read privileges, so grant it all
-# privileges. It needs GRANT OPTION to replay GRANT statements.
+# The backup program replays binary logs as 'mysql'@'localhost'. In the copy, that account has only read
+# privileges, so grant it all privileges. The account needs GRANT OPTION to replay GRANT statements.
 GRANT_ALL_SQL = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
 GRANT ALL ON *.* TO 'mysql'@'localhost' WITH GRANT OPTION;
 """
@@ -57,7 +57,7 @@ class MySQL(Engine):
         return ["mysql", "--no-defaults", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
 
     def position(self, query: Query, _expected: str) -> str:
-        """See the base class. Only the server knows a copy's position. The result has one line per UUID."""
+        """See the base class. Only the server knows a copy's position, which it prints as one line per UUID."""
         return "".join("".join(row) for row in query("SELECT @@GLOBAL.gtid_executed"))
 
     def replay_command(

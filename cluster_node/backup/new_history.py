@@ -1,4 +1,7 @@
-"""Begin a new history of a database (see histories.py). Earlier backups are kept."""
+"""Begin a new history (a series of backups that continue each other) for a database. Earlier backups are kept.
+
+A "mark" is the entry in the repository that records the start of a history (see histories.py).
+"""
 
 import json
 import secrets
@@ -25,7 +28,7 @@ def mark_restored(_settings: Settings, database: Database, repository: Repositor
 def begin(
     database: Database, repository: Repository, reason: str, node: str = "", *, replaced: bool = False
 ) -> dict[str, Any]:
-    """Wait for the database's running backups to finish, then begin a new history. Return the id of its mark."""
+    """Wait for the database's running backups to finish, then begin a new history. Return the new mark's id."""
     name = database["name"]
     with hold_lock(f"copy-{name}"), hold_lock(f"binlogs-{name}"):
         backups, _ = repository.snapshots()

@@ -1,4 +1,4 @@
-"""Run a restore test ("proof"): restore a backup, and compare every table with a node of the database."""
+"""Run a restore test ("proof"): restore a backup, and compare every table with the live database."""
 
 import time
 from collections.abc import Mapping
@@ -18,11 +18,11 @@ from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.mysql import positions
 from cluster_node.mysql.source_selection import query_states, usable_sources
 
-FETCH_TIMEOUT = 300  # how long to wait for the downloaded binary logs to reach the compared position
+FETCH_TIMEOUT = 300  # how long to wait for binary logs up to the position at which the tables are compared
 
 
 def run_restore_test(settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Run a restore test of the latest copy. Store and return the result, or raise RefusedError on failure."""
+    """Run a restore test of the latest backup. Store and return the result, or raise RefusedError on failure."""
     name, engine = database["name"], get_engine(database)
     with hold_lock(f"prove-{name}", wait=False), temporary_folder(f"{name}-proof") as folder:
         stopwatch = Stopwatch()

@@ -1,6 +1,8 @@
 """Detect that a new, empty database has replaced the backed-up one, for example after the loss of all nodes.
 
-Copies of the new database must not continue the earlier history, whose binary logs belong to other data.
+A "history" is a series of backups that continue each other, and a "mark" is the repository entry that separates
+two histories (see histories.py). Backups of the new database must not be added to the earlier history, because
+that history's binary logs belong to other data.
 """
 
 import time
@@ -40,8 +42,9 @@ def is_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], na
 def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
     """Return the position that the backups of the current history had reached at the time `until`.
 
-    The result is empty if there was no copy yet. For MySQL, binary logs are ignored, because a failover can lose
-    transactions that were already downloaded. Their GTIDs are never reused, so no node would reach the position.
+    The result is empty if there was no backup of the data files yet. For MySQL, binary logs are ignored, because a
+    failover can lose transactions that were already downloaded. MySQL never reuses the GTIDs of lost transactions,
+    so no node would ever reach the position of those logs.
     """
     current = [
         backup
@@ -59,7 +62,7 @@ def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
 def refuse_if_ambiguous(backups: Sequence[Backup], name: str, since: float) -> None:
     """Raise RefusedError if "the latest state" could mean either the new database or the one it replaced.
 
-    A replacement before `since` (in seconds since 1970) is ignored.
+    A replacement that happened before the Unix time `since` is ignored.
     """
     marks = select_backups(backups, name, RESTORED)
     if marks and marks[-1].replaced and marks[-1].at >= since:
@@ -78,7 +81,7 @@ def restore_instructions(backups: Sequence[Backup], mark: Backup) -> str:
 def last_point_before(backups: Sequence[Backup], mark: Backup) -> str:
     """Return the last point in the history that a mark ends, as a value for `cluster restore --at`.
 
-    The result is a GTID position, or a time if the new database has reused the same GTIDs.
+    The result is normally a GTID position. If the new database has reused the same GTIDs, the result is a time.
     """
     name = mark.database
     earlier = backups_in_history(backups, name, mark.history)

@@ -35,7 +35,7 @@ LOCK = "repository"
 # This file holds the repository's id. If the file exists, a missing repository is an error and is not recreated.
 REPOSITORY_ID_FILE = f"{DATA_DIR}/repository"
 SUFFIXES = {"mariadb": "xbstream", "mysql": "tar"}  # file name suffix of a database copy, by engine
-# Since this version, restic locks the repository to change tags (restic pull request 4709).
+# From this version on, restic locks the repository to change tags (restic pull request 4709).
 TAG_LOCK_VERSION = (0, 17)
 LOCK_TIMEOUT = "6h"
 MAX_IDS = 1000  # snapshot ids per restic command, because the system limits the size of all arguments
@@ -95,7 +95,7 @@ class Repository:
         return RepositoryError(f"there is no repository at {self.settings['store']}{hint}")
 
     def open(self) -> bool:
-        """Check the key. Create the repository if it never existed, and return whether it was created."""
+        """Check the repository's key. Create the repository if it never existed. Return True if it was created."""
         created = not self.location.has_repository()
         if created:
             if os.path.exists(REPOSITORY_ID_FILE):
@@ -112,8 +112,8 @@ class Repository:
     def put(self, backup: Backup, chunks: Iterable[bytes | memoryview], run_id: str) -> Backup:
         """Store a backup's data. Return the backup with its snapshot id, sizes and digest filled in.
 
-        `run_id` is a random id of this attempt. The snapshot counts as a backup only after `commit`, because
-        restic also stores streams that were interrupted.
+        `run_id` is a random id of this attempt. restic creates a snapshot even if the stream was interrupted, so
+        the snapshot counts as a backup only after `commit` is called.
         """
         self.location.check_writable()
         args = ["backup", "--json", "--stdin", "--stdin-filename", file_name(backup)]
@@ -140,7 +140,7 @@ class Repository:
 
     def tag(self, args: Sequence[str], backups: Iterable[Backup]) -> None:
         """Change the tags of backups. `args` are the options for `restic tag`."""
-        # This lock blocks `prune`. Taking restic's own lock instead would mean waiting for every running copy.
+        # This lock blocks `prune`. Taking restic's own lock instead would mean waiting for every running backup.
         with hold_lock(LOCK, shared=True):
             if self.lock_options:
                 self.run("unlock")  # removes locks of killed processes
@@ -158,7 +158,7 @@ class Repository:
                 return
 
     def snapshots_to_keep(self, with_tags: Sequence[str], policy: Mapping[str, int]) -> set[str]:
-        """Apply the retention policy to the snapshots with all these tags, as a dry run. Return the kept ids."""
+        """Apply the retention policy to the snapshots with all these tags, as a dry run. Return ids to keep."""
         keep_options = [f"--keep-{name}={policy[name]}" for name in ("daily", "weekly", "monthly") if policy[name]]
         args = ["--group-by", "", "--tag", ",".join([COMPLETE, *with_tags]), "--keep-last=1", *keep_options]
         output = self.run("forget", "--dry-run", "--no-lock", "--json", *args).strip()

@@ -25,8 +25,8 @@ from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.mysql import positions
 
-FETCH_ATTEMPTS = 20  # download attempts; while another process downloads binary logs, they are a second apart
-SPACE_FACTOR = 2  # required free space, as a multiple of the size of the copies
+FETCH_ATTEMPTS = 20  # attempts to download binary logs; if another process is downloading, retry after 1 s
+SPACE_FACTOR = 2  # required free space, as a multiple of the size of the full and incremental backups
 
 
 def read_request(name: str) -> Request:
@@ -80,7 +80,7 @@ def restore(settings: Settings, database: Database, repository: Repository) -> d
 def position_writer(
     database: Database, data_dir: str, description: dict[str, Any], start: str
 ) -> AbstractContextManager[FinishCallback]:
-    """Return the context manager that stores the position in the restored files and adds it to `description`."""
+    """Return a context manager that writes the replication position to the restored files and to `description`."""
     position = description.get("seat")
     if position and "sequence" in position:
         return shared_position.storing_new_group(data_dir, position, start)
@@ -117,7 +117,7 @@ def prepare_plan(
 
 
 def fetch_needed_binlogs(settings: Settings, database: Database, repository: Repository, request: Request) -> None:
-    """Download binary logs if the request needs later ones than the repository has.
+    """Download binary logs if the request needs changes that are not in the repository yet.
 
     If only one node is restored, all changes up to now are downloaded. The restored node then has only a few
     changes left to fetch from the other nodes.

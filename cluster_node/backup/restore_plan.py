@@ -1,4 +1,8 @@
-"""Select the backups for a restore."""
+"""Select the backups for a restore.
+
+A "copy" is a full or incremental backup of a database's data files. A "history" is a series of backups that
+continue each other (see histories.py).
+"""
 
 import time
 from calendar import timegm
@@ -20,7 +24,7 @@ TIME_FORMAT = "%Y-%m-%d %H:%M:%S"
 #   at: The time in UTC to restore to.
 #   gtid: The GTID position to restore to.
 #   backup: The id of the copy to restore.
-#   seat: Whether only one node is restored. After the restore, it replicates from the other nodes.
+#   seat: Whether only one node is restored. After the restore, that node replicates from the other nodes.
 #   group: The UUID of the new Galera group.
 #   sequence: The GTID sequence number after which the new Galera group continues.
 Request = Mapping[str, Any]
@@ -28,7 +32,7 @@ Request = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Plan:
-    """The backups that a restore uses, and where it stops.
+    """The backups that a restore uses, and the point at which the restore stops.
 
     Attributes:
         copies: A full copy and its incremental copies.
@@ -79,7 +83,7 @@ def refuse_later_copy(copy: Backup, timestamp: float | None, goal: str) -> None:
 
 
 def count_later_logs(backups: Backups, plan: Plan, request: Request) -> int:
-    """If the request specifies only a copy, return how many later backups of binary logs are not applied."""
+    """If the request specifies only a copy, count the later backups of binary logs, which the restore skips."""
     if not request.get("backup") or any(request.get(key) for key in ("at", "gtid", "seat")):
         return 0
     copy = plan.copies[-1]

@@ -1,4 +1,7 @@
-"""Provide the steps of a restore: unpack copies and binary logs, and apply the logs to a temporary server."""
+"""Provide the steps of a restore: unpack copies and binary logs, and apply the logs to a temporary server.
+
+A "copy" is a full or incremental backup of a database's data files.
+"""
 
 import json
 import os
@@ -54,7 +57,7 @@ def unpack(repository: Repository, backup: Backup, command: Sequence[str]) -> in
             pass  # the process has exited; the reason is read from its stderr below
         errors = process.stderr.read().decode(errors="replace").strip()
         if process.wait() != 0:
-            stream.read_rest()  # let restic finish, so that a repository error takes priority over this one
+            stream.read_rest()  # let restic finish, so that any repository error is raised instead
             raise RefusedError(f"{backup.id} cannot be unpacked: {errors[-300:]}")
         return stream.count
 

@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def restore_directory(name: str) -> str:
-    """Return the directory for a restored database. It ends in "-look" because older versions used that name."""
+    """Return the directory for a restored database. The suffix "-look" is the one that older versions used."""
     return os.path.join(SCRATCH_DIR, f"{name}-look")
 
 

@@ -26,7 +26,8 @@ def read() -> Document:
     The format is {since, databases: {NAME: {KIND: {good, bad}}}}:
         since: When the recording began, in seconds since 1970.
         NAME: A database, a file set, or `cluster` for the files of the control machine.
-        KIND: `copies`, `binlogs`, `proof` (restore tests), `files` or `own` (the files of the control machine).
+        KIND: `copies` (full and incremental backups), `binlogs`, `proof` (restore tests), `files` or `own` (the
+            files of the control machine).
         good: The last successful run.
         bad: If the last run failed, its time and the reason. Otherwise null.
     """
@@ -59,7 +60,7 @@ def update(name: str, kind: str, **result: Any) -> None:
 
 
 def record_backup(backup: Backup) -> None:
-    """Record a new copy, or new binary logs."""
+    """Record a new backup of a database's data files or binary logs."""
     kind = "binlogs" if backup.kind == BINLOGS else "copies"
     update(backup.database, kind, good={**summarize_backup(backup), "position": backup.position}, bad=None)
 
@@ -70,7 +71,7 @@ def summarize_backup(backup: Backup) -> Document:
 
 
 def record_no_changes(database: str, position: str) -> None:
-    """Record that there were no changes since the last download of binary logs."""
+    """Record that the database has not changed since the last download of binary logs."""
     last_success = {**last_fetch(database), "at": round(time.time(), 3), "position": position}
     update(database, "binlogs", good=last_success, bad=None)
 

@@ -1,4 +1,8 @@
-"""Decide which backups of a database can be deleted."""
+"""Decide which backups of a database can be deleted.
+
+A "copy" is a full or incremental backup of the data files. A "history" is a series of backups that continue each
+other, and a "mark" is the repository entry that separates two histories (see histories.py).
+"""
 
 from collections.abc import Collection, Sequence
 
@@ -13,15 +17,15 @@ Backups = Sequence[Backup]
 def expired_backups(backups: Backups, database: str, full_ids: Collection[str], since: float) -> list[Backup]:
     """Return the backups that can be deleted.
 
-    History marks are always kept. The last binary logs of the current history are kept too, because the next
-    download continues after them. Each history with a kept copy also keeps its last binary logs. Without those
-    logs, a restore would not notice that earlier logs were deleted.
+    Marks are always kept. The last binary logs of the current history are kept too, because the next download
+    continues after those logs. If any copy in a history is kept, that history's last binary logs are kept as well.
+    Without those logs, a restore would not notice that earlier logs were deleted.
 
     Args:
         full_ids: The ids of the full copies to keep.
-        since: A time in seconds since 1970. A restore to any later time must remain possible. So each history that
-            had not ended by `since` keeps its last full copy from before `since`, and all later binary logs. If it
-            has no full copy from before `since`, it keeps its first full copy instead.
+        since: A Unix time. A restore to any later time must remain possible. In each history that had not ended by
+            that time, the last full copy from before that time is therefore kept, with all later binary logs. If
+            the history has no such copy, its first full copy is kept instead.
     """
     own_backups = select_backups(backups, database)
     histories = ["", *(backup.id for backup in select_backups(own_backups, database, RESTORED))]
@@ -67,7 +71,7 @@ def needed_binlogs(
 ) -> list[Backup]:
     """Return the binary logs of a history that are needed to restore to a time after `since`.
 
-    These are the logs that follow the last kept copy from before `since`. If there is no such copy, they are the
+    These are the logs that follow the last kept copy from before `since`. If there is no such copy, return the
     logs that follow the first kept copy.
     """
     current = backups_in_history(backups, database, history)

@@ -61,7 +61,7 @@ class Bucket:
             self.writable = True
 
     def request(self, method: str, name: str, body: bytes = b"") -> Response:
-        """Send a request for an object. If no region is configured, retry with the one that the error names."""
+        """Send a request for an object. If no region is configured, retry with the region named in the error."""
         response = self.send(method, name, body)
         if response.code == "AuthorizationHeaderMalformed" and response.region and not self.s3["region"]:
             self.region = response.region
@@ -90,8 +90,8 @@ class Bucket:
     def tls_context(self) -> ssl.SSLContext:
         """The TLS settings. As in restic, a configured CA replaces the system's CAs.
 
-        Strict verification is turned off for a configured CA. restic accepts a private CA that has no key usage
-        extension, but Python 3.13 would reject it.
+        restic accepts a private CA that has no key usage extension, but Python 3.13's strict verification rejects
+        such a CA. Strict verification is therefore turned off if a CA is configured.
         """
         context = ssl.create_default_context(cafile=self.s3["authority"] or None)
         if self.s3["authority"]:

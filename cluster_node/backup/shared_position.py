@@ -1,8 +1,8 @@
-"""Find and store the position from which a single restored node rejoins the other nodes of its database.
+"""Find and store the GTID position from which a single restored node rejoins the other nodes of its database.
 
 In the modes `replication` and `group_replication`, a node can rejoin from any position. In Galera, the position
-must be that of a transaction with a known seqno. In restore requests and results, this position has the key
-`seat`.
+must belong to a transaction with a known seqno (Galera's sequence number). In restore requests and results, this
+position has the key `seat`. A "copy" is a full or incremental backup of the data files.
 """
 
 import time
@@ -26,14 +26,14 @@ from cluster_node.mysql import positions
 
 GALERA = "galera"
 # A position has the key `gtid`. In Galera, it also has `group` and `seqno`; the seqno is 0 until it has been read
-# from the restored files. The position of a new Galera group has `sequence` instead of `gtid`: the GTID sequence
-# number after which the group continues.
+# from the restored files. The position of a new Galera group has the key `sequence` instead of `gtid`. `sequence`
+# is the GTID sequence number after which the group continues.
 Position = dict[str, Any]
 FinishCallback = Callable[[TemporaryServer], None]
 
 
 def refuse_earlier_history(backups: Backups, copy: Backup) -> None:
-    """Raise RefusedError if a copy is from before the current history."""
+    """Raise RefusedError if a copy predates the current series of backups (see histories.py)."""
     name = copy.database
     if copy.history == history_at(backups, name):
         return
@@ -66,7 +66,7 @@ def last_position(
 def find_last_seqno(
     database: Database, repository: Repository, logs: Sequence[Backup]
 ) -> tuple[str, int, int] | None:
-    """Find the last transaction with a seqno. Return its GTID, its seqno, and the number of logs up to it."""
+    """Find the last transaction with a seqno. Return its GTID, its seqno, and how many of `logs` it needs."""
     name = database["name"]
     with hold_lock(f"seat-{name}"), temporary_folder(f"{name}-seat") as folder:
         for count in range(len(logs), 0, -1):
@@ -80,8 +80,8 @@ def find_last_seqno(
 def storing_position(database: Database, data_dir: str, position: Position | None) -> Iterator[FinishCallback]:
     """Provide a function that the caller runs after it has applied the binary logs.
 
-    For Galera, the function stores the position in the files. For MySQL, it reads the exact GTID set from the
-    server. In both cases, `position` is updated in place.
+    For Galera, that function stores the position in the restored files. For MySQL, it reads the exact GTID set
+    from the server. In both cases, `position` is updated in place.
 
     Args:
         data_dir: The restored data directory.

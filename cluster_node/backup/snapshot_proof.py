@@ -1,4 +1,4 @@
-"""Run a restore test ("proof") of a service's snapshot: start a temporary server on it and compare the data."""
+"""Run a restore test ("proof"): start a temporary server on a service's snapshot, and compare the data."""
 
 import json
 from typing import Any
@@ -20,7 +20,7 @@ class RestoreTestError(RefusedError):
 
 
 def fetch_and_test(settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
-    """Back up a file set. If it is a snapshot of a service, test it at once, before entries in it expire."""
+    """Back up a file set. Test a service's snapshot immediately, before any entries in the snapshot expire."""
     result = file_sets.fetch(settings, file_set, repository)
     return (
         {**result, "proof": run_restore_test(settings, file_set, repository)}

@@ -25,7 +25,7 @@ MAX_RESULTS, MAX_TEXT_LENGTH = 20, 300  # statements per result, and characters 
 
 
 def find(_settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Return the most recent matching statements of the current history, newest first.
+    """Return the most recent matching statements of the current history (see histories.py), newest first.
 
     The request is read from the file DATABASE-find.json. It has the keys:
         pattern: The regular expression to search for.
@@ -49,7 +49,7 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
             matches = list(matching_statements(repository, backup, database, pattern, folder))
             without_text += matches.count(None)
             for entry in filter(None, reversed(matches)):
-                # If two backups have the transaction, keep the earlier one's entry: only its `before` is correct.
+                # If two backups have the transaction, only the earlier backup's entry has the correct `before`.
                 statements.pop(entry.gtid, None)
                 statements[entry.gtid] = entry
             if len(statements) >= MAX_RESULTS:

@@ -30,8 +30,8 @@ class Statement:
 def statement_text(line: str) -> str:
     """Return the SQL in a line, or "" for the comments and session commands that the binlog tool adds.
 
-    The tool ends its own commands with DELIMITER. After a client's statement, it prints DELIMITER on a separate
-    line. Lines that end with DELIMITER can therefore be dropped.
+    The tool ends its own commands with DELIMITER. After a client's statement, the tool prints DELIMITER on a
+    separate line. Lines that end with DELIMITER can therefore be dropped.
     """
     line = line.strip()
     return "" if line.endswith(DELIMITER) or GENERATED_LINE.fullmatch(line) else line

@@ -10,7 +10,7 @@ from cluster_node.backup.settings import SCRATCH_DIR
 
 @contextmanager
 def temporary_folder(name: str) -> Iterator[str]:
-    """Create a directory that is deleted at the end of the block. A leftover of the same name is deleted first."""
+    """Create a directory that is deleted at the end of the block. If the directory exists, empty it first."""
     folder = os.path.join(SCRATCH_DIR, name)
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder, mode=0o700)

@@ -2,11 +2,12 @@
 
   look SET            report files that were moved aside, and whether a replacement was interrupted
   receive SET < TAR   unpack files into a separate directory
-  put SET             move the new files next to the current ones, then swap them by renaming
+  put SET             move the new files next to the current files, then swap new and current by renaming
   undo SET            put the previous files back, and move the restored ones aside
   forget SET          delete all files that were moved aside
   count SET           for a service's snapshot, report how many entries (for example keys) the service holds
 
+SET is the name of a file set: a list of paths that are backed up together, or a service's snapshot.
 `receive SET absent` and `put SET absent` restore only missing paths. Each step can be repeated after an
 interruption. A Prometheus database is not replaced while Prometheus uses it.
 
@@ -54,7 +55,7 @@ def kept_files(_name: str, paths: Sequence[str]) -> State:
 
 
 def receive(name: str, paths: Sequence[str]) -> State:
-    """Unpack the tar archive on stdin atomically. Raises RefusedError if files are still kept aside."""
+    """Unpack the tar archive on stdin atomically. Raises RefusedError if moved-aside files still exist."""
     kept = kept_files(name, paths)
     if kept["aside"] or kept["undone"]:
         raise RefusedError(
@@ -152,7 +153,10 @@ def remove(path: str) -> None:
 
 
 def refuse_if_database_in_use(paths: Sequence[str]) -> None:
-    """Raise RefusedError if Prometheus uses a database in these paths, as it would keep writing to the old one."""
+    """Raise RefusedError if Prometheus uses a database in these paths.
+
+    If that database were replaced, Prometheus would keep writing to the old files.
+    """
     if databases := list(prometheus.find_databases(paths)):
         open_paths = list(open_files())
         in_use = [folder for folder in databases if any(name.startswith(f"{folder}/") for name in open_paths)]

@@ -1,7 +1,7 @@
 """Send this node's files and service snapshots to backup nodes.
 
-GET /files?set=NAME returns a tar archive of the paths that the topology lists under NAME. If the set has a
-snapshot program, the archive contains a new snapshot instead. If the archive is incomplete, the response ends
+GET /files?set=NAME returns a tar archive of the paths that the topology lists under NAME. If NAME stands for a
+service's snapshot, the archive contains a new snapshot instead. If the archive is incomplete, the response ends
 without its final chunk, so that the client can detect the failure.
 
 This program changes nothing and has no access to the backup repository.

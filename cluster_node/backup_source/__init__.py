@@ -1,1 +1,1 @@
-"""Send copies of this node's database to backup nodes, and restore the database (role backup_source)."""
+"""Send backups of this node's database to backup nodes, and restore the database (role backup_source)."""

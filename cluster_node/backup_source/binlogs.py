@@ -39,7 +39,7 @@ def logs_after(engine: Engine, position: str) -> Logs | None:
 
 
 def has_all_changes_after(engine: Engine, position: str) -> bool:
-    """Return whether the binary logs contain all changes after a position, so replication can resume from it."""
+    """Return whether the binary logs contain all changes after a position, so replication can resume there."""
     with connect() as server:
         if not engine.has_changes_after(server, position):
             return True
@@ -53,7 +53,7 @@ def log_names(server: Server) -> list[str]:
 
 
 def waits_for_replica(engine: Engine, server: Server) -> bool:
-    """Return whether commits wait for a replica although no replica is connected.
+    """Return whether commits must wait for a replica's acknowledgement, although no replica is connected.
 
     In that state, closing a binary log would wait too, and would block everything that reads the list of logs.
     See rotate_and_purge in MariaDB's sql/log.cc and in MySQL's sql/binlog.cc.

@@ -1,4 +1,7 @@
-"""Stream a copy of the database, or of its changes since an LSN, while the server keeps running."""
+"""Stream a backup ("copy") of the database's data files while the server keeps running.
+
+An incremental copy contains only the changes after an LSN (InnoDB's log sequence number).
+"""
 
 import os
 import shutil
@@ -41,7 +44,7 @@ def remove_leftovers(engine: Engine) -> None:
 
 
 def remove_leftovers_if_idle(engine: Engine) -> None:
-    """Remove the leftovers of interrupted copies, unless a copy is running and will remove them when it ends."""
+    """Remove the leftovers of interrupted copies, unless a copy is running. Each copy removes them at its end."""
     if COPY_LOCK.acquire(blocking=False):
         try:
             remove_leftovers(engine)

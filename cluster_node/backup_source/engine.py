@@ -1,4 +1,7 @@
-"""The interface that the backup source needs from a database engine. mariadb.py and mysql.py implement it."""
+"""The interface that the backup source needs from a database engine. mariadb.py and mysql.py implement it.
+
+A "copy" is a full or incremental backup of the data files. A "position" is a GTID position.
+"""
 
 import subprocess
 from abc import ABC, abstractmethod
@@ -37,7 +40,7 @@ class Engine(ABC):
 
     @abstractmethod
     def remove_leftovers(self) -> None:
-        """Remove the files that a killed copy left outside its directory. Raises pymysql.MySQLError."""
+        """Remove files that a killed copy process wrote outside its directory. Can raise pymysql.MySQLError."""
 
     @abstractmethod
     def describe_copy(self, folder: str) -> dict[str, Any]:
@@ -61,7 +64,7 @@ class Engine(ABC):
 
     @abstractmethod
     def has_next_change(self, server: Server, name: str, start: str, position: str) -> bool:
-        """Return whether the first change after a position is in this binary log or in a later one.
+        """Return True if the first change after `position` is in the binary log `name` or in any later log.
 
         `start` is the position at which the log `name` begins.
         """

@@ -1,4 +1,4 @@
-"""Send copies of this node's database to backup nodes.
+"""Send backups ("copies") of this node's database to backup nodes.
 
   GET /state[?after=GTID]   the node's role, health and position; with `after`, the key `reaches_back` says
                             whether the binary logs have all changes after that position
@@ -92,8 +92,8 @@ class DatabaseHandler(RequestHandler):
 def main() -> None:
     """Serve requests until the service stops.
 
-    The service also starts this program as a child process with the argument `clone`. That process only makes one
-    copy of the MySQL data.
+    The service also starts this program as a child process with the argument `clone`. That process makes one copy
+    of the MySQL data and then exits.
     """
     if sys.argv[1:2] == [mysql_clone.COMMAND]:
         mysql_clone.copy(sys.argv[2])

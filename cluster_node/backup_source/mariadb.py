@@ -1,7 +1,7 @@
 """Copy the data of a MariaDB server, and read its GTID positions.
 
-A position has one GTID for each replication domain. Only the domains that the client names are compared, because
-the other domains hold transactions that are local to single nodes.
+A position has one GTID for each replication domain. Only the domains in the position that a backup node sends are
+compared, because the other domains hold transactions that are local to single nodes.
 """
 
 import os
@@ -19,8 +19,8 @@ BACKUP_COMMAND = [
     "--parallel=1",
 ]  # fmt: skip
 # This query checks whether the database has two sites. With two sites, the position in the binary log can be too
-# old. After a node at the replicating site receives a full copy of the data, its binary log begins with the last
-# write that was made at its own site, although its data is newer.
+# old. This happens after a node at the replicating site receives a full copy of the data. The node's binary log
+# then begins with the last write that was made at the node's own site, although the node has newer data.
 TWO_SITES_QUERY = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema = 'mysql' AND table_name = 'cluster_site'"""
 LAST_GALERA_GTID_QUERY = "SELECT WSREP_LAST_SEEN_GTID()"
@@ -62,9 +62,9 @@ class MariaDB(Engine):
     def describe_copy(self, folder: str) -> dict[str, Any]:
         """See the base class. mariabackup writes the values to files (see "Files Created" in its documentation).
 
-        The GTID in these files is not used. It is @@gtid_current_pos, which on a Galera node or a former primary
-        lacks transactions that another server wrote. Instead, this method queries the server for the GTID position
-        at the binary log offset that the files name.
+        The GTID in these files is not used, because it is @@gtid_current_pos. On a Galera node or a former
+        primary, that value lacks transactions that another server wrote. Instead, this method reads the binary log
+        offset from the files, and asks the server for the GTID position at that offset.
         """
         checkpoints = dict(re.findall(r"^(\w+) = (\S+)$", read_metadata(folder, "checkpoints"), re.MULTILINE))
         binlog_match = re.search(
@@ -108,7 +108,7 @@ class MariaDB(Engine):
         return query_text(server, "SELECT BINLOG_GTID_POS(%s, 4)", name)
 
     def has_next_change(self, server: Server, name: str, start: str, position: str) -> bool:
-        """See the base class. A cloned node's first log has no start position, so its first change is used."""
+        """See the base class. If a log has no start position, as after cloning, use the log's first change."""
         if server.value(TWO_SITES_QUERY) and not gtid.has_all_after(
             "", oldest_transaction(server, position), position
         ):
@@ -120,7 +120,7 @@ class MariaDB(Engine):
 
 
 def read_metadata(folder: str, name: str) -> str:
-    """Return the text of a mariabackup metadata file. The prefix of these files changed in MariaDB 11.4."""
+    """Return the text of a mariabackup metadata file. The file names' prefix changed in MariaDB 11.4."""
     paths = [os.path.join(folder, prefix + name) for prefix in ("mariadb_backup_", "xtrabackup_")]
     with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8") as file:
         return file.read()

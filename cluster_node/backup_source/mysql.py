@@ -25,8 +25,8 @@ class MySQL(Engine):
     """The backup source for MySQL. It makes copies with the clone plugin."""
 
     copy_program = "the copy"
-    # Replicas are read-only. A fenced primary is read-only too, so it counts as a replica here. This is
-    # harmless, because a fenced primary has all changes.
+    # Replicas are read-only. A primary that is fenced (blocked from writing) is read-only too, so it counts as a
+    # replica here. This is harmless, because a fenced primary has all changes.
     is_primary_query = "SELECT @@GLOBAL.super_read_only = 0"
     position_query = history_query = mysql_clone.POSITION_QUERY
     semi_sync_prefix = "rpl_semi_sync_source"
@@ -53,7 +53,7 @@ class MySQL(Engine):
         )
 
     def remove_leftovers(self) -> None:
-        """See the base class. A clone keeps running after its client is killed, so abort it in the server."""
+        """See the base class. Abort the clone in the server, because killing the client does not stop it."""
         if not os.path.exists(mysql_clone.CLONE_DIR):
             return
         with connect(KILL_TIMEOUT) as server:
@@ -76,8 +76,9 @@ class MySQL(Engine):
     def log_start(self, server: Server, name: str) -> str:
         """See the base class.
 
-        A binary log begins with the GTIDs of all earlier logs. GTIDs that were never in a log, such as those that
-        came with a copy of the data, count as purged (see "gtid_purged" in MySQL's manual).
+        A binary log begins with a list of the GTIDs in all earlier logs. That list lacks GTIDs that were never in
+        a log, such as those that came with a copy of the data. Such GTIDs count as purged, so the purged GTIDs are
+        added to the result (see "gtid_purged" in MySQL's manual).
         """
         rows = server.rows(f"SHOW BINLOG EVENTS IN '{name}' LIMIT 5")
         previous_gtids = next((row["Info"] for row in rows if row["Event_type"] == "Previous_gtids"), "")

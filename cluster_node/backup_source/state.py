@@ -1,4 +1,4 @@
-"""Report this node's state, which backup nodes use to select the source of a copy."""
+"""Report this node's state, which backup nodes use to select the node to back up."""
 
 import http.client
 import os
@@ -18,7 +18,8 @@ def node_state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
     """Return the role, the health and the position of this node.
 
     The result has the keys:
-        fit: Whether the node is up to date, so that its health check (role doorbell) allows reads.
+        fit: Whether the node is up to date: its health check (the Ansible role `doorbell`) allows reads, and its
+            binary logs record the data's position.
         primary: Whether other nodes replicate from this node.
         clients: The number of application connections.
         version: The version of the server.
@@ -53,10 +54,10 @@ def allows_reads(settings: Mapping[str, Any]) -> bool:
 
 
 def data_files_id() -> str:
-    """Return the creation time and the inode of the system tablespace.
+    """Return an id of the data files: the creation time and the inode of the system tablespace.
 
-    Both change when the data files are replaced. An incremental copy is only valid if it is made from the same
-    data files as its base copy.
+    Both change when the data files are replaced. An incremental backup is valid only if it is made from the same
+    data files as the backup on which it builds.
     """
     path = os.path.join(DATA_DIR, "ibdata1")
     result = subprocess.run(["stat", "--format=%W:%i", path], capture_output=True, text=True, check=False)

@@ -1,4 +1,4 @@
-"""Compute a digest of every table, all at the same position. A digest does not depend on the order of the rows."""
+"""Compute a digest of every table, all at the same GTID position. A digest does not depend on the row order."""
 
 from collections.abc import Iterable, Iterator
 from typing import Any
@@ -71,6 +71,6 @@ def quote_identifier(name: str) -> str:
 
 
 def compute_digest(server: Server, sql: str) -> dict[str, Any]:
-    """Return a table's digest together with the query, which a restore test repeats on the restored copy."""
+    """Return a table's digest together with its query. A restore test repeats the query on the restored data."""
     count, xor, total = server.rows(sql)[0].values()
     return {"rows": int(count), "digest": f"{int(xor or 0):x}.{int(total or 0):x}", "statement": sql}

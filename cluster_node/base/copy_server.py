@@ -1,4 +1,4 @@
-"""An HTTPS server that sends data only to backup nodes. Both sides present cluster certificates."""
+"""An HTTPS server that sends data only to backup nodes. Both sides present certificates from the cluster's CA."""
 
 import json
 import ssl

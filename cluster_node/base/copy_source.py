@@ -1,4 +1,4 @@
-"""A client for nodes that provide copies of databases (role backup_source) or of files (role backup_files)."""
+"""A client for nodes that send "copies": backups of databases (role backup_source) or files (backup_files)."""
 
 import http.client
 import json
@@ -10,7 +10,7 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-# The time limits are long because a copy only gets the CPU time that the node's other services do not use.
+# The time limits are long because the sending node makes a copy only with CPU time that its services leave idle.
 RESPONSE_TIMEOUT, STREAM_TIMEOUT, COPY_TIMEOUT = 30.0, 600.0, 6 * 3600.0
 CHUNK_SIZE = 1 << 20
 STATUS_BUSY, RETRY_SECONDS = 409, 3.0  # HTTP status 409 means that the node is sending a copy to another client
@@ -55,7 +55,7 @@ class CopySource:
         return None if response.getheader("Content-Type") == "application/json" else self.chunks(response)
 
     def copy(self, **parameters: object) -> Iterator[memoryview]:
-        """Return the chunks of a copy of the database. If the node is busy with another copy, wait for it."""
+        """Return the chunks of a copy of the database. If the node is busy, wait until its other copy ends."""
         deadline = time.monotonic() + COPY_TIMEOUT
         while True:
             try:

@@ -13,7 +13,7 @@ MAX_RESTARTS = 5  # after this many automatic restarts, a start counts as failed
 
 
 def start(unit: str) -> None:
-    """Enable and start a server without waiting, because some servers respond only once other nodes are up."""
+    """Enable and start a server without waiting, because some servers respond only after other nodes start."""
     systemctl("reset-failed", unit)
     systemctl("unmask", unit)  # the role `backup` masks the servers that it installs only for restore tests
     run("systemctl", "enable", unit)
@@ -69,7 +69,7 @@ def retire(unit: str, data: Path, *other_units: str, stopped: bool) -> None:
     Args:
         other_units: Further units to stop and disable.
         stopped: Whether systemd is already stopping the server and is waiting for this program. If so, this
-            program must not stop the unit itself.
+            program must not ask systemd to stop the unit.
     """
     if other_units:
         systemctl("disable", "--now", *other_units)

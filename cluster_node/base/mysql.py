@@ -24,7 +24,7 @@ class Server:
     """A connection over a server's Unix socket. Its methods raise pymysql.MySQLError.
 
     Args:
-        account: The system account that this process runs as. The server accepts it without a password.
+        account: The system account that this process runs as. The server needs no password for it.
         seconds: The time limit for each statement.
     """
 

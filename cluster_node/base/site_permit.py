@@ -1,6 +1,7 @@
 """Read and write the permit file, which holds the deadlines until which this node may serve clients.
 
-The role `sites` writes the file, and the health check reads it.
+In a database with two sites, the service of the Ansible role `sites` writes the file. The node's health check
+reads the file.
 """
 
 import json

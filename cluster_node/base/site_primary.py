@@ -1,7 +1,8 @@
 """Coordinate a site's primary with cluster-sites.service, in a database that has two sites.
 
-The primary of each site is chosen by `cluster` or elected by the replication group, but only cluster-sites.service
-makes a primary writable. A primary "resigns" to keep the service from making it writable.
+Each site's primary is chosen by the `cluster` CLI or elected by the replication group. However, only
+cluster-sites.service makes a primary writable. A primary that must not become writable "resigns": it creates a
+file that forbids the service to enable writes.
 """
 
 import os
@@ -16,13 +17,13 @@ from cluster_node.base.site_permit import RUN_DIR, is_permitted
 
 SERVICE_SETTINGS = "/etc/cluster/sites.json"
 CHANNEL = "site"  # the name of the channel that replicates from the other site
-CHECK_REQUEST_FILE = f"{RUN_DIR}/hurry"  # the service checks its server at once when this file appears
+CHECK_REQUEST_FILE = f"{RUN_DIR}/hurry"  # when this file appears, the service checks the local server at once
 RESIGNED_FILE, LOCK_FILE = f"{RUN_DIR}/resigned", f"{RUN_DIR}/primary.lock"
 WRITABLE_TIMEOUT = 10.0
 
 
 def has_resigned() -> bool:
-    """Return whether this primary is handing over to another node of its site, or is fenced."""
+    """Return whether this primary is handing over to another node of its site, or is fenced (blocks writes)."""
     return os.path.exists(RESIGNED_FILE)
 
 
@@ -52,7 +53,10 @@ def request_check() -> None:
 
 
 def wait_for_service(server: Server) -> bool:
-    """Return whether a new primary accepts writes. At the active site, first wait briefly for it to do so."""
+    """Return whether a new primary accepts writes.
+
+    At the site that may serve writes, first wait briefly for cluster-sites.service to make the primary writable.
+    """
     request_check()
     deadline = time.monotonic() + WRITABLE_TIMEOUT
     while is_permitted("/write") and server.value("SELECT @@read_only") and time.monotonic() < deadline:

@@ -1,4 +1,4 @@
-"""The shared entry point of programs that run the step named in their first argument and print a JSON result."""
+"""The shared entry point of programs that consist of steps. It runs one step, and prints the result as JSON."""
 
 import json
 import sys
@@ -11,7 +11,7 @@ from cluster_node.base.errors import RefusedError
 def run_step(
     usage: str | None, steps: Mapping[str, Callable[..., Any]], server_error: type[Exception] = RefusedError
 ) -> None:
-    """Execute the step that the first command-line argument names, and pass it the remaining arguments.
+    """Execute the step that the first command-line argument names, with the remaining arguments.
 
     If the step fails, the process prints the reason and exits with code 1.
 

@@ -15,7 +15,7 @@ STOP_TIMEOUT = 60.0  # after a failed start, a server has this long to stop befo
 def wait_for(
     condition: Callable[[], T | None], seconds: float, failure: str | Callable[[], str], period: float = 0.2
 ) -> T:
-    """Wait until a condition is true, and return its result.
+    """Wait until a condition is true, and return the value that `condition` returned.
 
     Args:
         seconds: The time limit, after which RefusedError is raised.

@@ -75,14 +75,15 @@ class PacketQueue:
     def __init__(self, number: int) -> None:
         self.number = number
         self.sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
-        # The kernel drops packets if the buffer is full. This option keeps it from reporting that as an error.
+        # The kernel drops packets if the buffer is full. With this option, a drop is not reported as an error.
         self.sock.setsockopt(SOL_NETLINK, NETLINK_NO_ENOBUFS, 1)
         try:
             self.sock.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES)
         except PermissionError:  # in a user namespace, net.core.rmem_max is the limit
             self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, BUFFER_BYTES)
         self.sock.send(bind_request(number))
-        # The first message may announce a packet. It can be ignored, because the next verdict covers that packet.
+        # The first message may announce a packet. Ignore such a message, because the next call of
+        # `accept_up_to` releases that packet too.
         reply = self.sock.recv(NOTIFICATION_BYTES)
         if HEADER.unpack_from(reply)[1] == NLMSG_ERROR and (
             code := -struct.unpack_from("=i", reply, HEADER.size)[0]

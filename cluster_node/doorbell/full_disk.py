@@ -1,9 +1,9 @@
-"""Stop a database server that hangs because its disk is full, and start it again when there is free space.
+"""Stop a database server that hangs because its disk is full, and restart the server when space is free.
 
 Without free space, a server blocks in the middle of a commit. In Galera, that blocks all nodes, because they apply
 writes in the same order. A MySQL group keeps the blocked server as its primary. In both cases, the other nodes
-continue once the server is stopped. This program is used only in the replication modes in which the nodes elect a
-new primary themselves.
+continue as soon as the blocked server is stopped. This program is used only in the replication modes in which the
+nodes elect a new primary themselves.
 
 Usage: room ENGINE/MODE MARK
 
@@ -65,13 +65,13 @@ MODES = {
 
 
 class StallDetector:
-    """Detects a server that commits nothing although writes are waiting. `since` is when it last made progress."""
+    """Detects a server that commits nothing although writes are waiting. `since` is the stall's start time."""
 
     def __init__(self) -> None:
         self.position, self.since = "", 0.0
 
     def record_progress(self, position: str, waiting: int, now: float) -> bool:
-        """Record the progress of the server. Return whether it has been stalled for too long."""
+        """Record the progress of the server. Return whether the server has been stalled for too long."""
         if position != self.position or not waiting:
             self.position, self.since = position, now
         return now - self.since >= MAX_STALL_SECONDS
@@ -114,7 +114,7 @@ def connect() -> Any:
 
 
 def free_bytes() -> int:
-    """Return the free space for the data directory, or 0 if it is missing, since the server then cannot start."""
+    """Return the free space for the data directory. If the directory is missing, return 0 to prevent a start."""
     try:
         disk = os.statvfs(DATA_DIR)
     except FileNotFoundError:

@@ -20,7 +20,11 @@ class Galera(Mode):
         return {str(name).lower(): str(value) for name, value in cursor.fetchall()}
 
     def accepts_writes(self, state: State) -> bool:
-        """See the base class. A donor accepts writes too, because mariabackup permits them during a transfer."""
+        """See the base class.
+
+        A donor (a node that is sending its data to another node) accepts writes too, because mariabackup permits
+        writes during the transfer.
+        """
         ready = READY_STATUS.items() <= state.items() and state["wsrep_local_state"] in (SYNCED, DONOR)
         return ready and state["read_only"] == "0"
 

@@ -20,7 +20,7 @@ class GroupReplication(Mode):
     """The health rules for a MySQL group. A healthy member reaches a majority. Only the primary accepts writes.
 
     A member that has lost the majority still reports itself as ONLINE for some time, so its own state is not
-    enough. The check also counts the members that it reports as UNREACHABLE.
+    enough. The check therefore also counts how many other members this member reports as UNREACHABLE.
     """
 
     def state(self, cursor: Any) -> State:
@@ -43,7 +43,7 @@ class GroupReplication(Mode):
         return is_online(state) and state["member_role"] == PRIMARY and state["super_read_only"] == "0"
 
     def accepts_reads(self, state: State, max_lag: float) -> bool:
-        # Ignore the lag of a primary: it can still report the last transaction from before its election.
+        # Ignore the lag of a primary: the value can still refer to the last transaction from before the election.
         lag = 0.0 if state["member_role"] == PRIMARY else float(state["lag_seconds"])
         return is_online(state) and lag <= max_lag
 

@@ -2,7 +2,7 @@
 
 /write returns 200 if the server accepts writes, according to its own view of its role. /read returns 200 if the
 server's data lags by at most MAX_LAG_SECONDS. In all other cases, the status is 503. In a database with two sites,
-status 200 also requires a valid permit from the role `sites` (see base/site_permit.py).
+status 200 also requires that cluster-sites.service currently permits this node to serve (see base/site_permit.py).
 
 Usage: doorbell ENGINE/MODE ADDRESS PORT MAX_LAG_SECONDS
 """

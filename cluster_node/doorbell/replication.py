@@ -15,7 +15,7 @@ class Replication(Mode):
     """The health rules for a MariaDB primary or replica.
 
     Attributes:
-        fence_file: The file that exists while the server is fenced.
+        fence_file: The file that exists while the server is fenced (blocked from accepting writes).
         replicas_variable: The status variable that counts the connected replicas.
         status_query: The query for the server's state.
         replica_seen_at: The time.monotonic() at which a replica was last connected, or 0 before the first check.
@@ -55,8 +55,8 @@ class Replication(Mode):
     def is_primary(self, state: State) -> bool:
         """Return whether the server is configured as the primary.
 
-        A primary does not replicate from another server. It also has semi-synchronous replication enabled, so each
-        commit waits for a replica, even while none is connected.
+        A primary does not replicate from another server. A primary also has semi-synchronous replication enabled,
+        so each commit waits for a replica, even while no replica is connected.
         """
         return not state["io"] and state["waits"] == state["waits_alone"] == "1"
 

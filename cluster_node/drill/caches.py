@@ -1,4 +1,4 @@
-"""Drill clients for caches. They write new keys with an expiry time, and report the result of every write."""
+"""Clients that write to caches during a drill (a fault test). They write expiring keys, and report each result."""
 
 import itertools
 import os
@@ -54,7 +54,7 @@ def batches(numbers: Collection[int]) -> "Iterator[list[int]]":
 
 
 class CacheWriters:
-    """Writes to several caches until the `with` block ends. It then reports lost keys and deletes the others.
+    """Writes keys to several caches until the `with` block ends, then reports lost keys and deletes the rest.
 
     Each cache is a mapping with these keys:
         name: The name under which its results are reported.

@@ -1,4 +1,4 @@
-"""Run the drill clients for all services of a cluster, and print the result of every request.
+"""Send requests to all services of a cluster during a drill (a fault test), and print each request's result.
 
 The first line of standard input is a JSON object that lists the clients by kind. The clients stop when standard
 input closes, so no client outlives the program that started it. Each line of output is a JSON array in the format

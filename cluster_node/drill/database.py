@@ -28,7 +28,7 @@ NOT_COMMITTED_ERRORS = frozenset(
         1049,  # no such schema
         1142,  # no INSERT privilege
         1146,  # no such table
-        1213,  # deadlock, rolled back; if the row exists nevertheless, the ledger reports it as a phantom
+        1213,  # deadlock, rolled back; if the row exists nevertheless, the test reports it as a phantom row
         1227,  # a required privilege is missing
         1290,  # the server runs with a read-only option
         1792,  # read-only transaction
@@ -58,8 +58,9 @@ def connect(
         pymysql.MySQLError: The connection or the login failed.
         ValueError, OSError: Something failed before the connection was attempted.
     """
-    # Logins work with mysql_native_password, and over TLS with caching_sha2_password. Without TLS, the latter
-    # would need the package cryptography. MariaDB's ed25519 would need PyNaCl, which is not a dependency.
+    # Logins work with mysql_native_password, and over TLS with caching_sha2_password. Without TLS,
+    # caching_sha2_password would need the package cryptography. MariaDB's ed25519 would need PyNaCl, which is not
+    # a dependency.
     return pymysql.connect(
         host=address,
         port=port,

@@ -1,8 +1,8 @@
-"""Inject the fault "late packets". If the kernel has netem, it delays the packets. Otherwise, this process does.
+"""Inject the fault "late packets". netem delays the packets if the kernel has it; otherwise this process does.
 
 Without netem, nftables diverts each outgoing packet to a pair of virtual interfaces (veth). A thread reads the
-packet there, and sends it later through the original interface. The thread marks the packet, so that it is not
-diverted again.
+packet there, and sends it later through the original interface. The thread marks the packet, so that nftables does
+not divert it again.
 """
 
 import heapq

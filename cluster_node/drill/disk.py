@@ -18,8 +18,8 @@ MIN_CHUNK_BYTES = 4096
 def fill(request: Mapping[str, Any]) -> "IO[bytes]":
     """Fill the disk that holds the directory request["path"], and return the filler file, which must stay open.
 
-    In a lab, this raises RefusedError unless the disk is a tmpfs, because all other disks belong to the host that
-    runs the containers.
+    In a lab (a test cluster in containers), raise RefusedError unless the disk is a tmpfs. All other disks of a
+    lab belong to the host that runs the containers.
     """
     if request["lab"] and run("stat", "--file-system", "--format=%T", request["path"]).strip() != "tmpfs":
         raise RefusedError(f"{request['path']} is on the disk of the machine that runs the lab")

@@ -1,7 +1,7 @@
 """Inject the faults "lost disk" and "corrupted disk", in which a server starts without its data.
 
 A new tmpfs is mounted on top of the data directory, so the real data stays unchanged. When the fault ends, the
-server starts with the real data again, which is outdated by then.
+server starts with the real data again. By then, that data is outdated.
 """
 
 import os
@@ -13,7 +13,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.drill import files, units
 
 MOUNT_SOURCE = "cluster-drill"  # the name of the file system in the list of mounts
-SPARE_KB = 512 << 10  # space for new writes, and for the temporary files of a copy
+SPARE_KB = 512 << 10  # space for new writes, and for temporary files while data is copied from another node
 SMALL_FILE_BYTES = 64 << 10  # files up to this size stay intact on a corrupted disk
 MEMINFO, MOUNTINFO = "/proc/meminfo", "/proc/self/mountinfo"
 
@@ -60,7 +60,10 @@ def hide(path: str, size: int) -> None:
 
 
 def make_corrupted_copy(source: str, target: str) -> None:
-    """Copy the top level of a directory. Large files become random bytes plus a hole, to save memory."""
+    """Copy the top level of a directory.
+
+    To save memory, each large file is replaced by a sparse file that starts with random bytes.
+    """
     for entry in os.scandir(source):
         copy = os.path.join(target, entry.name)
         if entry.is_dir(follow_symlinks=False):

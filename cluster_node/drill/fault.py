@@ -1,10 +1,11 @@
 """Inject a fault on this node, and end it after the requested time.
 
-This program runs as the unit cluster-drill, which has a time limit. systemd starts it with the argument `begin`.
-When that process has exited or was killed, systemd runs the program again with the argument `end`. A fault
-therefore ends without help from the control machine, and no fault survives a reboot.
+This program runs as the unit cluster-drill, which has a time limit. systemd starts the program with the argument
+`begin`. When that process has exited or was killed, systemd runs the program again with the argument `end`. A
+fault therefore ends without help from the control machine. No fault survives a reboot.
 
-`end` deletes this program and the request. If `end` fails, both are kept, so that `end` can run again.
+`end` deletes this program and the request file, which describes the fault. If `end` fails, both are kept, so that
+`end` can run again.
 """
 
 import json
@@ -48,13 +49,13 @@ def end_steps(request: Request) -> None:
 
 
 def do_nothing(_request: Request) -> None:
-    """Do nothing. Some faults need no cleanup, because systemd kills their processes, which frees their files."""
+    """Do nothing. Some faults need no cleanup, because systemd kills their processes and so frees the files."""
 
 
 FAULTS: "dict[str, Fault]" = {
     "several": Fault(begin_steps, end_steps),
     "wait": Fault(lambda request: time.sleep(request["pause"]), do_nothing),
-    "linger": Fault(do_nothing, lambda request: time.sleep(request["pause"])),  # delays the end of the next steps
+    "linger": Fault(do_nothing, lambda request: time.sleep(request["pause"])),  # makes later faults last longer
     "idle": Fault(jobs.refuse_if_running, do_nothing),
     "run": Fault(programs.run_to_completion, do_nothing),
     "keep": Fault(programs.start_hanging, do_nothing),

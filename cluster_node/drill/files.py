@@ -19,7 +19,8 @@ def replace(request: Mapping[str, Any]) -> None:
         edits: An alternative to `files`. For each path, a regular expression and its replacement, which are
             applied to the real content.
         then: The command to run afterwards, as a list of arguments.
-        readers: Other units that read the files. Running ones are restarted now and when the fault ends.
+        readers: Other units that read the files. If they are running, they are restarted now and when the fault
+            ends.
     """
     texts = request.get("files") or {path: edited_text(path, *edit) for path, edit in request["edits"].items()}
     for number, (path, text) in enumerate(texts.items()):
@@ -66,7 +67,7 @@ def restore_originals(request: Mapping[str, Any]) -> None:
     """Unmount the substitute files, and restart the service. Raises RefusedError if an unmount fails."""
     for path in filter(is_replaced, request.get("files") or request["edits"]):
         run("umount", "--lazy", path)  # --lazy works even if a program still has the file open
-        os.chmod(path, os.stat(path).st_mode)  # updates the ctime, so that the file is read again for the metrics
+        os.chmod(path, os.stat(path).st_mode)  # updates the ctime, so that the metrics exporter rereads the file
     command_output("systemctl", "reset-failed", *request["units"])
     # Do not wait for the restart, because a database server waits for its group while it starts.
     run("systemctl", "restart", "--no-block", *request["units"])

@@ -26,7 +26,7 @@ def interrupt(request: Request) -> None:
 
 
 def run_altered(request: Request) -> None:
-    """Start a job in an altered environment that only the job sees. Raises RefusedError if it is already running.
+    """Start a job in an altered environment that only the job sees. Raises RefusedError if the job already runs.
 
     The request can have the keys:
         path: A file or directory. A directory appears empty to the job, as if its file system were not mounted.

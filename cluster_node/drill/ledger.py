@@ -1,6 +1,7 @@
 """Test whether a database loses writes: insert unique rows, and record the outcome of each insert in a "ledger".
 
-The record of an acknowledged row is flushed to this machine's disk before the next row is sent.
+The ledger is a set of files on this machine, one per writer. A writer flushes the record of an acknowledged row to
+disk before it sends the next row.
 """
 
 import itertools
@@ -43,7 +44,7 @@ __all__ = [
 ]
 
 BACK_OFF = 0.05  # seconds between a failure and the next attempt
-JOIN_TIMEOUT = 20.0  # time limit for the writers to stop; enough even if a connection is lost during a login
+JOIN_TIMEOUT = 20.0  # time limit for the writers to stop; it suffices even if a connection is lost during a login
 
 
 def append_record(file: BinaryIO, kind: str, number: int, timestamp: float, reason: str) -> None:
@@ -128,7 +129,7 @@ class Ledger:
     def stop(self) -> None:
         """Stop the writers after their current rows. A second call does nothing.
 
-        Raises RuntimeError if a writer has failed or does not stop in time, because its records are incomplete.
+        Raises RuntimeError if a writer has failed or does not stop in time. Its records are then incomplete.
         """
         self._over.set()
         deadline = time.monotonic() + JOIN_TIMEOUT

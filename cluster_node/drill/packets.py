@@ -21,7 +21,7 @@ ARP_RULES = """table arp {table} {{
   arp saddr ip != {own} drop
  }}
 }}"""
-# This table drops keepalived's ARP announcements. They use a raw socket, so the table above does not see them.
+# This table drops keepalived's ARP announcements. ARP_RULES misses them, because they use a raw socket.
 ANNOUNCEMENT_RULES = """table netdev {table} {{
  chain output {{
   type filter hook egress devices = {{ {links} }} priority 0;
@@ -34,7 +34,7 @@ def cut(request: Mapping[str, Any]) -> None:
     """Drop packets.
 
     If the whole network is cut, the node also stops announcing its virtual IPs and replying to ARP requests for
-    them. Otherwise, clients would still be directed to it.
+    them. Otherwise, clients would still be directed to this node.
 
     The request can have the keys:
         hooks: The directions to cut: `input`, `output` or both.

@@ -1,4 +1,4 @@
-"""A drill client for the system log. It writes numbered records that must reach every log receiver."""
+"""A client that logs numbered records during a drill (a fault test). Each must reach every log receiver."""
 
 import syslog
 import threading

@@ -1,4 +1,4 @@
-"""Drill clients for databases. Each client writes unique rows, and reports the result of every insert."""
+"""Clients that write unique rows to databases during a drill (a fault test), and report each insert's result."""
 
 import tempfile
 import time

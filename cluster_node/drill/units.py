@@ -1,4 +1,4 @@
-"""Inject faults by stopping, killing or freezing systemd units. Each request lists them in its key `units`."""
+"""Inject faults by stopping, killing or freezing systemd units. request["units"] lists the units."""
 
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -21,7 +21,7 @@ def stop(request: Request) -> None:
 
 
 def kill_and_wait(request: Request) -> None:
-    """Kill the units, and wait until they have stopped. The first command keeps systemd from restarting them."""
+    """Kill the units, and wait until they have stopped. The stop request comes first to prevent a restart."""
     systemctl("stop", "--no-block", *request["units"])
     systemctl("kill", "--signal=KILL", *request["units"])
     run("systemctl", "stop", *request["units"])

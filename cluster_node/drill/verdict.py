@@ -1,4 +1,4 @@
-"""Compare the rows on a database's nodes with the replies that its clients received. All functions are pure."""
+"""Compare the rows on a database's nodes with the replies that test clients received. All functions are pure."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
@@ -126,7 +126,7 @@ def duplicate_ids(rows: Iterable[Row]) -> list[int]:
 
 
 def order_violations(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
-    """Yield a message for each row whose sequence number is not above that of its writer's previous row."""
+    """Yield a message for each row whose sequence number is not higher than in the same writer's previous row."""
     for node, rows in rows_by_node.items():
         last: dict[int, Row] = {}
         for row in sorted({row for row in rows if row.number in acknowledged}):

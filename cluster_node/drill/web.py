@@ -1,4 +1,7 @@
-"""Drill clients for frontends. Each opens a new connection every 50 ms, even if earlier requests are pending."""
+"""Clients that send requests to frontends during a drill (a fault test).
+
+Each client opens a new connection every 50 ms, even if earlier requests are pending.
+"""
 
 import asyncio
 import http.client
@@ -11,7 +14,7 @@ from typing import Any
 
 from cluster_node.drill.verdict import OK, REFUSED
 
-REQUEST_INTERVAL = 0.05  # time between the starts of two requests; it sets the precision of a measured outage
+REQUEST_INTERVAL = 0.05  # time between the starts of two requests; outages are measured to this precision
 TIMEOUT = 2.0  # a request counts as failed after this time
 # A silent TCP connection counts as a success if it stays open this long. A load balancer that has no backend
 # server closes the connection sooner.

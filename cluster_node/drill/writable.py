@@ -1,6 +1,6 @@
 """Print ten times a second whether this node's database server accepts writes, until standard input closes.
 
-The first argument is a JSON object with three SQL statements. The last two can be empty.
+The first argument is a JSON object with three SQL statements. `write` and `source` can be empty.
     question: A query that returns the columns `accepts` (the server accepts writes) and `alone` (the server
         commits without waiting for a replica).
     write: A test write. The server counts as accepting writes only if this statement succeeds too.
@@ -23,7 +23,7 @@ SAMPLE_INTERVAL, QUERY_TIMEOUT = 0.1, 1.0
 
 
 def take_sample(server: Server, request: Mapping[str, str]) -> "tuple[bool, str, bool]":
-    """Return whether the server accepts writes, its replication source, and whether it needs no replica."""
+    """Return whether the server accepts writes, its replication source, and whether commits need no replica."""
     status, source = next(iter(server.rows(request["question"])), {}), ""
     if status.get("accepts") and request["write"]:
         server.execute(request["write"])

@@ -51,7 +51,10 @@ def plan_changes(cluster: Client, accounts: Sequence[Account]) -> Iterator[Chang
 
 
 def refuse_unmanaged(cluster: Client, account: Account, users: set[str], roles: set[str]) -> None:
-    """Raise RefusedError if an account of this name was created by hand. A takeover would lock its clients out."""
+    """Raise RefusedError if an account of this name was created by hand, with a different password.
+
+    Changing that password would lock the account's clients out.
+    """
     name, role = account["name"], f"{ROLE_PREFIX}{account['name']}"
     if name in users and role not in roles and not accepts_login(cluster, name, account["password"]):
         raise RefusedError(

@@ -27,7 +27,7 @@ class EtcdError(RefusedError):
 
 
 class Client:
-    """A client for the member named `node`. `settings` belongs to the node that runs this program."""
+    """A client for the member named `node`. `settings` are those of the local node, not of that member."""
 
     def __init__(self, settings: Mapping[str, Any], node: str) -> None:
         self.settings, self.node, self.token = settings, node, ""
@@ -50,7 +50,7 @@ class Client:
         return document
 
     def connection(self, seconds: float) -> http.client.HTTPConnection:
-        """Return a connection. It is opened by the first request."""
+        """Return a connection that is not open yet. The first request opens it."""
         address, context = self.settings["addresses"][self.node], tls_context(self.settings)
         return http.client.HTTPSConnection(address, CLIENT_PORT, timeout=seconds, context=context)
 

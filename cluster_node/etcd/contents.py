@@ -1,4 +1,4 @@
-"""Compute a digest of all keys, so that a service can be compared with its restored snapshot."""
+"""Compute a digest of all keys, so that the live etcd cluster can be compared with a restored snapshot."""
 
 import base64
 import hashlib

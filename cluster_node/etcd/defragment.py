@@ -17,7 +17,7 @@ MAINTENANCE_TIMEOUT, TRANSFER_TIMEOUT = 600.0, 60.0
 
 
 def defragment() -> dict[str, Any]:
-    """Defragment all members if this node is the leader. Return the sizes of their files before and after.
+    """Defragment all members if this node is the leader. Return each file's size before and after.
 
     If a member has reached its space quota, first compact the old revisions, which are otherwise kept for an hour.
     Finally, clear the space alarms, because the cluster refuses writes as long as an alarm is active.
@@ -44,7 +44,7 @@ def defragment() -> dict[str, Any]:
 
 
 def refuse_if_member_down(settings: Mapping[str, Any]) -> None:
-    """Raise RefusedError if a member is down, because defragmenting would block a second member."""
+    """Raise RefusedError if a member is down, because defragmenting would make a second member unavailable."""
     if down := [node for node in settings["addresses"] if not Client(settings, node).has_quorum()]:
         raise RefusedError(f"not defragmented, because etcd is not healthy on {', '.join(down)}")
 

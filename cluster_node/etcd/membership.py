@@ -22,7 +22,7 @@ def inspect_node() -> dict[str, Any]:
     """Return the state of this node, and whether it finds a cluster with a majority.
 
     The result has the keys:
-        has_member_data: Whether this node has the data of a member.
+        holds: Whether this node has the data of a member.
         votes: Whether this node is a healthy voting member.
         cluster: Whether any node reaches a majority.
         former: Whether the cluster has members that are not in the topology.
@@ -82,7 +82,7 @@ def start() -> None:
 
 
 def withdraw() -> None:
-    """Remove this node from the member list. The node lost its data, so it lacks writes that it acknowledged."""
+    """Remove this node from the member list after a data loss, because it lacks writes that it acknowledged."""
     settings = read_json(SETTINGS)
     remove_one_member(settings, own_entry(log_in(settings)))
 
@@ -90,7 +90,7 @@ def withdraw() -> None:
 def join() -> dict[str, Any]:
     """Add this node to the cluster. If some members are not in the topology, this node replaces one of them.
 
-    In the result, `old_data_path` is the path to which old data was moved, or "" if there was none.
+    In the result, `aside` is the path to which old data was moved, or "" if there was none.
     """
     settings = read_json(SETTINGS)
     old_data_path = server.set_aside()

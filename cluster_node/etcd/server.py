@@ -13,8 +13,8 @@ from cluster_node.etcd.client import PEER_PORT, Client
 UNIT, DEFRAGMENT_TIMER = "etcd", "cluster-etcd-defragment.timer"
 FOLDER = Path("/var/lib/cluster-etcd")
 DATA_DIR = FOLDER / "data"
-# This file exists until a new cluster has started for the first time. Until then, the cluster has no accounts, and
-# no application has used it, so its data can be discarded.
+# This file exists until a new cluster has started for the first time. Until then, the cluster's data can be
+# discarded, because the cluster has no accounts and no application has used it.
 INCOMPLETE_MARKER = FOLDER / "incomplete"
 # The unit starts only if the node has data or this file exists, so a node without data cannot start a new
 # cluster by accident.
@@ -37,8 +37,9 @@ def peer_url(address: str) -> str:
 def start_without_data(settings: Mapping[str, Any], members: Mapping[str, str], state: str) -> None:
     """Start the server without data.
 
-    A member that joins has no space quota at first. It replays old writes whose space the other members have
-    already freed, so it could reach the quota, which would stop writes in the whole cluster.
+    A joining member starts without a space quota, because reaching the quota would stop writes in the whole
+    cluster. The member could reach the quota because it replays old writes whose space the other members have
+    already freed.
 
     Args:
         members: The peer URL of each member, by name.

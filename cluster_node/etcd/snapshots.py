@@ -45,7 +45,7 @@ def write_snapshot(folder: str) -> None:
 
 
 def verify_snapshot(folder: str) -> dict[str, int]:
-    """Test a snapshot: start a server on it, and compare all keys. Raises RefusedError if they differ."""
+    """Test a snapshot: start a server on it, and compare its keys with the stored digest. Raises RefusedError."""
     metadata = read_json(f"{folder}/{ABOUT_FILE}")
     with TemporaryServer(folder, SNAPSHOT_FILE) as server:
         entries, digest = contents.compute_digest(server, metadata["revision"])
@@ -64,7 +64,7 @@ def restore_snapshot(folder: str, target: str) -> None:
         f"--name={settings['node']}",
         f"--initial-cluster={','.join(f'{name}={url}' for name, url in urls.items())}",
         f"--initial-advertise-peer-urls={urls[settings['node']]}",
-        # A new token keeps members with data from before the restore from connecting.
+        # With a new token, members that still have pre-restore data cannot connect.
         f"--initial-cluster-token={settings['cluster']}-{metadata['revision']}",
     )
 

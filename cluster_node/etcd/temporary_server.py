@@ -73,7 +73,7 @@ class TemporaryServer:
         stop_process(self.process, STOP_TIMEOUT)
 
     def log_in(self, client: Client) -> None:
-        """Log in as root with a token that is signed with the key of this server, so no password is needed.
+        """Log in as root without a password, by signing a token with this temporary server's key.
 
         The token must name the current auth revision (the number of changes to accounts). No request returns that
         number, so the numbers 1, 2, 3, ... are tried one by one.

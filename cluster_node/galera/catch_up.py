@@ -1,11 +1,11 @@
-"""Give a crashed Galera node a full copy if it cannot apply the transactions that it missed.
+"""Make a crashed Galera node copy all data from another node if it cannot apply the transactions that it missed.
 
 In rare cases, MariaDB recovers a position that is one transaction behind its data. The node then receives
 that transaction again, fails on it, and leaves the group as inconsistent. Its server keeps running.
 
 This program runs while the server starts. If the node becomes inconsistent, the program sets the data aside and
 restarts the server, which then fetches a full copy. The program does nothing after a normal shutdown, after a full
-copy, or once the node is synced. If the node becomes inconsistent in those cases, a person should investigate.
+copy, or after the node has synced. If the node becomes inconsistent in those cases, a person should investigate.
 """
 
 import os
@@ -24,7 +24,7 @@ CRASHED_STATE = re.compile(r"^uuid: +(?!0{8}-0{4}-)\S+\nseqno: +-1$", re.MULTILI
 QUERY = "SHOW STATUS LIKE 'wsrep_local_state_comment'; SHOW VARIABLES LIKE 'pid_file'"
 INTERVAL = 1.0  # seconds between two queries
 DATA_DIR = Path(STATE_FILE).parent
-ASIDE_DIR = "cluster-aside"  # inside the data directory, because the user mysql cannot rename that directory
+ASIDE_DIR = "cluster-aside"  # inside the data directory, which the user mysql cannot rename
 SPACE_FACTOR = 1.5  # free space that a full copy needs, as a multiple of the size of the old data
 
 
@@ -55,8 +55,8 @@ def server_state() -> dict[str, str]:
 def restart_without_data(pid: int) -> Path:
     """Set the data aside and kill the server. Return the new path of the data.
 
-    If the data cannot be set aside, exit with an error and leave the server running, because a full copy would
-    delete the data.
+    If the data cannot be set aside, exit with an error and leave the server running. A restart would fetch a
+    full copy, which would overwrite the old data.
     """
     entries = [path for path in DATA_DIR.iterdir() if path.name not in (ASIDE_DIR, "lost+found")]
     size = sum(path.lstat().st_blocks * 512 for entry in entries for path in (entry, *entry.rglob("*")))

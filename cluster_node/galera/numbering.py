@@ -2,15 +2,16 @@
 
 MariaDB sets the GTID domain only on the node that starts a group, and on nodes that receive data from another
 node. If a group forms again by itself after all its nodes crashed, the nodes use domain 0. They may also use
-different server ids and sequence numbers for the same write. Backups and standbys follow only the group's domain,
-so they would miss all later writes.
+different server ids and sequence numbers for the same write. Backups and standby replicas follow only the group's
+configured domain, so they would miss all later writes.
 
 To correct this, each node sets the domain and a common server id, and then writes one transaction with a much
 higher sequence number. This transaction is called a "jump". Nodes with that domain and id continue counting from
-the jump, so all nodes agree after the last jump. A backup node treats a jump as a gap, and makes a full copy.
+the jump, so all nodes agree after the last jump. A backup node treats a jump as a gap, and makes a full backup.
 
-A node that is told to start a group has the right domain, but uses its own server id, and may count from an old
-number. The other nodes continue after their last GTID, so this node must do the same.
+There is a second case: a node that is told to start a group. That node has the right domain, but uses its own
+server id, and can count from an old number. Joining nodes continue after their last GTID, so this program makes
+the starting node continue after its last GTID too.
 
 Usage: galera-numbering DOMAIN [--wait]            leave domain 0; with --wait, first wait for the group
        galera-numbering DOMAIN --first [--gap]     this node has started the group; --gap if writes may be missing
@@ -62,7 +63,7 @@ def continue_after_start(domain: int, *, gap: bool) -> None:
     """Make the node that started the group continue after its last GTID. Other nodes must not have joined yet.
 
     Jump if writes may be missing, because their numbers must not be used again. Also jump if writes have wrong
-    GTIDs. That is the case if the group stopped in another domain, or if a client has written since the start.
+    GTIDs. GTIDs are wrong if the group stopped in another domain, or if a client wrote after the server started.
     """
     logged = logged_gtid_at_start(domain)
     last = stored_gtid_at_start() or logged
@@ -127,8 +128,8 @@ def renumber(last: gtid.Gtid, *, alone: bool = False) -> gtid.Gtid:
     Nodes that jump together use the server id of the latest jump. If `alone` is true, the node must already use
     the server id of `last`.
 
-    Retry after an error. Otherwise, the node would keep wrong numbers in the right domain, where nothing
-    detects them.
+    Retry after an error. Giving up could leave the node with the right domain but wrong numbers, and no check
+    detects that state.
     """
     while True:
         try:
@@ -146,7 +147,7 @@ def renumber(last: gtid.Gtid, *, alone: bool = False) -> gtid.Gtid:
 
 
 def set_gtid(last: gtid.Gtid) -> None:
-    """Make the server continue after this GTID. Exit with an error if it keeps a different domain or id."""
+    """Make the server continue after this GTID. Exit with an error if its domain or id still differs."""
     command_output(*CLIENT, SET_GTID_SQL.format(gtid=last))
     in_use = gtid.parse_one(run(*CLIENT, GTID_IN_USE_QUERY).strip())
     if (in_use.domain, in_use.server) != (last.domain, last.server):

@@ -2,12 +2,12 @@
 
 Each node saves the member list of its last healthy group. Galera calls this list a view. After all nodes crash,
 Galera restarts the group when the connected nodes are exactly the members of the latest view (pc.recovery). A node
-that failed earlier is not in that view, so the group waits as long as that node is connected.
+that failed earlier is not in that view, so the group cannot restart while that node is connected.
 
-This program runs while the server starts. Waiting nodes send each other their view and position. A node with an
-older view pauses its server, and resumes it when the other nodes have stopped waiting. A node does not pause if it
-has more data than the members of the latest view. The group then waits for `cluster recover`, which starts from
-that node's data.
+This program runs while the server starts. Waiting nodes send each other "reports" of their view and position. A
+node with an older view pauses its server, which disconnects the node. The node resumes the server when the other
+nodes have stopped waiting. A node does not pause if it has more data than the members of the latest view. In that
+case, the group waits for `cluster recover`, which starts from that node's data.
 
 Usage: galera-reform CONFIG
 """
@@ -100,7 +100,7 @@ def restored_view(text: str) -> int | None:
 
 
 def accepts_clients() -> bool:
-    """Return whether the server has started. The socket alone is no proof, as crash recovery opens it too."""
+    """Return whether the server has started. The socket is not enough, because crash recovery opens it too."""
     return has_group_port() and SOCKET in (PROC / "net/unix").read_text(errors="replace")
 
 

@@ -20,13 +20,13 @@ REFUSAL = (
 
 
 def main() -> None:
-    """Exit with an error if this node was the only member, and the server of another node has started since."""
+    """Exit with an error if this node was the only member, and another node's server has started meanwhile."""
     if was_alone() and (started := [address for address in sys.argv[1:] if has_started(address)]):
         sys.exit(REFUSAL.format(others=", ".join(started), data=DATA_DIR))
 
 
 def was_alone() -> bool:
-    """Return whether the last group had one member. Galera deletes the list of members when it stops cleanly."""
+    """Return whether this node crashed as its group's only member. A clean stop deletes the list of members."""
     try:
         return (DATA_DIR / "gvwstate.dat").read_bytes().count(b"\nmember: ") == 1
     except FileNotFoundError:

@@ -28,8 +28,9 @@ RECOVERED_POSITION = re.compile(r"Recovered position.*?([0-9a-f]{8}(?:-[0-9a-f]{
 CLIENT = ("mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3", "-BNe")
 QUERY = "SHOW STATUS LIKE 'wsrep%'; SHOW VARIABLES LIKE 'wsrep_on'"
 UNAVAILABLE = re.compile(r"ERROR (2002|2006|2013) ")  # the server is starting, or waits for its group
-# The user's command can time out before the position is recovered. The recovering server then keeps running, with
-# its files locked. That server inherits the lock from `flock`, so the next command waits until it has exited.
+# `flock` makes a recovery wait for any earlier recovery. The user's command can time out before the position is
+# recovered. The recovering server then keeps running with its files locked. That server inherits the `flock` lock,
+# so the next recovery waits until the server has exited.
 RECOVER_COMMAND = (
     "flock", "/run/cluster-galera-position.lock",
     "mariadbd", "--user=mysql", "--wsrep-recover", "--disable-log-error", "--skip-networking",

@@ -1,4 +1,4 @@
-"""Apply the settings to the volumes of the pool. One node does this for the whole pool."""
+"""Apply the settings to the volumes of GlusterFS's storage pool. One node does this for the whole pool."""
 
 import time
 from contextlib import suppress
@@ -12,7 +12,7 @@ from cluster_node.glusterfs.pool import connected_members, list_members
 from cluster_node.glusterfs.settings import Settings
 from cluster_node.glusterfs.volumes import list_volumes
 
-MAX_ROUNDS = 20  # changes are made in rounds, because one can enable another; a new share needs three rounds
+MAX_ROUNDS = 20  # one change can enable another, so changes are made in rounds; a new volume needs three rounds
 HEAL_TIMEOUT, JOIN_TIMEOUT = 120, 30
 EXISTS_ERROR, BRICK_IN_USE_ERROR = "already exists", "already part of a volume"
 

@@ -29,7 +29,7 @@ def plan_changes(settings: Settings, pool: Collection[str], volumes: Mapping[str
 
 
 def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
-    """Yield the changes to a volume. Options come first, because they allow a brick's new node to connect."""
+    """Yield the changes to a volume. Options come first, because a new node needs them in order to connect."""
     options = {name: value for name, value in share.options.items() if volume.options.get(name) != value}
     if options:
         pairs = [word for pair in options.items() for word in pair]

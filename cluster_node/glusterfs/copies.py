@@ -103,7 +103,7 @@ def check_own_bricks(settings: Settings) -> None:
 
 
 def check_other_bricks(settings: Settings) -> None:
-    """Raise RefusedError if a share needs this node's brick, because another brick is down or not healed."""
+    """Raise RefusedError if this node's brick must stay online because another brick is down or not healed."""
     for share in active_shares(settings):
         if reason := offline_obstacle(share.name):
             raise RefusedError(f"share {share.name} needs this node: {reason}")

@@ -23,9 +23,10 @@ UNKNOWN_BRICK_ERROR = "destination brick is new"
 
 
 def prepare(settings: Settings) -> None:
-    """Create the directories for bricks. Rename bricks that moved to another node, so their files are not reused.
+    """Create the directories for bricks.
 
-    Raise RefusedError if a disk is not mounted.
+    If a brick has moved to another node, rename its old directory here, so that the files are not reused. Raise
+    RefusedError if a disk is not mounted.
     """
     for share in settings.own_shares:
         for path in mount_points():
@@ -78,7 +79,7 @@ def restore(settings: Settings) -> None:
 
 
 def is_lost(share: Share) -> bool:
-    """Return whether this node's brick is missing, or is empty because its move failed half-way.
+    """Return whether this node's brick is missing, or is empty because moving it here failed half-way.
 
     Raise RefusedError if the directory has files that do not belong to the share.
     """

@@ -1,9 +1,10 @@
 """Allow or refuse writes at this node's brick of a share that has two sites.
 
-The volumes of both sites have the option `features.read-only`, so every brick starts read-only. Changing an option
-requires the other nodes of the pool, but a node that is cut off must be able to refuse writes on its own. So this
-node overrides the option in its own volume files for as long as a flag file in /run exists. Only
-cluster-sites.service creates that file.
+A node that is cut off must be able to refuse writes on its own, but changing a volume option requires the other
+nodes of the pool. The volumes of both sites therefore always have the option `features.read-only`, so every brick
+starts read-only. To allow writes, this node overrides the option in its local volume files for as long as a flag
+file in /run exists. Only cluster-sites.service creates that file. The flag can hold a "lease": a time at which the
+permission to accept writes expires.
 """
 
 import glob
@@ -65,7 +66,7 @@ def has_expired(share: str) -> bool:
 
 
 def apply_flag(share: str) -> bool:
-    """Make the volume files of a share agree with its flag. Return whether one of them changed."""
+    """Make the volume files of a share agree with its flag. Return whether any volume file changed."""
     changed = False
     with hold_lock(LOCK_FILE):
         value = "off" if flag_path(share).exists() else "on"
@@ -81,8 +82,8 @@ def apply_flag(share: str) -> bool:
 def apply_flags(settings: Settings) -> None:
     """Apply the flags again after GlusterFS has written new volume files.
 
-    This function uses the settings instead of `is_read_only_by_default`, because at this point GlusterFS has not
-    yet stored a changed option.
+    This function uses the settings instead of `is_read_only_by_default`, because GlusterFS runs this function
+    before it stores a changed option.
     """
     for share in settings.own_shares:
         if share.has_two_sites:
@@ -113,7 +114,7 @@ def make_all_read_only(settings: Settings) -> None:
 
 
 def link_filter() -> None:
-    """Make GlusterFS run `apply_flags`. Otherwise, changing an option would stop the writes for a second."""
+    """Make GlusterFS run `apply_flags`. Without this hook, changing an option would stop writes for a second."""
     for folder in glob.glob(XLATOR_DIRS):
         link = Path(folder).with_name("filter") / "cluster"
         link.parent.mkdir(exist_ok=True)

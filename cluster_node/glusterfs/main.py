@@ -9,7 +9,7 @@
   restore        rebuild this node's lost bricks
   state          print the state of this node's bricks as JSON
   check          fail if a brick on this node is not running
-  check_others   fail if a share needs this node, because another brick is down or not healed
+  check_others   fail if this node must stay online because another brick is down or not healed
 
 On failure, the program prints the reason and exits with code 1.
 """

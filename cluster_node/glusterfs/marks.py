@@ -18,13 +18,15 @@ class Mark:
 
     Attributes:
         site: The site that wrote the files.
-        term: The term of the record (cluster_node/sites/record.py) in which that site began to accept writes.
+        term: The term in which that site began to accept writes. A term is a number that grows whenever an
+            operator chooses the active site (see cluster_node/sites/record.py).
         line: A random ID that a share and all copies made from it have in common.
         inherits: The other site's last term, if `site` received all of the other site's files before it took
             over. Otherwise None.
-        copied: The time at which the last complete run of rsync began. It is set only in a copy.
+        copied: The time at which the last complete run of rsync began. It is set only at the receiving site.
         final: The term of the switchover, if this copy was made after the writes had stopped. Otherwise None.
-        saving: Whether this copy may still have files that the source lacks. The next rsync run must save them.
+        saving: Whether this copy may still have files that the source lacks. The next rsync run must keep
+            those files in a separate directory instead of deleting them.
     """
 
     site: str
@@ -59,8 +61,8 @@ def write_mark(folder: int, mark: Mark) -> None:
 def remove_foreign_mark(share: str, brick: str) -> None:
     """Remove the mark if it names another site as the writer. Call this if the share has only one site.
 
-    Such a share accepts its own writes. Without the mark, these writes are saved if the share ever follows the
-    other site again.
+    A single-site share accepts writes from clients. If the share later becomes a copy of the other site again, the
+    missing mark makes rsync set the files from those writes aside instead of deleting them.
     """
     if (mark := read_mark(brick)) and mark.site != share:
         os.removexattr(brick, ATTRIBUTE)

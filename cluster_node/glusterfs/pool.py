@@ -28,7 +28,7 @@ def list_members(remote_host: str = "") -> dict[str, str]:
 
 
 def connected_members(remote_host: str = "") -> set[str]:
-    """Return the IDs of the members with which a node has completed its handshake, and the node's own ID.
+    """Return a node's own ID, and the IDs of the members with which that node has completed its handshake.
 
     `remote_host` is the address of the node to query. By default, this node is queried.
     """
@@ -62,7 +62,7 @@ def is_reachable(address: str) -> bool:
 def rejoin(settings: Settings) -> None:
     """Make this node rejoin the pool after the loss of its disk. Call this before GlusterFS starts.
 
-    This function restores the node's former ID and the member list. The node learns the rest from the members
+    This function restores the node's former ID and the member list. The members send the node everything else
     (GlusterFS's documentation, "Replacing a Host Machine with the Same Hostname").
     """
     if os.path.exists(f"{GLUSTERD_DIR}/glusterd.info"):

@@ -11,7 +11,7 @@ READ_ONLY = "features.read-only"  # a volume option
 
 @dataclass(frozen=True)
 class Share:
-    """A share. It is a GlusterFS volume with the same name.
+    """A shared file system. It is stored in a GlusterFS volume with the same name.
 
     Attributes:
         folder: The directory that contains the brick on each node.
@@ -33,7 +33,7 @@ class Share:
 
     @property
     def brick(self) -> str:
-        """Return the brick's directory. As a subdirectory of `folder`, it is missing if the disk is unmounted."""
+        """Return the brick's directory. It is below `folder`, so it is missing if the disk is unmounted."""
         return f"{self.folder}/brick"
 
     @property

@@ -1,4 +1,4 @@
-"""Connect to this node's MySQL server, list the members of its group, or kill it."""
+"""Connect to this node's MySQL server, list the members of its group, or kill the server."""
 
 import socket
 

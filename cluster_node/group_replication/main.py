@@ -4,8 +4,8 @@ Usage: group-member CA_FILE ADDRESS...
 
 CA_FILE holds the certificate of the CA. The remaining arguments are the addresses of all members.
 
-If the server is outside its group and another member reports a healthy group, the server joins. The program
-bootstraps the group only if this server was the sole member, so the program never creates a second group.
+If the server is outside its group and another member reports a healthy group, the server joins. To avoid
+creating a second group, the program bootstraps the group only if this server was the sole member.
 """
 
 import subprocess
@@ -23,7 +23,7 @@ from cluster_node.mysql.group import ONLINE, RECOVERING, own_state
 
 CHECK_INTERVAL, MAX_PAUSE = 1.0, 15.0  # the pause between checks grows after errors, up to the maximum
 # The server stores the credentials of its recovery channel (MySQL's manual, "Replication Metadata Repositories").
-# The program reads them from there, so it does not need a password file.
+# The program reads the credentials from the server, so no password file is needed.
 ACCOUNT_QUERY = (
     "SELECT User_name AS name, User_password AS password FROM mysql.slave_master_info"
     " WHERE Channel_name = 'group_replication_recovery'"

@@ -17,7 +17,7 @@ from cluster_node.mysql.group import (
 from cluster_node.mysql.remote import RemoteServer
 
 PORT = 3306
-# START GROUP_REPLICATION returns when the server knows the other members. Copying data continues afterwards.
+# START GROUP_REPLICATION returns as soon as the server knows the other members. It does not wait for their data.
 JOIN_TIMEOUT, LEAVE_TIMEOUT = 120, 10
 Account = tuple[str, str]  # name and password
 

@@ -22,7 +22,7 @@ class StuckCommits:
         self.waiting_since: dict[int, float] = {}
 
     def update(self, server: Server) -> int:
-        """Record the waiting sessions. If any has waited for too long, return their number, otherwise 0."""
+        """Record the waiting sessions. If any has waited too long, return how many are waiting, otherwise 0."""
         rows = server.rows("SHOW PROCESSLIST")  # works on a full disk, because it needs no temporary table
         waiting = {row["Id"]: row["Time"] for row in rows if row["State"] == WAITING}
         return len(waiting) if self.record_waiting(waiting, time.monotonic()) else 0
@@ -30,8 +30,8 @@ class StuckCommits:
     def record_waiting(self, waiting: Mapping[int, float], now: float) -> bool:
         """Record the waiting sessions. Return whether any session has waited too long on a single statement.
 
-        A busy session can be waiting at every check, each time with a different statement. That is why the age of
-        the statement counts too.
+        A busy session can be waiting at every check, each time with a different statement. A session is therefore
+        stuck only if its current statement is old too.
 
         Args:
             waiting: For each waiting session, how long its statement has been running, in seconds.

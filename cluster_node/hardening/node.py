@@ -1,6 +1,6 @@
 """Compare a node with the settings of role hardening, and apply the kernel settings.
 
-    python3 - look REQUEST     print as JSON what is missing, what can be set, and what differs
+    python3 - look REQUEST     print as JSON the missing packages, and the settings that can be set or differ
     python3 - apply REQUEST    correct the running kernel's settings, and print a line for each change
     python3 - list REQUEST     only print what `apply` would do
 
@@ -25,7 +25,7 @@ Settings = Mapping[str, Any]
 
 
 def main() -> None:
-    """Execute the verb on the command line."""
+    """Execute the subcommand that the command line names."""
     verb, request = sys.argv[1], json.loads(sys.argv[2])
     if verb == "look":
         print(json.dumps(inspect_node(request)))
@@ -70,7 +70,7 @@ def missing_packages(packages: Sequence[str]) -> list[str]:
 
 
 def has_apparmor() -> bool:
-    """Return whether the node can use AppArmor. In a container, only the host can."""
+    """Return whether the node can use AppArmor. A node that is a container cannot."""
     if os.path.exists("/run/systemd/container"):
         return False
     return read_text("/sys/module/apparmor/parameters/enabled").strip() == "Y"
@@ -117,7 +117,7 @@ def adapt_rp_filter(settings: Settings) -> dict[str, Any]:
 
 
 def writable_settings(settings: Settings) -> dict[str, Any]:
-    """Return the settings that exist and are writable. In a container, those are only the network settings."""
+    """Return the settings that exist and are writable. In a container, only network settings are writable."""
     return {key: value for key, value in adapt_rp_filter(settings).items() if can_write(sysctl_paths(key))}
 
 

@@ -3,10 +3,10 @@
 
     restart-outdated [list]    with `list`, only print their names
 
-Role hardening installs this program. Until its restart, such a service keeps the vulnerabilities of the old
-version, and a package update restarts only the package's own units. Some services cannot be restarted while the
-system runs: D-Bus, logins, systemd, networking and containers. The program lists these as needing a reboot. The
-exit code is 1 if a restart failed.
+Role hardening installs this program. A package update restarts only the package's own units. Other services that
+use the replaced files keep the vulnerabilities of the old version until they are restarted. Some services cannot
+be restarted while the system runs: D-Bus, logins, systemd, networking and containers. The program reports that
+these services need a reboot. The exit code is 1 if a restart failed.
 """
 
 import os

@@ -27,7 +27,7 @@ LOG_DIRS = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/cl
 UNIT = "cluster-log-receiver"  # also the name of the account that runs the receiver
 INITIAL_RECORDS = 20  # the number of records that --follow prints first (journalctl prints 10)
 INTERVAL = 0.5  # seconds between two reads with --follow
-MAX_CLOCK_SKEW = 60  # a margin when old files are skipped, because a node's clock can be ahead
+MAX_CLOCK_SKEW = 60  # seconds of margin in deciding which files are too old; a node's clock can be ahead
 
 
 def main() -> int:
@@ -92,7 +92,7 @@ def format_timestamp(unix_time: float) -> str:
 
 
 def service_name(unit: str) -> str:
-    """Convert a unit name to the service name after which the stored files are named."""
+    """Convert a unit name to the service name that appears in the names of the stored files."""
     return unit.removesuffix(".service").split("@")[0]
 
 
@@ -154,7 +154,7 @@ def read_records(query: Query, log_dirs: Mapping[str, Path], after: float = 0.0)
         except FileNotFoundError:
             continue  # logrotate has just renamed it
         except EOFError:
-            if not path.with_suffix("").exists():  # logrotate keeps the original until it is compressed
+            if not path.with_suffix("").exists():  # logrotate keeps the original until compression ends
                 raise
     return sorted_unique(selected)
 

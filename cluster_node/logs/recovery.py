@@ -4,7 +4,7 @@ On a full disk, rsyslog drops records, leaves partial records in its queues, and
 this program kills rsyslog at its first write error, and delays the restart until the disk has free space.
 
 If a receiver's certificate is invalid, rsyslog never connects to that receiver again, and uses a whole CPU core.
-So this program kills rsyslog, which tries to connect again after its restart.
+So this program kills rsyslog in that case too. After the restart, rsyslog tries to connect again.
 
 Usage: log-recovery disk-full FOLDER    rsyslog runs this when it cannot write
        log-recovery kill FOLDER         rsyslog runs this when it gives up on a receiver
@@ -21,7 +21,7 @@ from pathlib import Path
 
 MIN_FREE_BYTES, MIN_FREE_INODES = 4 << 20, 100
 POSITION_FILE = "journal"  # the file with the sender's position in the journal
-RESEND_SECONDS = 60  # the journal records from this period before the error are sent again
+RESEND_SECONDS = 60  # records from this many seconds before the error are sent again
 CURSOR_PREFIX = "-- cursor: "
 RECORD_TIME = re.compile(rb"^\+ttGenTime:2:\d+:(\d+):$", re.MULTILINE)  # the Unix time of a queued record
 
@@ -64,7 +64,7 @@ def is_full(folder: Path) -> bool:
 
 
 def queued_times(folder: Path) -> list[int]:
-    """Return the times of the records in the newest queue file. They are old if the sender had a backlog."""
+    """Return the timestamps of the records in the newest queue file. A sender with a backlog has old ones."""
     files = sorted(folder.glob("logs_*.[0-9]*"), key=lambda path: path.stat().st_mtime)
     return [int(value) for path in files[-1:] for value in RECORD_TIME.findall(path.read_bytes())]
 

@@ -6,7 +6,7 @@ position and read position. Killing rsyslog 8.2302 can cause three problems:
 - The index may point to a file that was already sent and removed. rsyslog would then discard the whole queue.
 - After the write position, there may be bytes of a record that is not in the queue yet. rsyslog reads that record
   from the journal again and overwrites those bytes. If some old bytes remain after the new record, rsyslog would
-  mistake them for a record, and lose the next one.
+  mistake them for a record, and lose the next real record.
 - rsyslog forgets which of the sent records were not acknowledged, because it tracks that only in memory. So the
   last records must be sent again.
 
@@ -57,8 +57,8 @@ def repair(index: Path) -> str:
         head = with_fields(head, iQueueSize=parse_fields(head)[b"iQueueSize"] + len(resend_offsets))
         read_stream = with_fields(read_stream, iCurrOffs=offset, strtOffs=offset)
     elif files:
-        # The index still counts the records of the removed file. rsyslog reports them as lost, and corrects the
-        # count.
+        # The index points to a file that was sent and removed, and still counts that file's records. rsyslog
+        # reports those records as lost, and corrects the count.
         message = (
             f"queue {index.stem} resumes at file {min(files)}. "
             f"File {first} was already sent, even if rsyslog reports it as lost"
@@ -154,7 +154,7 @@ def last_record_offsets(path: Path, end: int) -> list[int]:
 def record_end(data: bytes, offset: int) -> int | None:
     """Return the end of the record that starts at an offset, or None if no complete record starts there.
 
-    Each value in a record is preceded by its length, which is used to skip it.
+    Each value in a record is preceded by its length. This function uses the length to skip the value.
     """
     if not data.startswith(RECORD_BEGIN, offset):
         return None

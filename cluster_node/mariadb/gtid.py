@@ -8,7 +8,7 @@ Transaction ID".
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-# If the sequence numbers jump by at least this much, the jump marks missing writes (galera/numbering.py).
+# If the sequence numbers jump by at least this much, writes are missing at the jump (see galera/numbering.py).
 GAP = 10**9
 
 
@@ -68,8 +68,8 @@ def contains(history: str, position: str) -> bool:
 def missing_ranges(history: str, other: str) -> tuple[str, ...]:
     """Return the transactions that are in `history` and not in `other`, as ranges such as "1-11-8 to 1-11-9".
 
-    All servers of a domain share one series of sequence numbers, so a range starts after the last number that both
-    histories have.
+    A range starts after the last sequence number that both histories have, because all servers of a domain share
+    one series of numbers.
     """
     ours, theirs, ranges = last_by_server(history), last_by_server(other), []
     common = {domain: 0 for domain, _ in ours}
@@ -94,7 +94,7 @@ def last_sequences(position: str) -> dict[int, int]:
 
 
 def distance(ahead: str, behind: str) -> int:
-    """Return by how many transactions `ahead` leads `behind`, summed over the domains in which it leads."""
+    """Return how many more transactions `ahead` has than `behind`. Skip domains in which `ahead` has fewer."""
     reached = last_sequences(behind)
     return sum(max(0, last - reached.get(domain, 0)) for domain, last in last_sequences(ahead).items())
 
@@ -125,8 +125,8 @@ def most_advanced(positions: Iterable[str]) -> str:
 def history_until(history: str, position: str) -> tuple[str, ...]:
     """Return the part of a history that certainly existed at a position.
 
-    The result ends with the position. A server that wrote transactions after the position is omitted, because the
-    history does not show which of its transactions existed at that time.
+    The last items of the result are the GTIDs of `position`. Any other server that wrote after the position is
+    omitted, because the history does not show which of that server's transactions existed at the position.
     """
     by_domain = {gtid.domain: gtid for gtid in parse(position)}
     earlier = [
@@ -142,7 +142,7 @@ def has_all_after(log_start: str, first_gtid: str, position: str) -> bool:
     """Return whether binary logs have all transactions after a position.
 
     Args:
-        log_start: The position at the start of the oldest log. Empty if the log has none, as on a cloned node.
+        log_start: The position at the start of the oldest log. Empty if the log records none (on a cloned node).
         first_gtid: The first transaction in that log. Empty if there is none.
     """
     reached = last_sequences(position)

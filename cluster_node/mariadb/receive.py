@@ -18,9 +18,10 @@ REPORT_INTERVAL = 0.5
 def receive(
     source: CopySource, folder: str, report: Callable[[int], None], archiver: str = "mbstream"
 ) -> dict[str, Any]:
-    """Write a copy to a directory, and return the node's report. Raises RefusedError for an incomplete copy.
+    """Write a copy of the database to a directory, and return the sending node's summary of the copy.
 
-    `report` is called regularly with the number of bytes received. The program `archiver` unpacks the copy.
+    `report` is called regularly with the number of bytes received. `archiver` names the program that unpacks the
+    copy. Raises RefusedError if the copy is incomplete.
     """
     run_id, errors = secrets.token_hex(8), ""
     try:

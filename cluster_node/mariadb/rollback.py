@@ -1,4 +1,4 @@
-"""Roll back undecided transactions in a copy of MariaDB's files.
+"""Roll back undecided (prepared, but not committed) transactions in a copy of MariaDB's files.
 
 A copy of a replica can contain prepared transactions that are not in a binary log yet. A server with binary
 logging enabled refuses to start on such a copy (MDEV-36025).
@@ -13,7 +13,7 @@ ROLLED_BACK = "Please restart without --tc-heuristic-recover"
 
 
 def roll_back(data_dir: str) -> str:
-    """Roll back the undecided transactions in a prepared copy. Return the error message, or "" on success."""
+    """Roll back undecided transactions after `mariabackup --prepare`. Return the error message, or "" if none."""
     args = [
         "mariadbd",
         f"--defaults-file={data_dir}/backup-my.cnf",

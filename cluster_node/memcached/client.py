@@ -1,4 +1,4 @@
-"""A Memcached client. It uses the binary protocol (protocol_binary.h), as only that protocol supports SASL."""
+"""A Memcached client. It uses the binary protocol (protocol_binary.h), because no other protocol supports SASL."""
 
 import socket
 import ssl

@@ -17,7 +17,7 @@ from cluster_node.memcached.settings import Settings, read_settings
 
 
 def reload(settings: Settings) -> None:
-    """Apply changes to the running server, because a restart would empty the cache.
+    """Apply changes without a restart, because a restart would empty the cache.
 
     Reloading a certificate needs the text protocol, which is disabled on a server with accounts. Such a server
     therefore reloads only its accounts.

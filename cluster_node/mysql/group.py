@@ -1,7 +1,7 @@
 """Evaluate the member list that a server in a MySQL replication group reports.
 
 See MySQL's manual, "The replication_group_members Table". A member that lost the majority still reports itself as
-ONLINE for a while, and the other members as UNREACHABLE.
+ONLINE for a while. It reports the other members as UNREACHABLE.
 """
 
 from collections.abc import Sequence
@@ -16,9 +16,9 @@ RECEIVED_GTIDS_QUERY = (
     "SELECT received_transaction_set FROM performance_schema.replication_connection_status "
     f"WHERE channel_name = '{APPLIER_CHANNEL}'"
 )
-# After a crash, MySQL 9.7.4 reads its old relay log again. That can take minutes, and its commits can block
-# forever (cluster_node/group_replication/stuck_commits.py). So the relay log is deleted if the group has already
-# applied its transactions.
+# The old relay log is deleted if the group has already applied the transactions in that log. Otherwise MySQL 9.7.4
+# reads the log again after a crash. That can take minutes, and the commits of those transactions can block forever
+# (cluster_node/group_replication/stuck_commits.py).
 DELETE_RELAY_LOG = f"RESET REPLICA FOR CHANNEL '{APPLIER_CHANNEL}'"
 
 

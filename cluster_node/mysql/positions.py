@@ -43,7 +43,7 @@ def distance(ahead: str, behind: str) -> int:
 
 
 def skips_writes(position: str, earlier: str) -> bool:
-    """Return whether the sequence numbers jumped between two positions. Such a jump marks a gap."""
+    """Return whether the sequence numbers jumped between two positions. A jump means that writes are missing."""
     return not is_gtid_set(position, earlier) and gtid.distance(position, earlier) >= gtid.GAP
 
 
@@ -68,7 +68,7 @@ def most_advanced(texts: Iterable[str]) -> str:
 
 
 def describe_divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
-    """Return a message for each node about the transactions it lacks, or () if one node has all transactions."""
+    """Return one message per node that lists the node's missing transactions, or () if a node has them all."""
     try:
         most_advanced(nodes.values())
     except DivergedError:
@@ -80,7 +80,7 @@ def describe_divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
 
 
 def reaches(position: str, goal: str) -> bool:
-    """Return whether a position is at least as far as another one."""
+    """Return whether `position` is at least as far as `goal`."""
     return (
         to_gtid_set(goal) <= to_gtid_set(position) if is_gtid_set(position, goal) else gtid.reaches(position, goal)
     )
@@ -112,9 +112,9 @@ def to_gtid_set(text: str) -> GtidSet:
 def is_lost(goal: str, usable: Iterable[str], reported: Iterable[str]) -> bool:
     """Return whether the database has continued without some of the transactions up to `goal`.
 
-    The caller has already found that no node can send the changes after `goal`. MariaDB reuses sequence numbers,
-    so a node that has nevertheless reached `goal` has different transactions under those numbers. For MySQL,
-    transactions are lost if no node has all of `goal`, but a usable node has later ones.
+    Call this only if no node can send the changes after `goal`. For MariaDB, transactions are lost if a usable
+    node has still reached `goal`: that node must have reused the sequence numbers for different transactions. For
+    MySQL, transactions are lost if no node has all of `goal`, but a usable node has transactions beyond `goal`.
 
     Args:
         usable: The positions of the nodes that are up to date.

@@ -15,7 +15,7 @@ def query_states(
 ) -> tuple[dict[CopySource, State], list[str]]:
     """Return the state of each node of a database, and the errors of nodes that do not respond.
 
-    If `after` is a position, each state also says whether the node's binary logs have all changes after it.
+    If `after` is given, each state also says whether the node's binary logs have all changes after that position.
     """
     sources = [CopySource(settings, node) for node in database["nodes"]]
     with ThreadPoolExecutor(len(sources)) as pool:
@@ -25,7 +25,7 @@ def query_states(
 
 
 def query_state(source: CopySource, domain: int, after: str = "") -> State | SourceError:
-    """Return a node's state without its local transactions. If the query fails, return the error."""
+    """Return a node's state, leaving out transactions that are not replicated. On failure, return the error."""
     try:
         reply = source.get_json("/state", after=after) if after else source.get_json("/state")
         return {**reply, **{name: positions.in_domain(reply[name], domain) for name in ("position", "history")}}

@@ -14,8 +14,8 @@ TIMEOUT = 5  # time limit for reading the certificates
 def update(folder: str, path: str, in_use: Sequence[str] = ()) -> None:
     """Write the metrics if a certificate was changed, added or removed, or if the metrics are old.
 
-    `in_use` names the certificates that are in use. Other certificates stay in the folder and are never renewed,
-    so they are left out. If `in_use` is empty, all certificates are reported.
+    Only the certificates named in `in_use` are reported, because unused certificates stay in the folder and are
+    never renewed. If `in_use` is empty, all certificates are reported.
     """
     names = sorted(os.listdir(folder)) if os.path.isdir(folder) else []
     names = [name for name in names if not in_use or name in in_use]

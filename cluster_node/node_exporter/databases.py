@@ -1,4 +1,4 @@
-"""Collect metrics of the node's database server from its health check endpoint (see the role doorbell)."""
+"""Collect metrics of the node's database server from its health check, which the role `doorbell` installs."""
 
 import socket
 from collections.abc import Iterator, Mapping, Sequence
@@ -25,7 +25,7 @@ def rows(databases: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
 def query_health_check(database: Mapping[str, Any], path: str) -> tuple[int, dict[str, str]]:
     """Query the health check. Return the HTTP status and the reported state, or (0, {}) if there is no response.
 
-    The request uses a raw socket, because importing http.client takes as long as all checks together.
+    The request uses a plain socket, because importing http.client takes as much time as all checks together.
     """
     try:
         with socket.socket() as connection:

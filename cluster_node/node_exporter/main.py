@@ -2,9 +2,10 @@
 
 Usage: metrics SETTINGS
 
-The program normally runs one check and exits, so that it uses no memory between checks. If the interval is short,
-the program keeps running for several checks, because its start takes as long as a check. If a service does not
-respond, its metrics are left out. An alert fires if all metrics are missing.
+A check collects all metrics once. The program normally runs one check and exits, so that it uses no memory between
+checks. If the interval is short, one run does several checks, because starting the program takes as much time as a
+check. If a service does not respond, that service's metrics are left out. An alert fires if all metrics are
+missing.
 """
 
 import sys

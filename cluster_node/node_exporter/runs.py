@@ -11,7 +11,7 @@ from cluster_node.node_exporter.metrics import Row
 
 
 def rows(path: str) -> list[Row]:
-    """Return the metrics of all stored runs, or [] if the file is missing or has another version's format."""
+    """Return the metrics of all stored runs, or [] if the file is missing or has an unknown format."""
     try:
         return [row for run in read_json(path) for row in run_rows(run)]
     except (OSError, ValueError, LookupError, TypeError):

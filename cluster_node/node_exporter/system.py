@@ -13,7 +13,7 @@ TIMEOUT = 5  # time limit for each command
 def unit_rows(expected: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
     """Yield whether each expected unit is active, and a row for every failed unit on the node.
 
-    All units are listed, because that is faster than querying a few.
+    The function asks systemctl for all units, because that is faster than asking for a few units by name.
     """
     lines = command_output("systemctl", "list-units", "--all", "--full", "--no-legend", "--plain", seconds=TIMEOUT)
     states = {row[0].removesuffix(".service"): row[2] for row in map(str.split, lines.splitlines())}
@@ -38,7 +38,7 @@ def clock_rows(_: bool) -> Iterator[Row]:
 
 
 def virtual_ip_rows(addresses: Sequence[str]) -> Iterator[Row]:
-    """Yield a metric for each address that says whether the node holds it."""
+    """For each address, yield whether it is currently assigned to this node."""
     try:
         links = json.loads(command_output("ip", "-j", "addr", "show", seconds=TIMEOUT) or "[]")
     except ValueError:

@@ -20,8 +20,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import partial
 from typing import Any
 
-# A killed package installation leaves this script behind as /usr/sbin/policy-rc.d.
-# The script keeps services from starting.
+# If a package installation is killed, this script stays behind as /usr/sbin/policy-rc.d.
+# The script prevents services from starting.
 LEFTOVER_POLICY = "#!/bin/sh\nexit 101\n"
 UNFINISHED_STATES = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
 BUILT_IN_LOCALES = ("C", "C.utf8", "POSIX")
@@ -31,8 +31,8 @@ MB = 1024 * 1024
 MIN_INODES = 5000
 UNIT_FILES = "/etc/systemd/system"
 MANAGED_FILES_RECORD = "/var/lib/cluster/files.json"  # all files that cluster has written
-# Units that are stopped if a node no longer needs them. Those that receive client traffic come first. Services can
-# declare more with `stop_if_removed`. Database servers are not listed, because the role spare handles them.
+# Units that are stopped if a node no longer needs them. Units that receive client traffic come first. Services can
+# add units with `stop_if_removed`. Database servers are not listed, because the Ansible role `spare` stops them.
 REMOVABLE_UNITS = (
     "keepalived", "haproxy", "nginx", "apache2", "garb", "cluster-standby@", "mariadb@",
     "cluster-backup.target", "cluster-backup-source", "cluster-backup-files",
@@ -194,8 +194,8 @@ def is_interrupted(listing: Packages) -> bool:
 def merged_hosts(text: str, hosts: Sequence[Mapping[str, Any]], own_name: str, cluster: str) -> str:
     """Return the text of /etc/hosts with a block for the cluster. Node names are removed from all other lines.
 
-    A node's name must not have another address, such as Debian's 127.0.1.1. A service that listens on the
-    address of its name would then be unreachable.
+    A node's name must not resolve to a second address, such as Debian's 127.0.1.1. Otherwise a service that
+    listens on the node's name would be unreachable.
     """
     begin, end = f"# BEGIN cluster {cluster}", f"# END cluster {cluster}"
     # A node belongs to only one cluster, so a block with another name dates from before the cluster was renamed.
@@ -220,7 +220,8 @@ def without_names(line: str, names: Collection[str]) -> str | None:
 def merged_keys(text: str, keys: Sequence[str]) -> str:
     """Return the text of authorized_keys with the given keys added.
 
-    Existing keys are kept, with one exception: a new key for the lab's operator replaces the operator's old keys.
+    Existing keys are kept, with one exception: a new key with the comment "operator of CLUSTER" replaces the old
+    keys that have the same comment.
     """
     new_keys = {key.split()[1] for key in keys}
     comments = {" ".join(key.split()[2:]) for key in keys}
@@ -258,7 +259,7 @@ def account_state(name: str) -> dict[str, Any]:
 
 
 def live_changes(request: Mapping[str, Any]) -> Iterator[Change]:
-    """Yield each setting of the running system that differs."""
+    """Yield a change for each setting of the running system that differs from the request."""
     yield from hostname_changes(choose_hostname(socket.gethostname(), request["hostname"], request["hosts"]))
     yield from sysctl_changes(request["sysctl"])
     yield from timezone_changes(request["timezone"])

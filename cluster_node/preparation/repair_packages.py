@@ -18,7 +18,7 @@ from collections.abc import Iterator
 
 LOCK_SECONDS = 120
 POLICY = "/usr/sbin/policy-rc.d"
-SAVED_POLICY = "/usr/sbin/policy-rc.d.before-cluster"  # the user's own policy, during an installation
+SAVED_POLICY = "/usr/sbin/policy-rc.d.before-cluster"  # the user's policy is kept here during an installation
 NO_START_POLICY = "#!/bin/sh\nexit 101\n"
 KEEP_CONFIG = ("--force-confdef", "--force-confold")
 APT = (
@@ -65,7 +65,7 @@ def run(*args: str) -> tuple[int, str]:
 
 
 def wait_for_lock() -> None:
-    """Wait until no other program installs packages, because dpkg fails at once if its lock is held."""
+    """Wait until no other program is installing packages. dpkg fails at once if its lock is taken."""
     deadline = time.monotonic() + LOCK_SECONDS
     with open("/var/lib/dpkg/lock-frontend", "w", encoding="ascii") as lock:
         while True:
@@ -84,7 +84,7 @@ def wait_for_lock() -> None:
 
 @contextlib.contextmanager
 def block_service_starts() -> Iterator[None]:
-    """Keep newly installed services from starting during the block. A leftover policy-rc.d is removed first."""
+    """Keep newly installed services from starting in a `with` block. A leftover policy-rc.d is removed first."""
     with contextlib.suppress(FileNotFoundError), open(POLICY, encoding="utf-8") as file:
         if file.read() == NO_START_POLICY:
             os.unlink(POLICY)
@@ -133,7 +133,7 @@ def finish_installation() -> str:
 
 
 def refresh_index() -> str:
-    """Download the whole package index, because apt does not detect a damaged one. Return the error, if any.
+    """Download the whole package index, because apt does not detect damage to it. Return the error, if any.
 
     If the mirror is unreachable, the old index remains.
     """

@@ -1,9 +1,9 @@
 """Convert a server from Redis to Valkey, or back, and keep its data.
 
 Redis 7.4 and newer write version 12 of the snapshot format. Valkey 8 refuses that version, even from a primary.
-Unless there are hashes with expiring fields, the content is the same as in version 11. The old server therefore
-saves a snapshot with its replication offset. The new server reads the snapshot as version 11, and continues
-replication at that offset.
+But the content is the same as in version 11, unless there are hashes with expiring fields. So the old server saves
+a snapshot that includes the replication offset, and this module relabels the snapshot as version 11. The new
+server loads the snapshot, and continues replication at that offset.
 """
 
 import os

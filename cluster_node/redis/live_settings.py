@@ -7,12 +7,12 @@ from pathlib import Path
 from cluster_node.redis.connection import Connection
 from cluster_node.redis.settings import Settings
 
-# Settings that name certificate files. They are always set again, because the files change while their names do
-# not.
+# Settings that name certificate files. These settings are always sent to the server again, because a file's
+# content can change while its name stays the same.
 CERTIFICATE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 # site_guard.py blocks writes by requiring more replicas than any cache has.
 MIN_REPLICAS, TOO_MANY_REPLICAS = "min-replicas-to-write", 1000
-# To keep a replica disconnected, replica_guard.py switches it to an account that does not exist on the primary.
+# To keep a replica disconnected, replica_guard.py makes it log in with an account that the primary does not have.
 # That account's name is this prefix followed by the primary's address.
 ACCOUNT_SETTING, EXCEPT_PREFIX = "masteruser", "cluster_except_"
 
@@ -50,7 +50,7 @@ def apply_settings(settings: Settings) -> None:
 
 
 def is_set_by_a_guard(settings: Settings, name: str, value: str) -> bool:
-    """Return whether a guard has set this value to block writes or replication."""
+    """Return whether site_guard.py or replica_guard.py has set this value to block writes or replication."""
     if name == ACCOUNT_SETTING:
         return value.startswith(EXCEPT_PREFIX)
     return bool(settings.site) and name == MIN_REPLICAS and value == str(TOO_MANY_REPLICAS)

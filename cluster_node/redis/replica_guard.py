@@ -1,10 +1,11 @@
 """Stop a replica from acknowledging the writes of a primary that the Sentinels might replace.
 
-This guard runs on every node that has a server.
+This program runs on every node that has a server.
 
-If a primary comes back during a failover, its replicas would acknowledge new writes until Sentinel reconfigures
-them. The promoted replica would never get these writes. So a replica disconnects from an unresponsive primary
-before the Sentinels consider that primary down. The replica reconnects only if the Sentinels keep the primary.
+If the old primary comes back during a failover, the replicas that still follow it would acknowledge new writes.
+The promoted replica would never get these writes. So a replica does not wait for Sentinel to reconfigure it: it
+disconnects from an unresponsive primary before the Sentinels consider that primary down. The replica reconnects
+only if the Sentinels do not replace the primary.
 
 To stay disconnected, the replica switches to an account that exists on every server except that primary. The
 replica can therefore follow a new primary without delay.
@@ -33,8 +34,8 @@ class Pinger:
     def ping_fails(self, address: str) -> bool:
         """Return whether a ping gets no reply, or an error reply (for example, because the server's disk is full).
 
-        A refused connection, certificate or login does not count as a failure. The existing replication link may
-        still work, and the replica could not open a new link after it was disconnected.
+        A refused connection, certificate or login does not count as a failure, because the existing replication
+        link might still work. If that link were closed, the replica would be unable to open a new one.
         """
         if address != self.address:
             self.close()
@@ -66,7 +67,7 @@ def check(settings: Settings, server: Connection, pinger: Pinger) -> None:
     if not primary:
         pinger.close()
     elif account == EXCEPT_PREFIX + primary:
-        disconnect_from(server, primary)  # repeat this, because a full sync in progress needs no new login
+        disconnect_from(server, primary)  # again, because a running full sync continues without a new login
         if stays_primary(settings, primary, pinger):
             server.call("CONFIG", "SET", ACCOUNT_SETTING, settings.user)
             print(f"reconnecting to {primary}: the Sentinels keep it as the primary", flush=True)
@@ -83,10 +84,10 @@ def disconnect_from(server: Connection, primary: str) -> None:
 
 
 def stays_primary(settings: Settings, primary: str, pinger: Pinger) -> bool:
-    """Return whether a primary is healthy and the Sentinels keep it.
+    """Return whether a primary is healthy and the Sentinels are not replacing it.
 
     The Sentinels are queried twice, because a vote may still be under way. The ping comes last, because the
-    primary can fail again in the meantime.
+    primary can fail again during those queries.
     """
     if not is_undisputed(settings, primary):
         return False

@@ -6,8 +6,8 @@ from cluster_node.redis.connection import AnswerError, Connection
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
 
 # After Sentinel was blocked, for example by a busy disk, it enters TILT mode and starts no failover for this long.
-# The default is 30 s. Four seconds is still longer than the time after which a server counts as down, so Sentinel
-# hears from all servers before it acts again.
+# The default is 30 s. Four seconds is enough for Sentinel to hear from all servers before it acts again, because
+# a server counts as down after a shorter silence than that.
 TILT_MILLISECONDS = 4000
 # Sentinel measures a server's downtime from the first unanswered ping, so a longer ping period delays a failover.
 # The default is 1 s. The period must not be much shorter than the value below. Sentinel promotes a replica only if

@@ -73,7 +73,7 @@ def is_undisputed(settings: Settings, server: str) -> bool:
 
     def query(address: str) -> SentinelView:
         try:
-            return read_view(settings, address, seconds=1.0)  # short, because writes may be waiting for the result
+            return read_view(settings, address, seconds=1.0)  # short timeout: writes might wait for the result
         except ConnectionRefusedError:  # a stopped Sentinel cannot vote for a failover
             return SentinelView(-1, server)
 

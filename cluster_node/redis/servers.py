@@ -13,7 +13,7 @@ class ServerState:
     Attributes:
         follows: The address of the server's primary, or "" if the server is the primary.
         linked: Whether the server is connected to its primary.
-        synced: Whether the server has been connected to its primary at some time since it started.
+        synced: Whether the server has been connected to its primary at any time after the server's start.
         offset: The replication offset, which is the server's position in the stream of writes.
         replicas: The number of connected replicas.
         silent_seconds: The time since a replica last received data from its primary. None if it never has.

@@ -1,8 +1,8 @@
 """Make sure that only one site of a two-site cache accepts writes. This runs on every node with a server.
 
 All servers form one replication group. Sentinel never promotes a replica with the priority 0, so the replicas at
-the site without the primary get priority 0. A primary accepts writes only while it holds a lease: a majority of
-the Sentinels must have confirmed it within the last LEASE_SECONDS.
+the site without the primary get priority 0. A primary accepts writes only while it holds a lease. It holds the
+lease if a majority of the Sentinels has reported it as the primary within the last LEASE_SECONDS.
 """
 
 import math
@@ -23,7 +23,8 @@ from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
 from cluster_node.redis.switchover import DEFAULT_PRIORITY, NEVER_PROMOTE, PREFERRED_PRIORITY
 
 LEASE_SECONDS, PERIOD = 10.0, 1.0
-# If a replica has had the preferred priority for this long, an interrupted command left it behind, so it is reset.
+# A switchover gives a replica the preferred priority for a short time. If the replica still has that priority
+# after this time, the switchover was interrupted, so the priority is reset.
 PREFERRED_SECONDS = 60.0
 
 
@@ -59,7 +60,7 @@ class Guard:
             self.kept_folder = preserve_data(settings)
 
     def set_priority(self, server: Connection, priority: int) -> None:
-        """Set the priority of the server, unless a command is making it the primary."""
+        """Set the priority of the server, unless a command is promoting the server right now."""
         if int(server.call("CONFIG", "GET", "replica-priority")[1]) != PREFERRED_PRIORITY:
             self.not_preferred_at = seconds_since_boot()
         elif seconds_since_boot() - self.not_preferred_at < PREFERRED_SECONDS:

@@ -9,8 +9,9 @@ from cluster_node.redis.settings import SENTINEL_PORT, Settings
 from cluster_node.redis.site_guard import LEASE_SECONDS, PERIOD
 from cluster_node.redis.switchover import call_server, prefer_replica, start_failover, wait_for_promotion
 
-# The old primary notices that its lease has expired only at its next check, and slow Sentinels can delay that
-# check. So add a margin.
+# A primary stops accepting writes when its lease expires, which is LEASE_SECONDS after the Sentinels last
+# confirmed it (site_guard.py). The primary notices the expiry only at its next check, and slow Sentinels can delay
+# that check. So add a margin.
 SILENT_SECONDS = LEASE_SECONDS + 5
 
 
@@ -23,7 +24,7 @@ def take_over(settings: Settings) -> None:
     with prefer_replica(settings, settings.address):
         promote(settings, old_primary)
     # The new primary accepts writes only if it has a replica, so make this site's other servers follow it now.
-    # Sentinel would first wait for the replicas at the lost site.
+    # Sentinel would do that too, but only after waiting for the replicas at the lost site.
     others = {address: address for address in settings.site if address != settings.address}
     query_all(others, lambda address: call_server(settings, address, "REPLICAOF", settings.address, settings.port))
 

@@ -12,7 +12,7 @@ METADATA_FILE = "about.json"  # stored next to the snapshot; has the engine, the
 
 
 def verify_snapshot(folder: str) -> dict[str, int]:
-    """Start a server on a snapshot, and compare the sampled values. Raises RefusedError if one differs.
+    """Start a server on a snapshot, and compare the sampled values. Raises RefusedError if a value differs.
 
     Error messages never include key names, because keys can be secret, for example session ids.
     """

@@ -25,8 +25,8 @@ from cluster_node.redis.state_files import (
 )
 
 FAILOVER_SECONDS, PERIOD = 60.0, 0.2
-# This marker file is missing at the first start. No Sentinel runs yet at that time, so none has to confirm the
-# primary.
+# This file is created at the server's first start. While the file is missing, a primary starts without the
+# Sentinels' confirmation, because no Sentinel is running yet.
 STARTED_MARKER = "started-with-two-sites"
 
 
@@ -75,9 +75,9 @@ def check_site(settings: Settings, last_primary: str, new_primary: str) -> None:
 def wait_for_primary(settings: Settings, last_primary: str) -> str:
     """Return the address of the primary. If no Sentinel responds, assume that it is still `last_primary`.
 
-    After a crash, a primary waits for the failover, because its replicas may have writes that never reached its
-    disk. If it restarted as the primary, the replicas would copy its older data. Raises RefusedError if no
-    failover happens within a minute.
+    After a crash, a former primary waits for the failover. The replicas might have writes that the crashed server
+    never saved to disk. If that server restarted as the primary, the replicas would copy its older data. Raises
+    RefusedError if no failover happens within a minute.
     """
     deadline = time.monotonic() + FAILOVER_SECONDS
     while (new_primary := primary(settings) or last_primary) == settings.address and (
@@ -132,7 +132,7 @@ def other_nodes(settings: Settings, addresses: Mapping[str, str]) -> dict[str, s
 
 
 def forget_removed_nodes(settings: Settings) -> None:
-    """Delete removed nodes from Sentinel's file. Otherwise Sentinel would count them when it needs a majority."""
+    """Delete nodes that left the topology from Sentinel's file, so that they do not count towards a majority."""
     path = Path(settings.sentinel_state, SENTINEL_FILE)
     lines = read_lines(path)
     if list(updated_sentinel_lines(lines, settings)) != lines:

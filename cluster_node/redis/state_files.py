@@ -1,8 +1,8 @@
 """Read and edit the configuration files that the server and Sentinel also rewrite at run time.
 
-This module changes a file only while the process that uses the file is stopped. It keeps only the state that the
-process recorded itself, such as the current primary. All other lines are dropped, because the settings are in the
-files that the role writes, and because a line written by Redis can be invalid for Valkey, or vice versa.
+This module changes a file only while the process that uses the file is stopped. The module keeps only the lines in
+which the process recorded its state, such as the current primary. It drops all other lines, because a line written
+by Redis can be invalid for Valkey, or vice versa. The settings are not lost: the role writes them to other files.
 """
 
 import os

@@ -71,7 +71,7 @@ def connected_replicas(settings: Settings, old_primary: str) -> dict[str, str]:
 
 @contextmanager
 def prefer_replica(settings: Settings, new_primary: str) -> Iterator[None]:
-    """Make Sentinel prefer the replica at `new_primary` during the block. Do nothing if that address is empty."""
+    """Make Sentinel prefer the replica at `new_primary` in a `with` block. Do nothing if the address is empty."""
     if not new_primary:
         yield
         return
@@ -101,7 +101,7 @@ def sentinels_know_priority(settings: Settings, new_primary: str) -> bool:
 
 @contextmanager
 def pause_writes(settings: Settings, address: str) -> Iterator[None]:
-    """Pause client writes on a server during the block."""
+    """Pause client writes on a server until the `with` block ends."""
     call_server(settings, address, "CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
     try:
         yield

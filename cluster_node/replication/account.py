@@ -13,8 +13,8 @@ from cluster_node.replication.writes import promote
 def update_account() -> dict[str, str]:
     """Give the replication account its current passwords and privileges.
 
-    While an account change waits for a replica's acknowledgement, MySQL blocks all logins, so no replica can
-    connect. A primary without replicas is therefore made read-only while the account is changed.
+    A primary without replicas is made read-only during the change, to avoid a deadlock. Otherwise the change would
+    wait for a replica's acknowledgement. MySQL blocks all logins during that wait, so no replica could connect.
     """
     settings = read_settings()
     statements = list(engine().account_statements(service.connect(), settings))

@@ -46,7 +46,7 @@ def catch_up(server: Server, position: str, deadline: float | None = None) -> No
 
 
 def apply_now_if_delayed(server: Server, position: str) -> str:
-    """If a delayed replica has not reached the position yet, turn its delay off. Return any error messages."""
+    """If a delayed replica is behind the position, apply its received changes now. Return any error messages."""
     status = engine().replica_status(server)
     if not status or not status.delay or engine().includes(server, position):
         return ""

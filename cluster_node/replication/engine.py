@@ -46,7 +46,7 @@ class Engine(ABC):
     def is_unused(self, server: Server, settings: Settings) -> bool:
         """Return whether the server has never been a node of a database.
 
-        An unused server must also have no schemas and no source. This method does not check that.
+        To count as unused, a server must also have no schemas and no source, which this method does not check.
         """
 
     @abstractmethod
@@ -83,9 +83,10 @@ class Engine(ABC):
 
     @abstractmethod
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
-        """Return the transactions that this server has and `node` lacks, or "" if the engine checks this itself.
+        """Return the transactions that this server has and `node` lacks.
 
-        Raises pymysql.MySQLError if the node does not respond.
+        Return "" if the engine itself refuses to replicate when there are such transactions. Raises
+        pymysql.MySQLError if `node` does not respond.
         """
 
     @abstractmethod
@@ -106,7 +107,7 @@ class Engine(ABC):
 
     @abstractmethod
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:
-        """Start replication after the server has started. Return the result of the step `wake`."""
+        """Start replication after the server has started. Return what `replication wake` prints."""
 
     @abstractmethod
     def account_statements(self, server: Server, settings: Settings) -> Iterator[Statement]:

@@ -17,7 +17,7 @@ CONNECT_SECONDS = 20
 
 
 def follow(node: str) -> dict[str, str]:
-    """Replicate from `node`, starting at the current position. Once connected, return the position."""
+    """Replicate from `node`, starting at this node's position. After connecting, return the position."""
     settings = read_settings()
     paths.refuse_if_held(settings.node)
     two_sites.step_down(service.connect())
@@ -102,7 +102,7 @@ def wait_until_receiving(server: Server) -> None:
 
 
 def check_health() -> dict[str, str]:
-    """Raise RefusedError if replication is not running after a restart, or received changes are not applied yet.
+    """Check a restarted replica. Raise RefusedError if it is not replicating or has unapplied changes.
 
     A delayed replica is allowed to have unapplied changes. A server without a source only has to respond.
     """

@@ -8,14 +8,14 @@ from cluster_node.base.errors import RefusedError
 DATA = "/var/lib/mysql"
 RUN = "/run/cluster"
 COPY_LOCK = "copy.lock"  # a file in RUN; it is locked while the node receives a copy
-# This file exists while this node is on hold, that is, while an operator keeps it from applying changes. The file
-# is not in RUN, so that the hold survives a reboot.
+# This file exists while this node is on hold, which means that an operator has stopped the node from applying
+# changes. The file is not in RUN, so that the hold survives a reboot.
 HELD = "/var/lib/cluster/replication-held"
 NO_REPLICATION = replication.NO_REPLICATION_FILE
 
 
 def incomplete_copy_file() -> str:
-    """Return the marker file of an unfinished copy. It exists until the server replicates with the copied data."""
+    """Return the marker file of an unfinished copy. The file exists until replication starts after the copy."""
     return os.path.join(DATA, "cluster-copy.json")
 
 

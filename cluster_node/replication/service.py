@@ -39,7 +39,7 @@ def start() -> None:
 
 
 def restart() -> None:
-    """Restart a server that still runs with its package's configuration, so that it loads the cluster's."""
+    """Restart a server that still uses the package's configuration, so that it loads the cluster's settings."""
     systemctl("daemon-reload")
     shut_down()
     result = systemctl("restart", engine().unit)
@@ -69,7 +69,7 @@ def unit_state() -> str:
 
 
 def wait_for_connection(seconds: float = START_SECONDS) -> Server:
-    """Return a connection once the server accepts one. Raises RefusedError on a timeout or if the server exits."""
+    """Wait for the server, and return a connection. Raises RefusedError on a timeout or if the server exits."""
     deadline = time.monotonic() + seconds
     while True:
         try:

@@ -30,8 +30,8 @@ def last_writer(server: Server) -> str:
 def is_controlled_by_service(server: Server) -> bool:
     """Return whether the decision to make this server writable must be left to cluster-sites.service.
 
-    The result is False for an existing database that is just getting its second site, until that service is
-    installed. Such a database therefore keeps accepting writes in the meantime.
+    An existing database must keep accepting writes while its second site is being added. For such a database, the
+    result is therefore False until the service is installed.
     """
     if not (site := read_settings().site):
         return False
@@ -59,7 +59,7 @@ def step_down(server: Server) -> None:
             for statement in engine().forget_other_site:
                 server.execute(statement)
     except pymysql.MySQLError:
-        if engine().replica_status(server, CHANNEL):  # no error if cluster-sites.service has just removed it
+        if engine().replica_status(server, CHANNEL):  # cluster-sites.service may have just removed the channel
             raise
 
 

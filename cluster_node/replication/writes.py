@@ -36,8 +36,8 @@ def adopt() -> dict[str, str]:
     Commits do not wait for a replica's acknowledgement yet.
     """
     server = service.connect()
-    # An existing primary often has the cluster's replication settings already, but never the cluster's
-    # certificate. So the certificate also shows whether the server needs a restart to load the configuration.
+    # Restart the server unless it has loaded the cluster's configuration. The replication settings alone do not
+    # show that, because an existing primary often has the same settings. So check the certificate too.
     has_certificate = server.value("SELECT @@ssl_cert") == f"{read_settings().certificate}/cert.pem"
     if not (has_certificate and engine().is_configured(server)):
         service.restart()
@@ -70,7 +70,7 @@ def stop_writes() -> dict[str, str]:
 
 
 def kill_sessions_until(finished: threading.Event) -> None:
-    """Keep killing application sessions until `finished` is set, so that a long statement cannot block others."""
+    """Kill application sessions repeatedly until `finished` is set, so that they cannot delay read-only mode."""
     while not finished.wait(GRACE_SECONDS):
         kill_sessions()
 
@@ -102,7 +102,7 @@ def resume_writes() -> dict[str, str]:
 
 
 def allow_writes_unless_fenced(server: Server) -> None:
-    """Allow writes, unless the database is fenced. With two sites, leave the decision to cluster-sites.service."""
+    """Allow writes, unless `cluster db fence` forbids them. With two sites, cluster-sites.service decides."""
     if os.path.exists(engine().fence):
         return
     cancel_resignation()

@@ -71,8 +71,8 @@ def mount(path: str, unit: str, dead_units: set[str]) -> None:
 
     If the directory stayed, programs could write to the local disk, and a backup would find no files.
 
-    `dead_units` holds the mount units whose GlusterFS client has died. Once such a share is mounted again, the
-    services that need it are restarted, because their open files belong to the old mount.
+    `dead_units` lists the mount units whose GlusterFS client has died. When such a share is mounted again, the
+    services that need the share are restarted, because their open files belong to the old mount.
     """
     if path in mount_sources():
         dead_units.add(unit)
@@ -90,7 +90,7 @@ def mount(path: str, unit: str, dead_units: set[str]) -> None:
 def detach(path: str) -> None:
     """Unmount a share whose GlusterFS client has died, even if programs are still using the mount.
 
-    Stopping the mount unit instead would also stop the services that need it, and nothing would start them again.
+    The mount unit is not stopped: that would also stop the services that need it, and nothing would restart them.
     umount runs through systemd-run, because this service is not permitted to unmount anything itself.
     """
     command_output("systemd-run", "--quiet", "--collect", "--service-type=oneshot", "umount", "--lazy", path)

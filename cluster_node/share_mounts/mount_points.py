@@ -35,7 +35,7 @@ def main() -> None:
 
 
 def writer_sites() -> dict[str, str]:
-    """Return the site that each brick's mark names, by share (see cluster_node/glusterfs/marks.py)."""
+    """Return which site wrote each share's files, as recorded on the local brick (see glusterfs/marks.py)."""
     sites = {}
     for brick in glob.glob("/var/lib/cluster-shares/*/brick"):
         with contextlib.suppress(OSError):

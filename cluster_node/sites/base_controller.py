@@ -1,4 +1,8 @@
-"""Decide when a site is allowed to accept writes. The database and share controllers both use these rules."""
+"""Decide when a site is allowed to accept writes. The database and share controllers both use these rules.
+
+The record (record.py) names the active site. The lease is the time for which that site can keep accepting writes
+after the witness or the other site last agreed with the record.
+"""
 
 from abc import ABC, abstractmethod
 from dataclasses import replace
@@ -65,8 +69,9 @@ class BaseController(ABC):
     def confirm(self, own: NodeState, states: States, record: Record) -> None:
         """Store the confirmation that this site is the active site, if there is evidence for that.
 
-        Either the witness or the other site has recently agreed and this site has lost no data, or a member of
-        this site is already confirmed or writable.
+        Each of these counts as evidence:
+        - The witness or the other site has recently agreed with the record, and this site has lost no data.
+        - A member of this site is already confirmed or writable.
         """
         if self.is_confirmed(record):
             return
@@ -82,7 +87,7 @@ class BaseController(ABC):
             store.confirm(self.pair.name, record.term)
 
     def announce_lease(self, own: NodeState, states: States, record: Record) -> None:
-        """Once the other site replicates from this site, record that this site needs a lease to accept writes."""
+        """If the other site replicates from this site, record that this site needs a lease to accept writes."""
         lease = lease_terms(next(iter(self.pair.nodes_at("")), None), self.pair.lease)
         is_followed = any(state.follows for state in decisions.states_at_site(states, self.pair.other_site))
         if is_followed and (record.alone or record.lease != lease) and self.is_leader(own, states):

@@ -1,4 +1,7 @@
-"""Bring this node's server in line with the record, so that it accepts writes or follows the other site."""
+"""Make this node's server accept writes or replicate from the other site.
+
+The record (record.py), which names the active site, decides between the two.
+"""
 
 import os
 from dataclasses import replace
@@ -62,7 +65,8 @@ class Controller(BaseController):
         )
         if is_down:  # the other site might be promoted before this server is back
             store.forget_confirmation(self.pair.name)
-        # A running server could still be writable. Report an earlier term for it, so that the other nodes wait.
+        # A running server could still be writable. Term -1 tells the other nodes that this node has not acted on
+        # the record yet, so they wait.
         return NodeState(
             self.pair.node, self.pair.site, record.term if is_down else -1, problem=str(error.args[-1])
         )
@@ -83,7 +87,7 @@ class Controller(BaseController):
         is_active = record.active == own.site
         if is_active and own.member and not record.moving:
             self.confirm(own, states, record)
-        # This site needs the other site's writes if it is the target of a switch, or is passive outside a switch.
+        # During a switch, the new active site needs the other site's writes. Otherwise, the passive site does.
         if is_active == record.moving:
             self.follower.follow(server, own, states, record)
             self.finish_switch(own, states, record)
@@ -163,7 +167,7 @@ class Controller(BaseController):
         return replace(own, delay=self.delay.seconds(now), backlog=backlog, silence=self.delay.silence(now))
 
     def update_permit(self, record: Record) -> None:
-        """Write the permit, which tells the health check until when this node is allowed to serve clients.
+        """Write the permit: a file that tells the health check how long this node is allowed to serve clients.
 
         The health check enforces that limit even if this program hangs.
         """

@@ -1,7 +1,7 @@
 """Replace the data of this site with a copy from the other site. `cluster site rejoin` runs these steps.
 
-Each step is safe to repeat. The file COPY_NOTE is written when a site's servers are stopped, and is removed once
-they can run with the copy.
+Each step is safe to repeat. The marker file COPY_NOTE is written when a node's server is stopped, and is removed
+when the server can run with the copy. The "seed" is the one node that fetches the copy from the other site.
 """
 
 import json
@@ -89,7 +89,7 @@ def stop(name: str, seed: str, timestamp: str) -> None:
 
 
 def install_copy(name: str, role: str) -> dict[str, str]:
-    """Move the old data aside. If `role` is "seed", put the fetched copy in its place.
+    """Move the old data aside. If `role` is "seed", move the fetched copy into the data directory.
 
     Any other node is left without data, and receives the data when it joins its site.
     """
@@ -121,8 +121,8 @@ def start_first_node(name: str) -> None:
         if pair.mode == "galera":
             save_server_id(position)
         engine.start_as_first("0", str(pair.domain))
-        # The copied gtid_slave_pos is outdated: it dates from when the source node was last a replica. So set it
-        # to the copy's position. The other members inherit the new value.
+        # Set gtid_slave_pos to the copy's position, because the copied value dates from when the source node was
+        # last a replica. The other members inherit the new value.
         if pair.engine == "mariadb":
             engine.sql(f"SET GLOBAL gtid_slave_pos = '{position}'")
 

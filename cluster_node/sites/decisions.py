@@ -1,4 +1,7 @@
-"""Decide what a node is allowed to do, given the record and the other nodes' states. All functions are pure."""
+"""Decide what a node is allowed to do, given the other nodes' states and the record that names the active site.
+
+All functions are pure. state.py explains histories, and record.py explains terms.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 
@@ -50,14 +53,14 @@ def has_last_writes(node: NodeState, other_site: Sequence[NodeState], states: St
 def preferred_sources(sources: Sequence[NodeState]) -> Sequence[NodeState]:
     """Return the replicas among the sources, or all sources if none is a replica.
 
-    Replicas are safer sources. A primary can send a change to this site before its own replicas have the change.
-    If the primary then fails, its site loses a change that this site has already received.
+    Replicas are safer sources. The other site's primary can send a change here before that site's replicas have
+    the change. If the primary then fails, the other site loses a change that this site has already received.
     """
     return [source for source in sources if not source.may_write] or sources
 
 
 def is_outdated_report(source: NodeState, node: NodeState) -> bool:
-    """Return whether the source's report is outdated, because `node` has a newer history from that site."""
+    """Return whether the source's report is outdated, because `node` has a newer history of the source's site."""
     return node.history is not None and node.history.site == source.site and shares_history(source, node)
 
 
@@ -79,7 +82,7 @@ def last_agreement(agreed_at: Mapping[str, float], other_site: Sequence[str], wi
     promotion, the returned time therefore stops advancing.
 
     Args:
-        agreed_at: For each node, the time of the last request that it replied to with this node's term.
+        agreed_at: For each other node whose record has the same term, when its last answered request was sent.
         other_site: All nodes of the other site.
         witness: The witness, if there is one.
     """

@@ -4,8 +4,8 @@ from collections import deque
 
 from cluster_node.mysql import positions
 
-# This is enough for about a day. Beyond the limit, each new sample replaces the newest stored sample, so the delay
-# is overestimated.
+# The limit for stored reports of the other site. It is enough for about a day. Beyond the limit, each new report
+# replaces the newest stored report, so the delay is overestimated.
 MAX_SAMPLES = 100_000
 
 

@@ -20,7 +20,7 @@ def main() -> None:
     """Print a JSON object with these keys.
 
     schemas: The user schemas that have tables.
-    paired: Whether the database has the history table of a site pair.
+    paired: Whether the database has the table mysql.cluster_site, which is created only for two sites.
     shares: The result of `single_site_shares`.
     """
     tables = [*DATA.glob("*/*.frm"), *DATA.glob("*/*.ibd")]  # MySQL has no .frm files

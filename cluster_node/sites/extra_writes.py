@@ -58,8 +58,8 @@ class Summary:
 def skip_history_writes(lines: Iterable[bytes]) -> Iterator[bytes]:
     """Yield the lines, but skip the transactions that record a new history (see `History` in state.py).
 
-    Such transactions must not be applied to the other site. To recognise them, the first lines of each transaction
-    are buffered until its first table is known.
+    Such transactions must not be applied to the other site. They are recognised by the table that they change, so
+    the lines of each transaction are buffered until a line names a table.
     """
     buffered: list[bytes] = []
     skipping = False

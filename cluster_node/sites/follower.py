@@ -80,7 +80,7 @@ class Follower:
         return f"its data is unrelated to that of {self.pair.other_site}, for example after a restore", True
 
     def report(self, problem: str, needs_copy: bool, failed_at: str | None = None) -> None:
-        """Record a problem. If `failed_at` is given, keep the problem until this node leaves that position."""
+        """Record a problem. If `failed_at` is given, keep the problem while this node is at that position."""
         self.problem, self.needs_copy, self.failed_at = problem, needs_copy, failed_at
 
     def can_continue(self, own: NodeState, sources: Sequence[NodeState]) -> bool:
@@ -114,9 +114,9 @@ class Follower:
     def start(self, server: Server, own: NodeState, sources: Sequence[NodeState]) -> None:
         """Replicate from a node that still has all changes after this node's position.
 
-        Each source is queried first, because MariaDB would silently skip the changes that a source lacks. The
-        previous source is tried last. The other sources are tried in reverse order, because the first node is
-        often the writer.
+        Each source is first asked whether it has those changes, because MariaDB would silently skip missing
+        changes. The previous source is tried last. The other sources are tried in reverse order of their names,
+        because the first node is often the writer.
         """
         replies = []
         for source in sorted(

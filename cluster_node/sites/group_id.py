@@ -2,8 +2,8 @@
 
 Each member assigns the GTIDs for its group's writes independently, with the server ID that it found at startup.
 The first node of a group uses its `server_id` setting. After a crash, a member uses the server ID of its last
-transaction, which may come from the other site. If these IDs differ, the members assign different GTIDs to the
-same write. Therefore, `server_id` must equal the server ID in the GTIDs of the existing data.
+transaction, which might come from the other site. If the members use different IDs, they assign different GTIDs to
+the same write. Therefore, `server_id` must equal the server ID in the GTIDs of the existing data.
 """
 
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Manage this node's part in the databases and shares that have two sites. Usage: sites STEP [ARGUMENT ...]
+"""Manage the two-site databases and shares on this node. Usage: sites STEP [ARGUMENT ...]
 
   run                      run the service
   guard                    run the service that makes a share read-only when its lease expires
@@ -10,7 +10,7 @@
   save PAIR FORK NAME      save the transactions after the position FORK to a file
   fetch PAIR NODE          receive a copy of the data from a node of the other site
   stop PAIR SEED TIME      stop the server, and prevent it from starting
-  put PAIR seed|other      move the data directory aside; on the seed node, replace it with the fetched copy
+  put PAIR seed|other      move the data directory aside; on the seed (the node that ran `fetch`), install the copy
   begin PAIR               start the server with the copied data
   release PAIR             allow the server to start again
 

@@ -1,4 +1,4 @@
-"""Continuously poll all other nodes of a pair for their record and their state."""
+"""Continuously poll all other nodes of a site pair for their state and their record of the active site."""
 
 import http.client
 import json

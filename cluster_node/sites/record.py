@@ -8,12 +8,13 @@ class Record:
     """Names the site that accepts writes. Each node keeps the newest record that it has seen.
 
     Attributes:
-        active: The site that accepts writes. If `moving` is true, this site will accept them after the switch.
+        active: The site that accepts writes. If `moving` is true, the site will do so only after the switch.
         term: A number that grows whenever an operator chooses the active site.
         step: A number that grows with each change within a term.
         moving: True while the active site is still waiting for the last writes of the other site.
         alone: True if the other site has never replicated from the active site, or has not done so since the
-            promotion. In that case, the active site needs no lease.
+            promotion. In that case, the active site needs no lease. A lease limits how long the active site
+            accepts writes after it loses contact with both the other site and the witness.
         lease: The witness and the lease duration that the active site uses (see `lease_terms`).
     """
 
@@ -30,7 +31,7 @@ class Record:
         return self.term, self.step, self.alone, self.lease
 
     def moved_to(self, site: str, now: float) -> "Record":
-        """Return the record that stops all writes, so that `site` can take over once it has received them all.
+        """Return the record that stops all writes, so that `site` can catch up and then take over.
 
         The term is taken from the clock. As a result, if both sites are promoted while they cannot reach each
         other, the later promotion wins.

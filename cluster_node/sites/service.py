@@ -30,8 +30,8 @@ from cluster_node.sites.state import NodeState
 
 ENABLED_UNIT_LINK = "/etc/systemd/system/multi-user.target.wants/cluster-sites.service"
 PERIOD, SHORT_PERIOD = 1.0, 0.1
-# After the record has changed, clients are waiting. So the checks use the short period for HURRY_SECONDS, or for
-# MOVING_SECONDS while the writes are moving to another site.
+# After the record of the active site has changed, clients are waiting. So the checks run every SHORT_PERIOD for a
+# while: normally for HURRY_SECONDS, but for MOVING_SECONDS if the writes are moving to another site.
 HURRY_SECONDS, MOVING_SECONDS = 3.0, 20.0
 
 
@@ -158,7 +158,7 @@ def exit_on_thread_error(error: threading.ExceptHookArgs) -> None:
 
 
 def stop(*_: object) -> None:
-    """Exit the process. The permit (see base/site_permit.py) normally stays in place until it expires.
+    """Exit the process. The permit to serve clients (see base/site_permit.py) normally stays until it expires.
 
     The service is disabled when only one site remains. In that case, remove the permit, and undo the settings that
     the service made on the server.

@@ -55,21 +55,21 @@ class NodeState:
     """The state of a node with data. The defaults describe a server that does not respond.
 
     Attributes:
-        term: The term of the record that the node has acted on.
+        term: The term (see record.py) of the last record that the node has acted on.
         member: Whether the server has the data, and is a healthy member of its site.
         members: The members of its site that the server knows about.
         group: The UUID of the Galera group.
         position: The position of the database's last transaction on this server.
         may_write: Whether the server is eligible to accept writes or to replicate from the other site. With
             Galera, every member is eligible. In other modes, only the primary is.
-        confirmed: Whether the node has learned, since its server started, that its site is still the active one.
+        confirmed: Whether the node has learned, after its server's last start, that its site is still active.
         delay: The replication lag: how many seconds ago the other site was at the position that this node has
             reached. It is None if the lag is unknown, or if the node's site accepts writes.
         backlog: The number of transactions that the other site has reported but this node lacks.
         silence: The seconds since the other site last reported its position, or None if it never did.
         problem: Why the node does not do what the record says.
         needs_copy: True if that problem can only be solved with a new copy of the data.
-        mark: Only for shares: where the files of the node's brick come from.
+        mark: Only for shares: which site wrote the files on the node's brick, and when they were copied.
         copy_seconds: Only for shares: how long this node's last copy of the files took.
         saved: Only for shares: the directories in which a copy has saved the files that it replaced.
     """
@@ -131,7 +131,7 @@ def next_history(own: NodeState, position: str) -> History:
 
 
 def shares_history(node: NodeState, source: NodeState) -> bool:
-    """Return whether a node has the source's history, or has an ancestor of it and is not past the fork."""
+    """Return whether a node has the source's history, or an ancestor without writes that the source lacks."""
     if node.history is None or source.history is None:
         return False
     if node.history.id == source.history.id:

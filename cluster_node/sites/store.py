@@ -1,6 +1,7 @@
 """Read and write the service's files on this node.
 
-The record is stored on disk. The confirmation and the report are stored in /run, so a reboot deletes them.
+The record, which names the active site, is stored on disk. Two other files are stored in /run, so a reboot deletes
+them: the confirmation that this node's site is active, and the report of this node's state.
 """
 
 import json

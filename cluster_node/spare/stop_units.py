@@ -33,7 +33,7 @@ def is_in_use(unit: str) -> bool:
 
 
 def is_primary() -> bool:
-    """Return whether the server is a primary, even if it is fenced and therefore read-only."""
+    """Return whether the server is a primary, even if `cluster db fence` has made it read-only."""
     if not os.path.exists(REPLICATION_PROGRAM):
         return False
     result = subprocess.run(["python3", REPLICATION_PROGRAM, "look"], capture_output=True, text=True, check=False)

@@ -22,7 +22,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 HOST_KEY = "/etc/ssh/ssh_host_ed25519_key"
-SETTINGS = "/etc/ssh/sshd_config.d/00-cluster.conf"  # the role replaces this file, so its errors are ignored
+SETTINGS = "/etc/ssh/sshd_config.d/00-cluster.conf"  # errors in this file are ignored: the role replaces it
 
 
 def main() -> None:

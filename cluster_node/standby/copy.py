@@ -1,4 +1,4 @@
-"""Create the standby's copy of a database from one of the database's nodes."""
+"""Create the standby's copy (a delayed replica) of a database from one of the database's nodes."""
 
 import json
 import os

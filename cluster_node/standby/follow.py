@@ -1,4 +1,4 @@
-"""Control the replication of a copy: its source, its delay and its password.
+"""Control the replication of a copy (a delayed replica on a standby): its source, its delay and its password.
 
 A copy does not need to preserve changes that it has received but not applied. It requests them again, starting at
 its applied position. See "Global Transaction ID" in MariaDB's documentation.
@@ -101,7 +101,10 @@ def change_source(server: Server, settings: Settings, config: Database, source: 
 
 
 def corrective_statements(current: ReplicaStatus | None, delay: int, is_held: bool) -> list[str]:
-    """Return the statements that start replication and correct its delay. A held copy only receives changes."""
+    """Return the statements that start replication and correct its delay.
+
+    A copy is held if an operator has stopped it from applying changes. A held copy only receives changes.
+    """
     if current is None:
         return []
     if is_held:

@@ -1,4 +1,4 @@
-"""Hold a copy so that it stops applying changes, or release a held copy."""
+"""Put a copy (a delayed replica on a standby) on hold so that it stops applying changes, or end the hold."""
 
 import os
 import time
@@ -16,8 +16,8 @@ PAUSE_SECONDS = 0.5
 def hold(name: str) -> dict[str, str]:
     """Stop applying changes, but keep receiving them. Return the position. The hold survives a restart.
 
-    The copy's follow service may have decided to start replication just before the hold file was created. The SQL
-    thread is therefore stopped a second time, after a pause.
+    The SQL thread is stopped twice, with a pause in between. The service that keeps the copy replicating might
+    have decided to start that thread just before the hold file was created.
     """
     Path(hold_file(name)).touch()
     with connect(name) as server:

@@ -1,4 +1,4 @@
-"""Connect to the database server of a copy."""
+"""Connect to the database server of a copy, which is a delayed replica on a standby."""
 
 import os
 import pwd

@@ -1,4 +1,4 @@
-"""Read the settings that the role `standby` writes, and locate the files of each database."""
+"""Read the settings that the role `standby` writes, and locate the files of each copy (delayed replica)."""
 
 import os
 from collections.abc import Mapping
@@ -44,7 +44,7 @@ def new_copy_file(name: str) -> str:
 
 
 def hold_file(name: str) -> str:
-    """Return the file that exists while a copy is held."""
+    """Return the file that exists while an operator has stopped a copy from applying changes."""
     return database_path(name, "held")
 
 

@@ -1,4 +1,4 @@
-"""Choose the node from which a copy replicates."""
+"""Choose the node from which a copy (a delayed replica on a standby) replicates."""
 
 import time
 from collections.abc import Callable, Mapping
@@ -30,7 +30,7 @@ class SourceHistory:
         return self.clock() - self.last_reply_at > SILENT_SECONDS
 
     def avoid(self, address: str) -> None:
-        """Avoid this source for AVOID_SECONDS. Restart the timeout, so that the next source gets all of it."""
+        """Avoid this source for AVOID_SECONDS. Restart the timeout, so the next source gets the full time."""
         self.avoided_until[address] = self.clock() + AVOID_SECONDS
         self.last_reply_at = self.clock()
 

@@ -1,4 +1,4 @@
-"""Report the state of the copies, for `cluster status` and for Prometheus."""
+"""Report the state of the copies (the standby's delayed replicas), for `cluster status` and for Prometheus."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -57,7 +57,10 @@ def is_replicating(copy: Mapping[str, Any]) -> bool:
 
 
 def check_health(name: str) -> State:
-    """Raise RefusedError unless a copy replicates with the right delay. A held copy need only receive changes."""
+    """Raise RefusedError unless a copy replicates with the right delay.
+
+    If an operator has stopped the copy from applying changes, the copy only has to receive them.
+    """
     copy = copy_state(database_settings(read_settings(), name))
     if copy["held"] and copy.get("io") == "Yes":
         return {}

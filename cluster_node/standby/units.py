@@ -1,4 +1,4 @@
-"""Name and stop the systemd units of the copies."""
+"""Name and stop the systemd units of the copies, which are the standby's delayed replicas."""
 
 from cluster_node.base.commands import run
 from cluster_node.standby.settings import read_settings

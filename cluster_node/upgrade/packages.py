@@ -42,8 +42,8 @@ REMOVAL = re.compile(r"^Remv (\S+)", re.MULTILINE)
 # restarted. Open sessions survive the restart.
 RESTART_LOGINS = "systemctl try-restart systemd-logind.service; systemctl reset-failed 'user@*'"
 REBOOT_MARKER = "/run/reboot-required"
-UNFINISHED_MARKER = "/var/lib/cluster/release-upgrade"  # holds the new release's name until it is fully installed
-# This file saves the package sources of the old release as JSON. It is deleted just before the first new package
+UNFINISHED_MARKER = "/var/lib/cluster/release-upgrade"  # names the new release until the upgrade is complete
+# This file has the package sources of the old release as JSON. It is deleted just before the first new package
 # is installed.
 SAVED_SOURCES = "/var/lib/cluster/release-upgrade-sources"
 LOCK = "/run/cluster-upgrade.lock"  # held during a request
@@ -203,7 +203,7 @@ def read_text(path: str) -> str:
 
 
 def write_text(path: str, text: str) -> None:
-    """Write a file and flush it to disk. Only root can read a new file, as sources can contain passwords."""
+    """Write a file and flush it to disk. Only root can read a new file, because apt sources can have passwords."""
     with open(path, "w", encoding="utf-8", errors="surrogateescape", opener=partial(os.open, mode=0o600)) as file:
         file.write(text)
         file.flush()
@@ -211,7 +211,7 @@ def write_text(path: str, text: str) -> None:
 
 
 def complete_interrupted() -> None:
-    """Complete an interrupted installation. Ignore a failure, as installing the requested version can fix it."""
+    """Complete an interrupted installation. Ignore a failure, because the requested installation can fix it."""
     with suppress(UpgradeError):
         run_in_unit(["dpkg", "--configure", "-a", "--force-confdef", "--force-confold"])
 

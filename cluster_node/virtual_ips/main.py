@@ -38,6 +38,6 @@ def main() -> None:
 
 
 def write_track_file(file: Path, value: int) -> None:
-    """Write a track file if its value differs. Read the file each time, because starting keepalived resets it."""
+    """Write a track file if its value differs. Read it each time, because keepalived resets the file at start."""
     if file.read_text("ascii") != f"{value}\n":
         file.write_text(f"{value}\n", "ascii")

@@ -2,7 +2,8 @@
 
 This node probes the other load balancers in every round. If a probe gets no reply, the fault can be at either
 end. To find out, this node also probes the backend servers for a while. If those probes fail too, the fault is at
-this node. Time is counted in rounds, so a node that was too busy to run this program draws no wrong conclusion.
+this node. Time is counted in rounds instead of seconds, so a pause of this program on a busy node does not look
+like a network failure.
 """
 
 import random
@@ -104,7 +105,8 @@ def has_missed_probes(probes: Sequence[Probe]) -> bool:
 def is_lossy(probes: Sequence[Probe]) -> bool:
     """Return whether many probes were lost, and the losses affect most addresses.
 
-    A server counts only if it missed a probe between two replies. Otherwise, it may just have stopped or started.
+    A server counts as affected only if it missed a probe between two replies. A server that missed only the first
+    or the last probes might just have started or stopped.
     """
     by_target = probe_histories(probes)
     addresses = {address for address, _ in by_target}

@@ -11,7 +11,7 @@ from cluster_node.virtual_ips.network import ISOLATED, LOSSY
 # See "track_file" in keepalived.conf(5). With LOWEST, the node holds an address only if no other node can. With
 # FAULT, the node releases its addresses at once, and does not take over any address.
 NORMAL, LOWEST, FAULT = 0, -253, -254
-LOSSY_ROUNDS = 300  # packet loss is remembered for this long, so that a bad link does not make an address flap
+LOSSY_ROUNDS = 300  # packet loss is remembered for this many rounds, so that an address does not flap
 
 
 class Priority:
@@ -19,8 +19,8 @@ class Priority:
 
     An isolated node gets the state FAULT. Such a node receives no VRRP advertisements, so it would take over the
     addresses even with the lowest priority. The load balancer must confirm the isolation within `confirm_rounds`
-    rounds, or the node gets LOWEST instead. Without that rule, wrong settings could leave the addresses on no
-    node.
+    rounds, or the node gets LOWEST instead. Without that confirmation, wrong settings could make every node
+    release the addresses.
 
     Args:
         has_no_server: A function that returns whether the load balancer itself finds all servers down.

@@ -1,7 +1,7 @@
 """Manage the application accounts and their permissions on keys (znodes).
 
 ZooKeeper has no list of accounts. Instead, each ACL entry names an account and a hash of its password. The ACL of
-a key does not apply to the keys below it. Those keys belong to the application that creates them.
+a key does not apply to its child keys. A child key belongs to the application that creates it.
 """
 
 import json
@@ -22,7 +22,7 @@ Change = tuple[str, Callable[[], object]]
 def update(mode: str = "") -> dict[str, Any]:
     """Create the keys of the accounts in the settings, and correct their ACLs. Return the changes.
 
-    The keys of removed accounts are kept, and only root can access them. If `mode` is "--check", the changes are
+    The keys of removed accounts are kept, but only root can access them. If `mode` is "--check", the changes are
     only listed.
     """
     settings, descriptions = server.settings_of_node(), []

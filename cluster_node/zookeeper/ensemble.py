@@ -37,6 +37,6 @@ def replace(client: Client, members: Members) -> None:
 
 
 def new_number(members: Members) -> int:
-    """Return a free member number. Prefer one that was never used, as a former member could still be running."""
+    """Return a free member number. Prefer a new number, because a former member could still be running."""
     highest = max(members)
     return highest + 1 if highest < MAX_NUMBER else min(set(range(1, MAX_NUMBER)) - members.keys())

@@ -5,7 +5,7 @@
   start                start this member with its existing data
   prepare              write the configuration before the server starts
   run MEGABYTES        run the server with a Java heap of that size
-  withdraw             do nothing; the step exists because etcd needs it
+  withdraw             do nothing; ZooKeeper and etcd share one set of steps, and only etcd needs this step
   join                 add this node to the ensemble
   trim                 remove the members that are not in the topology
   accounts [--check]   update the accounts; with --check, only list the changes

@@ -25,9 +25,9 @@ def node_state() -> dict[str, Any]:
     """Return the state of this node, and whether it finds an ensemble with a majority.
 
     The result has the keys:
-        has_member_data: Whether this node has the data of a member.
+        holds: Whether this node has the data of a member.
         votes: Whether this node is a healthy voting member.
-        client: Whether any node reaches a majority.
+        cluster: Whether any node reaches a majority.
         former: Whether the ensemble has members that are not in the topology.
     """
     settings = server.settings_of_node()
@@ -94,11 +94,11 @@ def start() -> None:
 
 
 def join() -> dict[str, Any]:
-    """Add this node to the ensemble once it has received all data.
+    """Copy all data to this node, then add the node to the ensemble.
 
     If a member is not in the topology, this node replaces that member. The node starts without data, so it always
-    gets a new member number. If it reused an old number, the other members would assume that it still has its
-    earlier writes.
+    gets a new member number. With an old number, the other members would assume that the node still has the writes
+    that it stored earlier.
 
     The result's key "aside" holds the path to which old data was moved, or "" if there was none.
     """
@@ -120,8 +120,8 @@ def join() -> dict[str, Any]:
 def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:
     """Remove former members that this node cannot reach, and return the remaining members.
 
-    A machine that was removed from the topology can still run as a member, but its firewall does not admit nodes
-    that were added later. While that machine is the leader, no new node can join.
+    Such a member can prevent new nodes from joining. A machine that was removed from the topology can still be
+    running, and can even be the leader. But its firewall does not admit nodes that were added later.
     """
     leaving = [
         number for number in former_members(settings, members) if not is_election_port_open(members[number])

@@ -35,7 +35,7 @@ def has_data() -> bool:
 
 
 def prepare() -> None:
-    """Write zoo.cfg from the role's settings, and keep its reference to the member list. This step needs root."""
+    """Write zoo.cfg from the role's settings, but keep the line that names the member list. Needs root."""
     members = re.findall(r"^dynamicConfigFile=.*$", CONFIGURATION.read_text(encoding="utf-8"), re.MULTILINE)
     static = Path(STATIC_CONFIG).read_text(encoding="utf-8")
     root = f"DigestAuthenticationProvider.superDigest={identity(ROOT, settings_of_node()['password'])}"

@@ -60,7 +60,7 @@ def write_snapshot(folder: str) -> None:
 
 
 def required_files(names: Iterable[str]) -> list[str]:
-    """Return the last two snapshot files (the last may be incomplete), and the logs since the older one."""
+    """Return the last two snapshot files (the last may be incomplete), and the logs from the older snapshot on."""
     files = sorted((int(name.split(".")[1], 16), name) for name in names if name.startswith(("snapshot.", "log.")))
     snapshots = [file for file in files if file[1].startswith("snapshot.")][-2:]
     logs = [file for file in files if file[1].startswith("log.")]

@@ -27,7 +27,7 @@ DigestAuthenticationProvider.superDigest={root}
 
 
 class TemporaryServer:
-    """Runs a server on the files in `folder` until the end of the block, and provides a root session."""
+    """Runs a server on the files in `folder` until the `with` block ends, and provides a root session."""
 
     def __init__(self, folder: str, megabytes: int) -> None:
         self.folder, self.megabytes, self.password = Path(folder), megabytes, secrets.token_hex()

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/reference/topology.schema.json
-# The same nodes as in inventories/lab, with nginx as the load balancer. nginx notices that a server has failed when a
-# client's request to it fails. It does not request health pages, so the backend has no `check`.
+# The same nodes as in inventories/lab, with nginx as the load balancer. nginx notices a failed server only when a
+# client's request fails. nginx does not request health pages, so the backend has no `check`.
 name: nginx-balanced
 provider: podman
 lab: {release: trixie} # Debian 13

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../docs/reference/topology.schema.json
-# A database at two sites. One site takes the writes, the other follows, and a witness is at a third site.
+# A database at two sites. One site accepts the writes, and the other replicates them. A witness node is at a third site.
 name: two-sites
 provider: podman
 lab: {distance: {round_trip: 20ms}}
@@ -10,7 +10,7 @@ nodes:
   west[1:3]: {site: west}
   witness1: {site: north}
 
-load_balancers: # both send writes to the active site, and reads to their own
+load_balancers: # each sends writes to the active site, and reads to the site where the load balancer itself is
   east:
     nodes: [east1, east2]
     virtual_ips: [{address: 10.89.50.100}]

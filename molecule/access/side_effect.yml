@@ -1,6 +1,6 @@
 ---
 - name: Break operator access by hand, then try invalid variables
-  hosts: access[0:1] # more nodes would add no case
+  hosts: access[0:1] # more nodes would test nothing new
   gather_facts: true
   become: true
   vars_files: [../shared/vars/drift.yml]

@@ -1,4 +1,4 @@
-# Two Alertmanagers that share which notifications were sent.
+# Two Alertmanagers that tell each other which notifications they have sent.
 name: m-alertmanager
 provider: podman
 network: {subnet: 10.89.85.128/26}

@@ -1,6 +1,6 @@
-"""Run on a backup node, and back up to an S3 store while the store fails in different ways.
+"""Test backups to an S3 store while the store fails in different ways. This script runs on a backup node.
 
-Every failed run must report its cause and leave no backup in the list. The next run must succeed.
+Every failed run must report its cause and add no backup to the list of backups. The next run must succeed.
 """
 
 import configparser
@@ -22,7 +22,7 @@ STORE = urlsplit(S3["endpoint"])
 
 
 def run_unit(task: str) -> None:
-    """Run a task as its timer does. Raise CalledProcessError if it fails."""
+    """Start a backup task in the same way as its systemd timer. Raise CalledProcessError if the task fails."""
     subprocess.run(["systemctl", "start", f"cluster-backup@{task}:main.service"], check=True)
 
 
@@ -33,7 +33,7 @@ def backup_ids() -> list[str]:
 
 
 def check_failure(command: str, error: str) -> None:
-    """Run a command, and check that it fails with this error and records it."""
+    """Run a command, and check that it fails with this error and records the error."""
     result = subprocess.run([*PROGRAM, *command.split()], capture_output=True, text=True, check=False)
     print(result.stderr.strip())
     assert result.returncode == 1, result
@@ -76,7 +76,7 @@ def bucket_quota(max_bytes: int) -> Iterator[None]:
 
 
 def set_quota(max_bytes: str) -> None:
-    """Set the quota through Swift's own API. It accepts the same access key as the S3 API."""
+    """Set the bucket's quota. The store is OpenStack Swift, whose native API accepts the S3 access key too."""
     key_id, key = read_access_key()
     context = ssl.create_default_context(cafile=S3["authority"])
     connection = http.client.HTTPSConnection(STORE.hostname or "", STORE.port, context=context)

@@ -1,5 +1,5 @@
-# A primary with a replica, and two backup nodes. bak1 keeps backups in a directory and is also a standby. bak2 keeps them in
-# an S3 bucket on the node s3.
+# A primary with a replica, and two backup nodes. bak1 stores backups in a directory, and also runs a standby (a delayed
+# replica). bak2 stores backups in an S3 bucket on the node s3.
 name: m-backup
 provider: podman
 network: {subnet: 10.89.145.128/25}

@@ -6,7 +6,7 @@
   vars_files: [../shared/vars/drift.yml]
   vars:
     drift_unit: ''
-    drift_files: [/etc/hostname] # repaired certificates differ from the old ones
+    drift_files: [/etc/hostname] # no certificate is listed, because a repair issues new ones
     drift_works: >-
       python3 -c 'import pathlib, sys; sys.exit(not pathlib.Path("/etc/cluster/certificates/audit/key.pem").exists())' &&
       [ "$(stat -c %a /etc/cluster/certificates/audit/key.pem)" = 600 ]

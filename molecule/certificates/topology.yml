@@ -1,5 +1,5 @@
 ---
-# Certificates of a load balancer, which is not installed, and of the audit trail.
+# Certificates for a load balancer and for the audit trail. The load balancer itself is not installed.
 name: m-certificates
 provider: podman
 network: {subnet: 10.89.122.128/25}

@@ -1,5 +1,5 @@
 ---
-# Tests several roles in one lab. `make test` runs it instead of the scenarios that side_effect.yml imports.
+# Tests several roles in one lab. `make test` runs this scenario instead of the scenarios that side_effect.yml imports.
 ansible:
   playbooks:
     prepare: ../grafana/repository.yml

@@ -1,4 +1,4 @@
-# Three members, and accounts with both kinds of rights.
+# Three members, an account that can write, and a read-only account.
 name: m-etcd
 provider: podman
 network: {subnet: 10.89.171.0/25}

@@ -1,4 +1,4 @@
-# Two copies and an arbiter. Two of the nodes also mount the share, and two serve it with NFS.
+# A share on two data nodes and an arbiter. Two of the nodes also mount the share, and two serve it with NFS.
 name: m-glusterfs
 provider: podman
 network: {subnet: 10.89.176.0/24}

@@ -42,8 +42,8 @@
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
-        # In the drill `commits-hang`, the server cannot leave its group, and is killed. To test that it leaves,
-        # make the check treat the state `User sleep` as a stuck commit.
+        # Test that a server with stuck commits leaves its group. The drill `commits-hang` does not cover this, because
+        # there the server cannot leave, and is killed. So make the check treat the state `User sleep` as a stuck commit.
         stuck: |
           import sys, time
           sys.path.insert(0, "/usr/local/lib/cluster/group-member")

@@ -1,5 +1,5 @@
 ---
-# A group of three nodes, and accounts with all three kinds of rights, on a release that has MySQL.
+# A group of three nodes, and accounts with all three kinds of rights. The nodes run Debian sid, which has MySQL.
 name: m-group-replication
 provider: podman
 network: {subnet: 10.89.129.0/24}

@@ -1,5 +1,5 @@
 ---
-# All balancing algorithms and sticky sessions, in both modes.
+# All balancing algorithms and sticky sessions, in HTTP and TCP mode.
 name: m-haproxy
 provider: podman
 network: {subnet: 10.89.115.0/24}

@@ -5,7 +5,7 @@ network: {subnet: 10.89.87.0/25}
 nodes:
   a: {}
   b: {}
-  c: {address: 10.89.87.13} # also runs the endpoints
+  c: {address: 10.89.87.13} # also runs the mocks of Elasticsearch and Loki
 
 logs:
   nodes: [a, b]

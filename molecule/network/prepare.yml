@@ -11,7 +11,7 @@
             ip link show eno$n >/dev/null 2>&1 || ip link add eno$n type veth peer name switch$n
             ip link set switch$n up
           done
-      changed_when: true # each scenario starts without them
+      changed_when: true # each scenario starts without these interfaces
 
 - name: Manage one node with ifupdown
   hosts: b

@@ -18,7 +18,7 @@
         redis_persistence: log
         redis_accounts: []
         drift_restarted: false
-        drift_show_service: systemctl show -p MainPID cluster-cache # it is reloaded
+        drift_show_service: systemctl show -p MainPID cluster-cache # a reload is expected, so compare only the PID
         drift_works: "{{ step }} state | grep -q '\"limit_bytes\": 68157440'"
 
     - name: Apply the settings of the topology again
@@ -39,7 +39,7 @@
     - name: Let a replica take over
       ansible.builtin.shell:
         cmd: if {{ first }}; then {{ step }} switch_over; fi
-      changed_when: true # another server is the primary
+      changed_when: true # another server becomes the primary
 
     - name: Change nothing after a failover
       ansible.builtin.include_tasks: ../shared/tasks/no_changes.yml

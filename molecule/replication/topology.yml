@@ -1,5 +1,5 @@
 ---
-# A primary, two replicas (one delayed by an hour), a spare, and accounts with all three kinds of rights.
+# A primary, two replicas (one delayed by an hour), a spare node, and accounts with all three kinds of rights.
 name: m-replication
 provider: podman
 network: {subnet: 10.89.131.0/24}

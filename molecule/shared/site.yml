@@ -1,5 +1,5 @@
 ---
-# Applies all roles, for the scenarios that test several.
+# Applies all roles, for the scenarios that test several roles.
 - name: Record the running services
   ansible.builtin.import_playbook: services_before.yml
 

@@ -1,6 +1,6 @@
 ---
 - name: Break the SSH server by hand, then try invalid variables
-  hosts: ssh_trust[0:1] # more nodes would add no case
+  hosts: ssh_trust[0:1] # more nodes would test nothing new
   gather_facts: true
   become: true
   vars_files: [../shared/vars/drift.yml]

@@ -6,7 +6,7 @@ network: {subnet: 10.89.184.0/24}
 nodes:
   n1: {}
   n2: {}
-  n3: {address: 10.89.184.13} # also runs the endpoints for logs
+  n3: {address: 10.89.184.13} # also runs the mocks of Elasticsearch and Loki
 
 caches:
   sessions:

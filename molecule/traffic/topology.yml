@@ -1,4 +1,5 @@
-# Both load balancers with all algorithms and sticky sessions, and both web servers with all kinds of sites.
+# haproxy and nginx as load balancers, with all algorithms and sticky sessions. nginx and Apache as web servers, with all
+# kinds of sites.
 name: m-traffic
 provider: podman
 network: {subnet: 10.89.148.0/24}

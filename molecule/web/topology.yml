@@ -1,5 +1,5 @@
 ---
-# Both engines with a default page, custom pages, and an application.
+# nginx and Apache, each with a default page, custom pages, and an application.
 name: m-web
 provider: podman
 network: {subnet: 10.89.114.0/24}

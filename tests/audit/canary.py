@@ -62,7 +62,7 @@ def is_searchable_file(path: Path) -> bool:
 
 
 def run_in_container(container: str, command: list[str], stdin: str = "") -> bytes:
-    """Return the output of a command in a lab node, which reads `stdin` from standard input."""
+    """Run a command in a lab node with `stdin` as its input, and return the command's output."""
     argv = ["podman", "exec", "-i", container, *command]
     return subprocess.run(argv, input=stdin.encode(), capture_output=True, check=False).stdout
 
@@ -70,8 +70,8 @@ def run_in_container(container: str, command: list[str], stdin: str = "") -> byt
 class ProcessWatcher:
     """Searches the arguments and environment of all processes on this machine and in its containers.
 
-    New processes are read in every search, because they may start another program. Older processes are read once
-    a second.
+    New processes are read in every search, because they might still exec another program. Older processes are
+    read once per second.
 
     Attributes:
         seen: Every command line and environment that was read.

@@ -1,4 +1,4 @@
-"""The disk image of a virtual machine with its own kernel. It is built once from Debian packages."""
+"""The disk image of a virtual machine with its own kernel. The image is built once from Debian packages."""
 
 import hashlib
 import os

@@ -1,6 +1,6 @@
-"""A virtual machine with three interfaces, in its own network namespace, so that it does not affect this host.
+"""A virtual machine with three interfaces. It has its own network namespace, so that it does not affect this host.
 
-It is emulated (TCG), because a nested /dev/kvm may be slow. It boots in half a minute, or in two on a busy host.
+It is emulated (TCG), because a nested /dev/kvm may be slow. It boots in 30 s, or in 2 minutes on a busy host.
 """
 
 import ctypes
@@ -53,7 +53,7 @@ class Machine:
         )
 
     def create_network(self) -> None:
-        """Create the switches and cables."""
+        """Create the switches (bridges) and cables (tap devices)."""
         self.remove_network()
         run_checked("ip", "netns", "add", self.netns)
         self.run_in_namespace("ip", "link", "set", "lo", "up")
@@ -165,7 +165,7 @@ class Machine:
 
     @contextmanager
     def namespace(self) -> Iterator[None]:
-        """Create the sockets of this thread in the namespace of the switches."""
+        """During the block, move this thread to the switches' namespace, so that its new sockets are there."""
         libc = ctypes.CDLL(None, use_errno=True)
         with (
             Path("/run/netns", self.netns).open() as target_netns,
@@ -180,7 +180,7 @@ class Machine:
 
 @contextmanager
 def booted_machine(build_image: Callable[[], Path], folder: Path, name: str) -> Iterator[Machine]:
-    """Run a machine, and remove it at the end. If this host cannot run it, skip the test, or fail it in CI.
+    """Run a machine, and remove it at the end. If this host cannot run one, skip the test (in CI, fail it).
 
     Args:
         build_image: A function that builds the image, and returns its directory.

@@ -23,7 +23,7 @@ LAB = both_engines_topology("audit-canary", "10.89.68.0/24")
 ALLOWED_FILES = {"/etc/chrony/cluster.keys": "640 root:_chrony"}
 COMMAND_TIMEOUT = 1500  # limit in seconds for a command on a busy machine
 ROTATED_SECRETS = ("ntp_key",)  # only one, because a rotation takes three runs; test_rotation.py rotates others
-BROKEN_PATH = "/etc/chrony/cluster.keys"  # is replaced by a directory, so that the Ansible module crashes
+BROKEN_PATH = "/etc/chrony/cluster.keys"  # a test puts a directory here, so that the Ansible module crashes
 
 
 @dataclass
@@ -131,7 +131,10 @@ def test_output_of_commands_contains_no_secrets(evidence: Evidence) -> None:
 
 
 def test_files_on_this_machine_contain_no_secrets(evidence: Evidence) -> None:
-    """Searches journals, reports, run directories and temporary files. Only the two key files may have secrets."""
+    """Searches journals, reports, run directories and temporary files.
+
+    Only two files are allowed to contain secrets: the lab's SSH key and the vault key.
+    """
     paths = evidence.workspace.paths
     key = Path(os.environ["XDG_CONFIG_HOME"]) / "cluster" / paths.name / "vault-key"
     roots = [paths.state, key.parent, evidence.folder, evidence.scratch, Path("~/.ansible").expanduser()]

@@ -12,7 +12,7 @@ from tests.e2e.conftest import running_lab
 from tests.e2e.support.command import CHECKOUT
 
 PAIRS = int(os.environ.get("CLUSTER_COST_PAIRS", "2"))
-MAX_RATIO = 1.85  # 1.66 was measured; seven nodes share two cores, and verification has twice as many checks
+MAX_RATIO = 1.85  # measured: 1.66, with seven nodes on two cores; security doubles the verification checks
 
 
 def lab_topology(name: str, third_octet: int) -> dict[str, Any]:

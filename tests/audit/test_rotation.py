@@ -55,7 +55,7 @@ class StatsReader:
     """A client that keeps reading the statistics page with the password that is current at each moment.
 
     Attributes:
-        steps: The steps of the rotation during which it has read the page.
+        steps: The steps of the rotation during which the client has read the page.
         refused: The responses that rejected a valid password.
         asked: Number of requests.
     """

@@ -1,10 +1,12 @@
-"""Compare `cluster up` with other tools: two kinds of first run, a run without changes, and one changed weight.
+"""Compare `cluster up` with other tools: two kinds of first run, a run without changes, and a small change.
 
 Usage: python -m tests.bench [ROUNDS [TOOL...]]
 
-Each tool sets up the seven nodes of inventories/lab. `cluster up` runs first, and the other tools install the
-packages, accounts, files and units that it installed. The time to create the containers is not counted. These
-differences remain:
+The first run is measured with and without preinstalled packages. The small change is a new load balancing weight.
+
+Each tool sets up the seven nodes of inventories/lab. `cluster up` runs first, and the other tools then
+install the same packages, accounts, files and units. The time to create the containers is not counted. These
+differences between the tools remain:
 
 - Only `cluster up` and `ansible-playbook` check the configuration, change redundant nodes one at a time, and wait
   until services respond. Only `cluster up` verifies the nodes.
@@ -24,7 +26,8 @@ from tests.bench.lab import new_nodes, write_topology
 from tests.bench.tools import TOOLS, Cluster, Shell, Tool
 from tests.bench.usage import Usage, measure
 
-# The runs on one set of nodes, each with the weight of web1. The key tells whether the nodes have the packages.
+# Each series of runs uses new nodes. The outer key says whether the packages are preinstalled. Each inner entry
+# maps the name of a run to the load balancing weight of web1 in that run.
 SERIES = {
     True: {"first run, packages present": 1, "no change": 1, "one weight changed": 2},
     False: {"first run, packages missing": 1},

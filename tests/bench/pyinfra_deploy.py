@@ -22,7 +22,7 @@ def if_changed(fragment: str) -> Callable[[], bool]:
 
 server.shell(
     commands=["sysctl --system || true"], _if=if_changed("/sysctl.d/")
-)  # containers cannot set all of them
+)  # containers cannot change all kernel settings
 systemd.daemon_reload(_if=if_changed("/systemd/"))
 for unit in node["units"]:
     systemd.service(service=unit, running=True, enabled=True)

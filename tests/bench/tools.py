@@ -106,7 +106,7 @@ class Pyinfra(Tool):
 
 
 class Playbook(Tool):
-    """`ansible-playbook` with the playbooks of this project and Ansible's own strategy."""
+    """`ansible-playbook` with the playbooks of this project and Ansible's default strategy."""
 
     name = "ansible-playbook"
 

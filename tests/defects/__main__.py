@@ -2,8 +2,8 @@
 
 Usage: make defects [GROUP="e2e first"]. GROUP is the beginning of a group's name, such as `unit` or `molecule`.
 
-All defects of a group are planted at once, except those that would hide others.
-Each defect names a test, and only those tests run.
+A defect is a deliberate bug. It names the test that must catch it, and the test group that contains that test.
+All defects of a group are planted together, except those that would hide other defects. Only the named tests run.
 Groups with nodes create the same labs as `make test`, so do not run the two commands at the same time.
 
 Exit codes: 0 if all defects were caught, 1 if a defect was missed, 2 if there is no such group.

@@ -1,4 +1,4 @@
-"""A small change that breaks one promise of the product."""
+"""A deliberate bug: a small change that breaks one promised behaviour of the product."""
 
 from dataclasses import dataclass
 

@@ -1,4 +1,4 @@
-"""Defects that only tests with nodes catch."""
+"""Deliberate bugs (defects) that are caught only by tests with running nodes."""
 
 from tests.defects.defect import Defect
 
@@ -84,7 +84,7 @@ WITH_NODES = (
         'event.status == "changed" and not event.diff:',
         "e2e first",
         "test_plan_names_every_change_by_hand_and_up_undoes_it",
-        alone=True,  # the changed files remain
+        alone=True,  # the files that the test changes would stay changed for the other tests
     ),
     Defect(
         "An alert fires if a node is down.",

@@ -1,4 +1,4 @@
-"""Defects that unit tests catch."""
+"""Deliberate bugs (defects) that are caught by unit tests."""
 
 from tests.defects.defect import Defect
 

@@ -37,7 +37,7 @@ class Stack:
 
     @cached_property
     def lab(self) -> Lab:
-        """The containers of the lab. A changed topology has no effect on them."""
+        """The containers of the lab. This value is cached, so it ignores later changes of the topology."""
         return open_lab(self.workspace)
 
     @cached_property
@@ -74,7 +74,8 @@ class Stack:
         return str(result.stdout)
 
 
-# Directory of labs that stay up after the tests, so that the next run can reuse them. For debugging, not for CI.
+# If set, labs stay up after the tests, and the next run reuses them from this directory.
+# For debugging, not for CI.
 KEPT_LABS_DIR = os.environ.get("CLUSTER_LABS")
 FAILURE_CHARACTERS = 4000  # maximum number of characters to print for a failure
 LOCKED = 75  # exit code while another run is active
@@ -99,7 +100,7 @@ ACTIVE_LABS: list[Path] = []  # the labs of this session
 
 
 def remove_lab(folder: Path) -> None:
-    """Remove a lab. If an interrupted run still holds its lock, wait for that run to exit."""
+    """Remove a lab. If an interrupted run still holds the lab's lock, wait for that run to exit."""
     wait_for(
         "the interrupted run to release the lock of the lab",
         lambda: cluster("down", folder, "--yes").code != LOCKED,
@@ -136,7 +137,7 @@ def reusable_lab_status(folder: Path, text: str) -> Done | None:
 
 
 def lab_folder(folder: Path) -> Path:
-    """Return the directory of a lab: `folder`, or a directory of that name in CLUSTER_LABS if it is set."""
+    """Return the directory of a lab: `folder`, or, if CLUSTER_LABS is set, a directory of that name there."""
     return Path(KEPT_LABS_DIR) / folder.name if KEPT_LABS_DIR else folder
 
 

@@ -1,6 +1,6 @@
 """Operators: logins, rights, revocation and the audit trail.
 
-The tests run in this order, and some depend on commands that earlier tests ran.
+The tests run in the order of this file. Some tests depend on commands that earlier tests ran.
 """
 
 import json
@@ -94,7 +94,7 @@ ESCALATION_ATTEMPTS = [
 @pytest.mark.parametrize("escape", ESCALATION_ATTEMPTS)
 def test_an_operator_cannot_get_a_root_shell(lab: Stack, keys: Path, escape: str) -> None:
     result = login(lab, keys / "bob", "bob", f"{escape} </dev/null")
-    assert result.returncode in (1, 2), result  # 1: refused by sudo, 2: by the program
+    assert result.returncode in (1, 2), result  # 1: refused by sudo, 2: refused by the program that sudo ran
     assert "uid=0" not in result.stdout
     assert lab.on("lb1", "test -e /tmp/escaped || echo none") == "none\n"
 
@@ -250,7 +250,7 @@ def test_changed_history_is_detected(lab: Stack) -> None:
         path.write_bytes(original.replace(b'"access-revoke"', b'"up"', 1))
         result = verify_history(lab)
         assert result.code == 5, result
-        number = next(i for i, line in enumerate(lines, 1) if b'"access-revoke"' in line)  # records begin with 1
+        number = next(i for i, line in enumerate(lines, 1) if b'"access-revoke"' in line)  # the first record is 1
         assert f"record {number} does not match" in result.err
         last = max(i for i, line in enumerate(lines) if json.loads(line)["what"] == "started")
         verb = json.loads(lines[last])["verb"]

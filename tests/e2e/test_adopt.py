@@ -1,6 +1,6 @@
 """`cluster adopt`: machines that already run services become a cluster, and their clients notice at most a reload.
 
-`make test` runs one of the set-ups. `make drill` runs the others.
+`make test` runs one of the example configurations in `SET_UPS`. `make drill` also runs the others.
 """
 
 import json
@@ -90,7 +90,7 @@ def take_over(hosts: Machines, set_up: SetUp, folder: Path, *options: str) -> No
         "".join(SSH.format(name=name, address=address, key=hosts.key) for name, address in hosts.addresses.items())
     )
     before, cluster_dir = start_times(hosts, set_up), folder / "office"
-    request = {"get": write_row} if set_up.database else {"patience": 0.1}  # a long wait would add to the gap
+    request = {"get": write_row} if set_up.database else {"patience": 0.1}  # waiting would lengthen the gap
     with Load(fill_in_addresses(hosts, set_up.address), 1, POLL_SECONDS, **request) as clients:
         wait_for("the first responses", lambda: len(clients.moments) > 10, 30)
         start_time = clients.moments[-1]
@@ -116,7 +116,8 @@ def take_over(hosts: Machines, set_up: SetUp, folder: Path, *options: str) -> No
 def assert_replicated(hosts: Machines, written: int) -> None:
     """Check that all machines get the rows within ten seconds.
 
-    The short limit exposes a replica that lost its connection, because a replica notices that only after a minute.
+    The limit is short in order to detect a replica that lost its connection. Such a replica needs a minute to
+    notice the loss.
     """
     wait_for("replication", lambda: min(row_counts(hosts)) >= written, 10, every=1)
 

@@ -28,8 +28,8 @@ from .support.monitoring_costs import (
 pytestmark = only_in_drills
 NETWORK = "10.89.83"
 VIP = f"{NETWORK}.100"
-# Both values are in percent of memory. The first is the distance between the usage before the lab starts and the
-# alert's threshold. The second is the amount by which a test exceeds the threshold.
+# Both values are percentages of the total memory. The memory alert's threshold is HEADROOM above the usage before
+# the lab starts. A test raises the usage to EXCESS above that threshold.
 HEADROOM, EXCESS = 12, 3
 COST_SECONDS = 90.0
 LONG_TIMEOUT = 3 * ALERT_TIMEOUT  # alerts that are not urgent fire later
@@ -90,9 +90,7 @@ os.makedirs(folder)
 with open(f"{folder}/cert.pem", "wb") as file:
     file.write(made.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 """
-METRICS_UNITS = (
-    "cluster-metrics prometheus-node-exporter"  # in a lab, a unit sees only the mounts that existed at its start
-)
+METRICS_UNITS = "cluster-metrics prometheus-node-exporter"  # restarted, because lab units do not see later mounts
 NGINX_CONF = "/etc/nginx/nginx.conf"
 ZONE = "limit_req_zone $server_name zone=slow:1m rate=1r/s;"
 LOCATIONS = (
@@ -147,7 +145,7 @@ def repeated_requests(path: str, clients: int) -> Iterator[None]:
 
 @pytest.fixture(scope="module")
 def limit() -> int:
-    """Return a threshold for the memory alert that this machine does not reach with the lab running."""
+    """Return the memory alert's threshold. It is high enough that the lab alone does not reach it."""
     return int(memory_usage()[1]) + HEADROOM
 
 
@@ -203,7 +201,7 @@ def test_monitoring_of_eleven_nodes_is_cheap(lab: Stack) -> None:
 
 
 def up(stack: Stack, stage: str) -> None:
-    """Apply the current topology to a part of the cluster."""
+    """Run one stage of `cluster up`, which must succeed."""
     result = cluster("up", stack.folder, "--only", stage, timeout=600)
     assert result.code == 0, result
 
@@ -250,7 +248,7 @@ def test_errors_and_slow_responses_fire_alerts(lab: Stack, receiver: Receiver) -
     with repeated_requests("/slow", 20):
         trigger_alerts(lab, receiver, {}, alerts, LONG_TIMEOUT)
     lab.on("web1", REPAIR_NGINX)
-    with repeated_requests("/", 4):  # the alert uses the mean of the last responses
+    with repeated_requests("/", 4):  # fast responses lower the mean latency, which the alert uses
         wait_until_resolved(receiver, alerts)
 
 
@@ -336,7 +334,7 @@ def test_faults_of_the_monitoring_fire_alerts(lab: Stack, receiver: Receiver) ->
 
 
 def test_alerts_continue_after_a_monitoring_node_fails(lab: Stack, receiver: Receiver) -> None:
-    """With two monitoring nodes, each notification arrives once. If one node fails, the other sends them all."""
+    """With two monitoring nodes, each notification arrives once. If one node fails, alerts still arrive."""
     alerts = {("CertificateExpiring", "web1")}
     create_certificate = (
         f"python3 -c '{CERTIFICATE}' /etc/cluster/certificates/old 80 20; systemctl restart cluster-metrics"

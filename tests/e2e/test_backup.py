@@ -153,7 +153,7 @@ def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
 
 
 def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path) -> None:
-    """The restored files match the originals. Their backup is decrypted only by the keys of the recovery sheet."""
+    """The restored files match the originals. Only the keys from `backup keys --print` decrypt the backup."""
     assert not own_files_result(backups.cli("backup", "run", "cluster", "-o", "json"))["new"], (
         "`up` did not back up the current topology and secrets"
     )
@@ -202,7 +202,7 @@ def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
 
 
 def own_files_result(result: Done) -> dict[str, Any]:
-    """Return the result of a backup of the cluster's own files."""
+    """Return the result of a backup of the topology and the secrets."""
     backup_result: dict[str, Any] = result.json["runs"][0]["result"]
     return backup_result
 
@@ -225,7 +225,7 @@ def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
 
 
 def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
-    """A wrong statement deletes rows. The restore is killed and repeated. It starts a new binlog history."""
+    """Rows are deleted by mistake. The restore is killed and repeated, and begins a new series of binary logs."""
     with shop.ledger("kept") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
     expected = shop.ids_per_node("kept")[0]
@@ -252,13 +252,13 @@ def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
         backups.cli("restore", "main", "--to", "scratch", "--at", position, "--dry-run")
     shop.execute("INSERT INTO kept (id, writer, sequence, payload) VALUES (2, 0, 1, '')")
     backups.cli("backup", "verify", "main")
-    backups.cli("restore", "main", "--to", "scratch", "--at", position, "--dry-run")  # old history still works
+    backups.cli("restore", "main", "--to", "scratch", "--at", position, "--dry-run")  # the old series still works
     backups.stack.settle()
 
 
 @only_in_drills
 def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups) -> None:
-    """Both tables of a foreign key are restored, one at a time, to the moment before a wrong statement."""
+    """Two tables with a foreign key between them are each restored to the moment before a mistaken UPDATE."""
     constraint = "CONSTRAINT which FOREIGN KEY (good) REFERENCES goods (id)"
     shop.execute("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
     shop.execute(f"CREATE TABLE sold (id INT PRIMARY KEY, good INT, {constraint})")
@@ -277,7 +277,7 @@ def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups)
 
 
 def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None:
-    """The undo brings the previous data back on every node, and starts a third binlog history."""
+    """The undo brings the previous data back on every node, and begins a third series of binary logs."""
     result = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {result['seconds']} s: {result['stages']}")
     assert shop.ids_per_node("kept") == [{1}] * len(shop.nodes)
@@ -314,7 +314,7 @@ def test_writes_continue_while_the_last_node_receives_the_restored_data(shop: Sh
 
 @only_in_drills
 def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> None:
-    """The restore is killed once during writes. The other nodes provide no copy, and no write is lost."""
+    """The restore is killed once during writes. No other node has to send a full copy, and no write is lost."""
     args = ("restore", "main", "--node", "db3")
     with shop.ledger("rotten") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
@@ -357,7 +357,7 @@ def test_a_node_with_a_lost_disk_is_restored(shop: Shop, backups: Backups) -> No
     backups.stack.on("db2", CHECK_FROM_BACKUP)
     assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)
     backups.cli(*args, "--undo", "--yes")
-    assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)  # an empty node gets a copy
+    assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)  # refilled from another node
     backups.cli(*args, "--confirm", "--yes")
     backups.stack.settle(TIMEOUT)
 
@@ -395,7 +395,7 @@ def test_a_node_that_could_not_catch_up_is_not_restored(shop: Shop, backups: Bac
     assert "cluster up --only database" in result.err
     assert backups.stack.status()["databases"]["main"]["restore"] is None
     assert backups.stack.on("db3", "ls -d /var/lib/mysql?* || true").strip() == ""
-    backups.cli("restore", "main", "--node", "db3", "--dry-run")  # it fetches the missing logs
+    backups.cli("restore", "main", "--node", "db3", "--dry-run")  # the dry run fetches the missing logs
 
 
 @only_in_drills
@@ -420,7 +420,7 @@ def test_a_node_that_could_not_catch_up_is_not_restored(shop: Shop, backups: Bac
 def test_a_killed_restore_is_finished_or_undone(
     shop: Shop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
-    """The restore is repeated or undone. The nodes then have the restored rows, or the previous ones."""
+    """After a repeated restore, the nodes have the restored rows. After an undo, they have the previous rows."""
     check_killed_restore(shop, backups, stage, after, way)
 
 
@@ -476,7 +476,7 @@ def test_a_killed_backup_source_is_reported(backups: Backups) -> None:
 
 
 def has_backup_source(backups: Backups) -> bool:
-    """Return whether a node reports that it can provide a copy."""
+    """Return whether any database node reports that it can provide a backup."""
     output = json.loads(backups.stack.on("bak1", "python3 -B /usr/local/lib/cluster/backup look"))
     return any(state["fit"] for state in output["main"]["nodes"].values())
 
@@ -498,7 +498,7 @@ QUICK_DAMAGES = ("a flipped bit",)
 
 @pytest.fixture
 def whole(shop: Shop, backups: Backups) -> None:
-    """Make a full backup. In drills, add two incremental backups and then at least three fetches of binlogs."""
+    """Make a full backup. In `make drill`, add two incremental backups, then at least three binlog backups."""
     if not DRILL:
         backups.run("--full")
         return
@@ -637,7 +637,7 @@ def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
 
 
 def manual_backup_seconds(backups: Backups, node: str, options: str = "") -> float:
-    """Return the seconds in which mariabackup writes its stream into a file on the same disk."""
+    """Return how many seconds mariabackup needs to write a backup to a file on the database node's disk."""
     start_time = time.monotonic()
     backups.stack.on(
         node,
@@ -650,7 +650,7 @@ def manual_backup_seconds(backups: Backups, node: str, options: str = "") -> flo
 
 
 def measure_throughput(target: sysbench.Target, backups: Backups) -> tuple[float, float]:
-    """Return sysbench's transactions per second without and during full backups, which alternate in one run."""
+    """Return sysbench's transactions per second between full backups, and during them, from a single run."""
     spans: list[tuple[float, float]] = []
     with sysbench.running(target, BENCH_SECONDS) as bench:
         time.sleep(BASELINE_SECONDS)

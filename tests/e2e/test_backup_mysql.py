@@ -48,7 +48,8 @@ backup:
 MILLION = 1_000_000
 FILES_DIR = "/var/lib/mysql-files"
 COPY_DIR = f"{FILES_DIR}/cluster-backup"
-# Runs on the source node of a backup. It waits until the copy has begun, and then runs a command.
+# A backup first makes a temporary copy of the data on its source node. This script runs on that node. It waits
+# until the copying has begun, and then runs a command.
 AFTER_COPY_STARTS = f"until [ -e {COPY_DIR}/ibdata1 ]; do sleep 0.01; done; {{0}}"
 START_FULL_BACKUP = "systemctl start --no-block cluster-backup@full:main"
 LIST_LEFTOVERS = "ls -d /var/lib/mysql?* /var/lib/mysql/.cluster-aside/* 2>/dev/null | grep -v mysql-files || true"
@@ -155,7 +156,7 @@ def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
 
 
 def has_no_copies(backups: Backups) -> bool:
-    """Return whether no node has a copy on its disk."""
+    """Return whether the temporary copies that backups create are gone from all nodes."""
     return not any(backups.stack.on(node, f"ls -d {COPY_DIR} 2>/dev/null || true").strip() for node in NODES)
 
 
@@ -179,7 +180,7 @@ def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
 
 @pytest.mark.parametrize("what", ["cluster-backup-source", "mysql"])
 def test_a_killed_source_leaves_no_files(shop: MysqlShop, backups: Backups, what: str) -> None:
-    """The sender or the server is killed during a copy. Its files are removed, and the next copy succeeds."""
+    """The backup service or MySQL is killed during a backup. No temporary files remain; the next backup works."""
     with backups.timers_stopped():
         node = str(backups.run("--full")["node"])
         before = backups.ids("full")
@@ -246,7 +247,7 @@ def pick_secondary(backups: Backups) -> str:
 
 
 def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """The restore is killed once during writes. The other nodes provide no copy, and no write is lost."""
+    """The restore is killed once during writes. No other node has to send a full copy, and no write is lost."""
     node = pick_secondary(backups)
     args = ("restore", "main", "--node", node)
     with shop.ledger("rotten") as ledger:
@@ -284,7 +285,7 @@ def query_all_nodes(backups: Backups, sql: str) -> set[str]:
 
 
 def check_restored_member(shop: MysqlShop, backups: Backups, node: str) -> None:
-    """Check that a node was not cloned, is a full member of the group, is read-only, and has its settings."""
+    """Check that a node was not cloned, is a full member of the group, is read-only, and has normal settings."""
     backups.stack.on(node, CHECK_FROM_BACKUP)
     wait_for("all nodes to have the same GTID set", lambda: len(query_all_nodes(backups, GTID_QUERY)) == 1, 60)
     sql = "SELECT @@super_read_only, @@group_replication_clone_threshold, @@group_replication_bootstrap_group"
@@ -334,7 +335,7 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
 
 
 def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Backups) -> None:
-    """The password is changed after the backup was taken and the last binary logs were fetched."""
+    """The password changes after the last backup of the data and of the binary logs, so no backup has it."""
     node = pick_secondary(backups)
     backups.wait_for_binlogs(time.time())
     with backups.sources_stopped(NODES):
@@ -440,7 +441,7 @@ def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) ->
 def test_a_killed_restore_is_finished_or_undone(
     shop: MysqlShop, backups: Backups, stage: str, after: float, way: str
 ) -> None:
-    """The restore is repeated or undone. The nodes then have the restored rows, or the previous ones."""
+    """After a repeated restore, the nodes have the restored rows. After an undo, they have the previous rows."""
     check_killed_restore(shop, backups, stage, after, way)
 
 

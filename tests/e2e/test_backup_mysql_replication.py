@@ -1,4 +1,4 @@
-"""A MySQL primary and its replica are restored to an earlier time, and that is undone. No GTID is used twice.
+"""A MySQL primary and its replica are restored to an earlier time, and the restore is undone. No GTID is reused.
 
 `make drill` runs this module.
 """

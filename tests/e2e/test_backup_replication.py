@@ -1,7 +1,7 @@
 """Restores of a MariaDB primary and its replica, with two backup stores.
 
 In some tests, the data directory is a mount point. The last test destroys the cluster, and recovers it from a copy
-of one store and the recovery sheet.
+of one store. The keys come from the recovery sheet, which `cluster backup keys --print` writes.
 
 `make drill` runs this module.
 """

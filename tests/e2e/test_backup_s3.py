@@ -1,6 +1,7 @@
 """Backups in an S3 store: restores, and how errors of the store are reported.
 
-The last test destroys the cluster, and recovers it from the bucket and the recovery sheet.
+The last test destroys the cluster, and recovers it from the bucket. The keys come from the recovery sheet, which
+`cluster backup keys --print` writes.
 
 `make drill` runs this module.
 """
@@ -73,7 +74,7 @@ pytestmark = only_in_drills
 
 
 class Site:
-    """A cluster with backups, and its store."""
+    """A cluster with backups, and the S3 store that receives them."""
 
     def __init__(self, backups: Backups, store: ObjectStore) -> None:
         self.backups, self.store = backups, store
@@ -135,7 +136,7 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Shop:
 
 
 def add_access_key(folder: Path, store: ObjectStore) -> None:
-    """Store the access key in the secrets of a new cluster, as the errors of `up` and `validate` describe."""
+    """Add the access key to a new cluster's secrets, by following the error messages of `up` and `validate`."""
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(TOPOLOGY)
     (folder / "store.pem").write_text(store.authority)

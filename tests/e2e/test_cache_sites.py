@@ -1,4 +1,4 @@
-"""A cache at two sites: a failover stays within its site, and only a command moves the primary to the other.
+"""A cache at two sites: a failover stays within its site. Only a command moves the primary to the other site.
 
 `make drill` runs this module.
 """

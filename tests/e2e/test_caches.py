@@ -286,7 +286,7 @@ def disconnect_node(cache: Cache) -> Callable[[Writers], object]:
 
 
 def return_during_failover(cache: Cache, name: str, delay: float) -> Callable[[Writers], object]:
-    """Return a drill's fault for the primary. The fault ends `delay` seconds after a Sentinel notices it."""
+    """Return a fault that applies the drill `name` to the primary, until `delay` s after a Sentinel notices."""
 
     def fault(_: Writers) -> None:
         node = cache.primary()
@@ -384,7 +384,7 @@ def test_a_primary_that_returns_during_a_failover_loses_no_write(cache: Cache, n
     result = cache.run_fault(
         f"{name}, back after {delay} s", return_during_failover(cache, name, delay), direct=True
     )
-    assert result.gap <= 2 * GAP_SECONDS  # after a tie, the replicas wait until the Sentinels' election ends
+    assert result.gap <= 2 * GAP_SECONDS  # if the Sentinels' vote is tied, replicas wait until the election ends
 
 
 @only_in_drills
@@ -416,7 +416,7 @@ def test_a_restarted_primary_waits_for_blocked_replicas(cache: Cache) -> None:
 
 @only_in_drills
 def test_the_cache_starts_after_a_power_loss_of_all_nodes(cache: Cache) -> None:
-    """The former primary does not wait for a node that does not return."""
+    """One replica stays off at first. The former primary must accept writes without waiting for it."""
     cache.wait_until_ready()
     last = next(node for node in reversed(NODES) if node != cache.primary())
     for node in NODES:
@@ -482,7 +482,7 @@ def test_memcached_keeps_its_keys_when_its_accounts_change(cache: Cache) -> None
 
 @only_in_drills
 def test_changing_a_password_and_the_certificates_loses_no_write(cache: Cache) -> None:
-    """A Memcached server that has no accounts keeps its keys, too."""
+    """The test also checks that a Memcached server without accounts loses no cached entries."""
     serial = "connected.getpeercert()['serialNumber']"
     before = {node: eval_memcached(cache, node, serial) for node in ("c1", "c2")}
     eval_memcached(cache, "c1", "client.set('kept', 'yes', 3600)")

@@ -1,6 +1,7 @@
-"""Configurations from public projects are applied in turn to the same nodes, and a client checks each one.
+"""Load balancer configurations from public projects are applied to the same nodes, one after another.
 
-The topologies are in tests/configurations. tests/unit/services/load_balancer checks the rendered files.
+A client checks each configuration. The topologies are in tests/configurations. The unit tests in
+tests/unit/services/load_balancer check the rendered files.
 """
 
 import base64

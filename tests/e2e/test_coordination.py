@@ -20,7 +20,7 @@ from .support.coordination import MAX_SECONDS, PAUSE, Service, write_during_faul
 from .support.data_tier import only_in_drills
 from .support.faults import frozen_on
 
-pytestmark = only_in_drills  # the molecule scenario `etcd` has a short test
+pytestmark = only_in_drills  # a shorter test is in the molecule scenario `etcd`
 
 GAP_SECONDS = {"etcd": 3.0, "zookeeper": 6.0}
 UNITS = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
@@ -80,7 +80,7 @@ sys.path.insert(0, "/usr/local/lib/cluster/zookeeper")
 from cluster_node.zookeeper import membership, server
 here = membership.log_in(server.settings_of_node())
 """
-# Writes 108 MiB. That is 84 % of the limit for data, which is half of the server's memory.
+# Writes 108 MiB, which is 84 % of the limit for data. The limit is half of the server's memory.
 ZOOKEEPER_FILL = """
 for number in range(108 * 20):
     here.create("/shop/full-%s" % number, bytes(2**20 // 20), list(here.rights("/shop")))
@@ -214,9 +214,9 @@ def test_a_node_without_its_data_joins_again(lab: Stack, both: list[Service]) ->
 
 
 def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
-    """A new member replays old writes whose space the other members have already freed.
+    """A new member replays old writes, including data that the other members have already deleted.
 
-    If that filled its quota, the whole cluster would refuse writes.
+    If this data filled the new member's quota, the whole cluster would refuse writes.
     """
     service = etcd
     first, *_, last = service.nodes

@@ -61,7 +61,7 @@ KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of ki
 SWITCHOVER_SECONDS = 2.0
 TIME_FACTOR = 1 if DRILL else 3  # factor for time limits, because `make test` runs other labs at the same time
 BENCH_SECONDS = 32
-COPY_RATIO = 3.0  # a new node may take this many times as long as a plain copy of its gigabyte
+COPY_RATIO = 3.0  # limit for a node's time to join with 1 GB of data, relative to a plain copy of that data
 ACCOUNTS = "accounts: {shop: {schemas: [shop], rights: owner}}"
 SMALL_SETTINGS = 'settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}'
 TOPOLOGY = f"""
@@ -133,7 +133,7 @@ def topology() -> str:
 
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    options = () if DRILL else ("--no-verify",)  # the fence test verifies the database and its load balancers
+    options = () if DRILL else ("--no-verify",)  # the fence test runs `cluster verify` instead
     with running_lab(
         tmp_path_factory.mktemp("data"), with_slow_vrrp(without_hardening(topology())), *options
     ) as stack:
@@ -147,7 +147,7 @@ def database(request: pytest.FixtureRequest, lab: Stack, tmp_path_factory: pytes
 
 
 def skip_other_modes_in_ci(database: Database) -> None:
-    """Limit a slow test to one mode, except in drills, because CI has no time for more."""
+    """Limit a slow test to Galera, because CI has no time for more. `make drill` runs the test in all modes."""
     if database.mode is not GALERA and not DRILL:
         pytest.skip("only make drill runs this test in modes other than Galera")
 
@@ -232,7 +232,7 @@ def check_verify_while_fenced(database: Database) -> None:
 @pytest.mark.parametrize("order", ORDERS)
 @pytest.mark.parametrize("missing", [False, True], ids=["", "one never returns"])
 def test_losing_all_nodes_at_once_loses_no_write(database: Database, missing: bool, order: str) -> None:
-    """The nodes recover automatically or by a command. With `missing`, the writer returns only afterwards."""
+    """The nodes recover automatically or by a command. With `missing`, the writer stays off until then."""
     if (missing or order != AT_ONCE) and not DRILL:
         pytest.skip("only make drill runs this case")
     skip_other_modes_in_ci(database)
@@ -281,7 +281,7 @@ def recover(database: Database, lost: str) -> None:
 
 @only_in_drills
 def test_galera_restarts_after_its_nodes_failed_one_after_another(galera: Database) -> None:
-    """The first node missed the last membership change, so Galera alone would wait for an operator."""
+    """The node that failed first missed the last membership change, so plain Galera would wait for an operator."""
 
     def fault(ledger: Ledger) -> None:
         first = galera.writer()
@@ -373,7 +373,7 @@ def test_up_completes_an_interrupted_start_of_the_group(galera: Database) -> Non
 
 @only_in_drills
 def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> None:
-    """The node crashes as the only member, with a write that the others lack. The test takes about a minute."""
+    """A node crashes while it is the only member, and has a write that the others lack. Takes about a minute."""
     galera.settle()
     stack, (lost, *others) = galera.stack, galera.nodes
     for node in others:
@@ -390,7 +390,7 @@ def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> Non
 
 
 def join_and_write(galera: Database, node: str) -> None:
-    """Start the stopped servers, and write on a node. Fail if it has the schema `only_here`, or GTIDs differ."""
+    """Start the stopped servers, and write on `node`. Fail if the schema `only_here` exists, or GTIDs differ."""
     galera.retry_command("up", galera.stack.folder, "--only", "database", "--no-verify", seconds=0)
     galera.stack.on(node, "mariadb -e 'CREATE SCHEMA only_here; DROP SCHEMA only_here'")
     galera.settle()
@@ -467,7 +467,10 @@ OLD_DATA_PATHS = {
 
 @only_in_drills
 def test_a_node_whose_data_is_a_mount_point_gets_a_copy(database: Database) -> None:
-    """The old data is copied, because a mount point cannot be renamed. In a lab, MySQL always has a volume."""
+    """The old data is copied aside, because a mount point cannot be renamed.
+
+    Only MariaDB needs `small_disk`. In a lab, MySQL's data directory is always a mount point.
+    """
     if database.mode is GALERA:
         pytest.skip("a Galera node fetches the missing data by itself")
     database.settle()

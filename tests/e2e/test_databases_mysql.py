@@ -1,6 +1,6 @@
 """Run tests from test_databases.py against a MySQL primary with replicas, in a separate lab.
 
-The eleven nodes of the other modes leave no room for more nodes in their lab. `make drill` runs this module.
+The lab of test_databases.py already has eleven nodes, and has no room for more. `make drill` runs this module.
 """
 
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""A delayed replica does not slow writes, keeps deleted data for its delay, and is promoted last."""
+"""A delayed replica does not slow writes, still has deleted data until its delay ends, and is promoted last."""
 
 import json
 from collections.abc import Iterator

@@ -1,6 +1,7 @@
-"""`cluster drill` with full disks. These drills are refused in a lab, so they run on machines with tmpfs disks.
+"""`cluster drill` with full disks.
 
-No other test checks their effect on clients. The module takes about ten minutes, so only `make drill` runs it.
+`cluster drill` refuses these faults in a lab, so the tests use machines with tmpfs disks. No other test checks how
+these drills affect clients. The module takes about ten minutes, so only `make drill` runs it.
 """
 
 from collections.abc import Iterator

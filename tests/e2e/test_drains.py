@@ -45,7 +45,7 @@ SLOW_SECONDS = 0.3
 
 
 def slow_get(address: str, timeout: float) -> tuple[int, str]:
-    """Send a request some time after connecting, so that the client nearly always has an open connection."""
+    """Connect, wait, and then send a request. Because of the wait, a connection is nearly always open."""
     connection = http.client.HTTPConnection(address, 80, timeout=timeout)
     try:
         connection.connect()
@@ -65,7 +65,7 @@ def send_request(connection: http.client.HTTPConnection) -> tuple[int, str]:
 
 @dataclass
 class PersistentClient:
-    """A client that reuses its connection until the server announces the close. It never retries a request."""
+    """A client that reuses its connection until the server sends `Connection: close`. It never retries."""
 
     connection: http.client.HTTPConnection = field(default_factory=lambda: http.client.HTTPConnection(ADDRESS, 80))
 

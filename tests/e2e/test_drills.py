@@ -58,9 +58,9 @@ OUTAGE_FAULTS = (
     "logs/receivers/certificate-expired",
     "logs/sender/certificate-expired",
 )
-# Accepted reasons for a forced drill to fail, besides the outage. An alert can be missing, because the only
-# monitoring node is a load balancer. The cache can lose writes, because it keeps only its last snapshot if all its
-# nodes fail.
+# A drill with --force may fail because of an outage, and for the further reasons listed here. An alert can be
+# missing, because the only monitoring node is one of the killed load balancers. The cache can lose writes, because
+# only its last snapshot survives if all its nodes fail.
 OTHER_REASONS = {
     "load-balancer/edge/two-nodes-killed": ["no alert detected"],
     "load-balancer/edge/all-nodes-killed": ["no alert detected"],

@@ -1,6 +1,7 @@
 """`cluster drill --force` with a primary and its replicas. No node takes over by itself, so writes pause.
 
-No other test runs the command in this mode, with a TCP frontend, or with an expired certificate of a frontend.
+The module covers three cases that no other test of `cluster drill` covers: this replication mode, a TCP frontend,
+and a frontend with an expired certificate.
 The module takes about twenty minutes, so only `make drill` runs it.
 """
 

@@ -55,7 +55,7 @@ CREATE_CERTIFICATE = (
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    """Return the lab. Its destinations run on this machine, and store their records in the lab's directory."""
+    """Return the lab. Its log destinations run on this machine, and store the records in the lab's directory."""
     folder = lab_folder(tmp_path_factory.mktemp("drills-shipping"))
     folder.mkdir(parents=True, exist_ok=True)
     subprocess.run(CREATE_CERTIFICATE.split(), cwd=folder, capture_output=True, check=True)

@@ -158,7 +158,7 @@ def check_two_servers_refused(site: Site, first: str, second: str) -> None:
 
 @pytest.mark.parametrize("mode", ["replication"])
 def test_two_machines_in_use_are_refused(site: Site, mode: str) -> None:
-    """`make test` runs only this test of the module. The test omits the recovery, which takes minutes."""
+    """`make test` runs only this test of the module. Resolving the error would take minutes, so it is omitted."""
     del mode
     check_two_servers_refused(site, "db2", "db1")
 
@@ -179,7 +179,7 @@ def test_a_database_is_created_once_only_one_machine_has_data(site: Site, mode: 
 @pytest.mark.parametrize("running", [True, False], ids=["running", "stopped"])
 @pytest.mark.parametrize(("mode", "node"), [(mode, node) for mode, (_, nodes) in MODES.items() for node in nodes])
 def test_existing_rows_reach_every_node(site: Site, mode: str, node: str, running: bool) -> None:  # noqa: FBT001
-    """Whichever node has the rows, all nodes have them after the first `up`, as `plan` announced."""
+    """`plan` names the one node that has the rows. After the first `up`, all nodes have these rows."""
     del mode
     site.install_servers({node: "shop"}, running=running)
     plan = cluster("plan", site.folder, *STAGES)
@@ -193,7 +193,7 @@ def test_existing_rows_reach_every_node(site: Site, mode: str, node: str, runnin
 @only_in_drills
 @pytest.mark.parametrize("mode", ["galera"])
 def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) -> None:
-    """A spare, a standby and a backup node need no running server, so `up` asks before it stops one."""
+    """A spare, a standby or a backup node does not need the existing server. `up` must not just stop it."""
     del mode
     site.install_servers({"db3": "shop"})
     nodes, arbiter = ("db1", "db2"), {"arbiter": "db3"}
@@ -245,7 +245,7 @@ def test_a_failed_replica_stops_the_run_and_the_reason_is_shown(site: Site, mode
 @only_in_drills
 @pytest.mark.parametrize("mode", ["galera"])
 def test_data_of_another_database_is_kept_beside_the_new_one(site: Site, mode: str) -> None:
-    """A node from another group gets a copy. The run and its report name the directory with the old data."""
+    """A node with another Galera group's data gets a full copy. `up` names the directory with the old data."""
     del mode
     site.install_servers({"db1": "shop"})
     site.converge()

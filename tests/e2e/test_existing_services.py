@@ -48,7 +48,7 @@ MANUAL_SETUP = {
 
 @pytest.fixture(scope="module")
 def used(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machines]:
-    """Return machines with manually configured services. Only drills build a second image for Debian 12."""
+    """Return machines with manually configured services. Only `make drill` builds a Debian 12 image, too."""
     releases = {"edge": "bookworm" if DRILL else "trixie", "app": "trixie"}
     with machines.running("services-e2e", SUBNET, releases, tmp_path_factory.mktemp("key")) as hosts:
         for name, command in MANUAL_SETUP.items():
@@ -63,7 +63,7 @@ def fetch_page(hosts: Machines, machine: str, port: int) -> str:
 
 
 def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path: Path) -> None:
-    """`up` needs consent to replace the services, and `down` lists every remaining difference."""
+    """`up` needs consent to replace the services, and `down` lists everything that it did not restore."""
     (tmp_path / "topology.yml").write_text(yaml.safe_dump(used.topology()) + TOPOLOGY)
     before = {name: snapshot.take(used.engine, f"{used.name}-{name}") for name in used.addresses}
 

@@ -26,7 +26,7 @@ LIST_RULES = "nft -s -t list table inet cluster"
 
 @pytest.fixture(autouse=True)
 def expect_unchanged_firewall(lab: Stack) -> Iterator[None]:
-    """Check after each test that the firewall has its rules and no unit has failed."""
+    """Check after each test that the firewall's rules are unchanged, and that no firewall unit has failed."""
     before = {node: active_rules(lab, node) for node in NODES}
     yield
     assert {node: active_rules(lab, node) for node in NODES} == before
@@ -219,7 +219,7 @@ LOCKOUT_RULES = RESET_TABLE + (
 
 @pytest.fixture
 def lockout_command(lab: Stack, tmp_path: Path) -> list[str]:
-    """Return an ansible-playbook command whose rules block SSH, but tell the module that SSH is allowed."""
+    """Return an ansible-playbook command that blocks SSH, but tells the firewall module that SSH is allowed."""
     ssh_rule = {"name": "ssh", "who": "SSH", "protocol": "tcp", "port": 22, "addresses": [], "limited": False}
     args = {
         "content": LOCKOUT_RULES,
@@ -279,7 +279,7 @@ def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, locko
 
 @only_in_drills
 def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
-    """A killed run has left its rules and its rollback timer. The next run succeeds, and no rollback happens.
+    """The rules and the rollback timer of a killed run still exist. The next run succeeds, without a rollback.
 
     The timer is set to fire long after the next run has changed the firewall.
     """
@@ -305,7 +305,7 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
 
 
 def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_path: Path) -> None:
-    """The topology lists the lab's nodes as existing machines, and `operators` lacks the control machine."""
+    """The topology lists the lab's nodes as existing machines, and `firewall.operators` omits this machine."""
     key = lab.workspace.paths.operator_key
     nodes = "".join(f"  {name}: {{address: {address}}}\n" for name, address in ADDRESSES.items())
     (tmp_path / "topology.yml").write_text(

@@ -1,6 +1,7 @@
-"""A cluster that the first release created keeps its data, secrets, certificates, backups and history.
+"""The first release of `cluster` creates a cluster, and the current code takes it over.
 
-The first release is installed from this repository's history, with its own locked packages.
+The cluster must keep its data, secrets, certificates, backups and history. The first release is installed from
+this repository's Git history, with the package versions that were locked then.
 """
 
 import subprocess

@@ -35,7 +35,7 @@ def test_up_succeeds_and_a_second_one_changes_nothing(full: Path) -> None:
 
 
 def test_a_backup_passes_the_restore_test(full: Path) -> None:
-    """The backup is restored in a scratch server, and has every row."""
+    """The backup is restored to a temporary server, and has every row."""
     for args in (("backup", "run", "main", "--full"), ("backup", "verify", "main")):
         done = cluster(*args, "-C", full, timeout=900)
         assert done.code == 0, done

@@ -16,8 +16,8 @@ pytestmark = only_in_drills
 
 KILLS = 20
 ADDRESS = "10.89.201.100"
-# The longest delay before a kill, in seconds after a drill starts or after it announces its fault. On a busy
-# machine, a kill that is timed from the start would rarely happen during the fault.
+# The longest delay before a kill, in seconds after each event: the drill starts, or the drill announces its fault.
+# The second event is needed because, on a busy machine, a kill timed from the start would rarely hit the fault.
 MAX_KILL_DELAY = {"start": 4, "fault": 19}
 TOPOLOGY = """
 name: e2e-killed

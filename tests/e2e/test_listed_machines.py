@@ -1,4 +1,4 @@
-"""Machines from an inventory script and a Terraform state become a cluster, which another control machine manages.
+"""Machines from an inventory script and a Terraform state become a cluster. A second control machine takes over.
 
 The tests depend on each other, and must run in the order of this file.
 """

@@ -17,7 +17,8 @@ from .support.faults import injected_fault
 DOWNTIME = 60 if DRILL else 20  # seconds for which a receiver is stopped
 LINES_PER_SECOND = 200 if DRILL else 50
 ARRIVAL_TIMEOUT = 90  # time limit in seconds for all lines to arrive
-# Logs numbered lines. Arguments: MARK COUNT RATE. It runs as a unit, so that the lines carry a service name.
+# This program logs numbered lines. Its arguments are a marker text, the number of lines, and the lines per second.
+# It runs as a systemd unit, so that the lines carry a service name.
 # The lines have different lengths, so that a partly overwritten line is visible.
 STREAM = """
 import sys, time
@@ -48,7 +49,7 @@ def stored_lines(lab: Stack, receiver: str, marker: str) -> set[int]:
 
 
 def wait_for_lines(lab: Stack, receiver: str, marker: str, total: int, max_lost: int = 0) -> set[int]:
-    """Wait until a receiver has all but at most `max_lost` lines, and return the numbers of the missing ones."""
+    """Wait until a receiver lacks at most `max_lost` lines. Return the numbers of the missing lines."""
     expected = set(range(1, total + 1))
 
     def missing() -> set[int]:
@@ -71,7 +72,7 @@ def kill_sender(lab: Stack) -> None:
 
 
 def kill(lab: Stack, service: str, node: str, seconds: float = 0.0) -> None:
-    """Kill a sender or a receiver. If systemd has not restarted it after `seconds`, the test restarts it."""
+    """Kill a sender or a receiver. If systemd has not restarted it after `seconds`, the test does so."""
     with injected_fault(lab, f"logs/{service}/process-killed", node):
         time.sleep(seconds)
 
@@ -120,7 +121,8 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
 def wait_for_all_queues(lab: Stack, marker: str) -> None:
     """Send a line through each queue, and wait until both receivers have all these lines.
 
-    An idle queue notices a lost connection only when it sends a line, and it retries later.
+    This makes every queue reconnect. An idle queue notices a lost connection only when it sends a line, and
+    reconnects some time after that.
     """
     nodes = lab.workspace.topology.nodes
     for node in nodes:
@@ -283,7 +285,7 @@ def test_rotated_files_are_shown_too(lab: Stack) -> None:
 
 
 def test_the_request_log_of_the_web_server_is_collected(lab: Stack) -> None:
-    """The log file of nginx is collected, and a killed sender does not send all of it again."""
+    """The log file of nginx is collected. After the sender is killed, it does not resend the whole file."""
     marker, total, max_duplicates = f"mark{time.time_ns()}", 50, 20
     program = (
         "import urllib.request as r\nfor n in range({}, {}):\n"

@@ -31,7 +31,7 @@ PACKAGES = (
     "tzdata",
     "unattended-upgrades",
 )
-# `cluster up` refuses services that are in use, and needs the timers that the image has masked.
+# Disable the services, because `cluster up` refuses to replace services in use. Unmask the timers that `up` needs.
 IMAGE_SETUP = "systemctl disable chrony nginx auditd\nsystemctl unmask apt-daily.timer apt-daily-upgrade.timer\n"
 TOPOLOGY = """
 name: e2e-machine
@@ -44,12 +44,12 @@ time: {{servers: [machine]}}
 slo: {{outage: 10m, failed_requests: 100}}
 {service}
 """
-# The machine is too slow to collect the access log of the web clients, so it has one service at a time.
+# The machine runs one of these services at a time, because it is too slow to collect the web server's access log.
 WEB, LOGS = "web: {shop: {nodes: [machine]}}", "logs: {nodes: [machine], queue: 64m}"
 TIMEOUT = 1800  # seconds per command; this long because the machine is emulated
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 FREE_BLOCKS = "stat -f -c %a /var/log/cluster"  # in blocks
-# The kernel writes a new file to the disk after 30 seconds. This command turns that off, then creates a file.
+# Creates a file that never reaches the disk. To do so, it turns off the kernel's writeback after 30 seconds.
 WRITE_UNSYNCED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
 
 

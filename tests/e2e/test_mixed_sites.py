@@ -1,4 +1,7 @@
-"""Each of two sites is active for one database and replicates the other. `make drill` runs this module."""
+"""Each of two sites accepts writes for one database, and has a replica of the other site's database.
+
+`make drill` runs this module.
+"""
 
 from collections.abc import Iterator
 

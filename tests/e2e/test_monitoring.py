@@ -189,7 +189,7 @@ def test_the_page_agrees_with_status(lab: Stack, browser: Browser) -> None:
 
 
 def test_the_page_shows_the_last_runs(lab: Stack, browser: Browser) -> None:
-    """The page lists `up`. A new run is first in the list, with its user, as soon as it has ended."""
+    """The page lists the lab's `cluster up` run. As soon as a new run ends, it appears first, with its user."""
     up = latest_run(lab, "up")
     assert (up, "ok") in wait_for_page(lab, browser).runs
     assert cluster("verify", lab.folder, "--role", "ntp").code == 0
@@ -208,7 +208,7 @@ def latest_run(stack: Stack, command: str) -> str:
 def test_the_page_is_fast_and_needs_a_certificate(browser: Browser) -> None:
     times = browser.time_requests(7)
     print(f"the page took {times[0]:.3f} to {times[-1]:.3f} s, {len(browser.get())} bytes")
-    assert not DRILL or times[len(times) // 2] < 1  # other labs may be running
+    assert not DRILL or times[len(times) // 2] < 1  # no limit in `make test`, which runs other labs in parallel
     with pytest.raises((ssl.SSLError, OSError)):
         browser.get(with_certificate=False)
 
@@ -398,7 +398,7 @@ def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
     bounds = [datetime.fromisoformat(row["runs_out"][end]).timestamp() for end in ("earliest", "latest")]
     assert bounds[0] - 86400 / 2 <= full_at <= bounds[1] + 86400 / 2, (
         row
-    )  # noisy values reach the limit a few hours before the trend line does
+    )  # the margin: noisy values reach the limit a few hours before the trend line does
     assert cluster("forecast", "-C", lab.folder).code == 1
 
 
@@ -482,7 +482,7 @@ UNMOUNT_SMALL_DISK = (
 
 @only_in_drills
 def test_prometheus_recovers_from_a_full_disk(lab: Stack, receiver: Receiver) -> None:
-    """Prometheus loses the state of its alerts, reports its own failure, and continues when the disk has space."""
+    """Prometheus loses the state of its alerts, but reports its own failure. It recovers when space is freed."""
     lab.on("mon1", MOUNT_SMALL_DISK)
     lab.settle(ALERT_TIMEOUT)
     expected = {("PrometheusStoresNothing", "mon1")}

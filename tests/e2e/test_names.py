@@ -65,7 +65,7 @@ BLOCK_IPV4 = (
 
 @dataclass(frozen=True)
 class Site:
-    """Two machines with the topology. `before` is the short and full host name of lb1 before the first run."""
+    """Two machines, and their cluster's directory. `before` has lb1's short and full host name before `up`."""
 
     machines: Machines
     folder: Path
@@ -142,7 +142,7 @@ def test_the_notify_program_is_called_on_each_state_change(site: Site) -> None:
 
 
 def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) -> None:
-    """The program hangs for one address, and fails for the other. This is the last test, because it kills lb2."""
+    """The program hangs for one address, and fails for the other. This test kills lb2, so it must be last."""
     site.run("lb1", INSTALL_NOTIFY.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
     start = int(time.time())
     gaps = measure_outages(VIPS, lambda: site.machines.kill("lb2"))

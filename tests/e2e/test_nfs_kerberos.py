@@ -1,7 +1,7 @@
 """The Linux NFS client mounts shares with Kerberos, and continues when the server fails.
 
-Containers cannot load the client's kernel modules, so the client is a virtual machine in the lab's network. That
-machine also runs the KDC. `make drill` runs this module.
+Containers cannot load the client's kernel modules, so the client is a virtual machine in the lab's network. The
+virtual machine also runs the Kerberos server (KDC). `make drill` runs this module.
 """
 
 import json
@@ -107,14 +107,14 @@ def stack(client: Machine, tmp_path_factory: pytest.TempPathFactory) -> Iterator
 
 
 def set_keytab(folder: Path, client: Machine) -> None:
-    """Put the server's keytab into the secrets, with the line breaks of `base64`."""
+    """Put the server's keytab into the secrets, in base64 and including the line breaks that `base64` prints."""
     keytab = client.ssh("base64 /root/server.keytab")
     Secrets.open(folder / "secrets.yml", NAME).update(lambda _: {"nfs_keytab": keytab})
 
 
 @contextmanager
 def connected(client: Machine) -> Iterator[None]:
-    """Connect the switch of the client's second interface to the lab's network."""
+    """Connect the client's second interface to the lab's network, by linking their two bridges."""
     route = subprocess.run(["ip", "-j", "route", "show", f"{NETWORK}.0/24"], capture_output=True, check=True)
     run_checked("ip", "link", "add", "kerberos", "type", "veth", "peer", "name", "lab", "netns", client.netns)
     run_checked("ip", "link", "set", "kerberos", "master", json.loads(route.stdout)[0]["dev"], "up")

@@ -137,7 +137,7 @@ def test_changes_to_required_nodes_are_refused(lab: Stack) -> None:
 
 
 def test_nodes_with_data_are_added_and_removed(lab: Stack) -> None:
-    """A share has a fixed number of copies, so the added and removed nodes hold no copy of it."""
+    """The added and removed nodes store none of the share's data, because a share has a fixed number of copies."""
     with leaving_no_trace(lab):
         run_under_load(lab, "node add data4 data5 --like data3 --address 10.89.211.24", "node remove data2 data3")
 

@@ -1,4 +1,4 @@
-"""The user's playbooks run before or after a stage, and only if something has changed. A failure stops the run."""
+"""The user's playbooks run before or after a stage of `up`, and only after a change. A failure stops the run."""
 
 from collections.abc import Iterator
 from pathlib import Path

@@ -194,7 +194,7 @@ def test_one_ctrl_c_stops_after_the_current_task_and_the_next_up_succeeds(stack:
 
 
 def test_two_ctrl_c_stop_at_once(stack: Stack, tmp_path: Path) -> None:
-    """A second control machine is refused during the run, and no process remains after it."""
+    """While the run is active, `up` from a second control machine is refused. After Ctrl-C, no process remains."""
     process = start_up_until(stack, "base")
     args = ("--only", "base", "--no-verify")
     refused = cluster("up", stack.folder, *args, env={"XDG_STATE_HOME": str(tmp_path)})
@@ -206,7 +206,7 @@ def test_two_ctrl_c_stop_at_once(stack: Stack, tmp_path: Path) -> None:
     _, err = process.communicate(timeout=60)
     assert process.returncode == 130, err
     assert kill_leftovers(stack.workspace.paths.state) == []
-    assert time.monotonic() - start_time < (5 if DRILL else 20)  # other labs may be running
+    assert time.monotonic() - start_time < (5 if DRILL else 20)  # `make test` runs other labs in parallel
 
 
 def test_up_repairs_the_cluster_after_a_killed_run(stack: Stack) -> None:
@@ -263,7 +263,7 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
 
 
 def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> None:
-    """Otherwise the removed node would keep its old configuration, and claim a virtual IP."""
+    """`up` must stop the node's services. With its old configuration, the node would claim a virtual IP."""
     path, address = stack.folder / "topology.yml", "10.89.62.100"
     original = path.read_text()
     assert stack.holder(address) == "lb1"

@@ -95,7 +95,7 @@ def database_on_machines(stack: Stack, hosts: machines.Machines, records: Path) 
 
 
 def upgrade(database: Database, node_seconds: float) -> None:
-    """Repeat an upgrade until it is no longer interrupted. One node takes about `node_seconds` seconds."""
+    """Interrupt an upgrade several times, then let it finish. One node takes about `node_seconds` seconds."""
     nodes = tuple(database.stack.workspace.topology.nodes)
     interruptions = Interruptions(
         random_moments(database.mode.name, INTERRUPTIONS, len(nodes), node_seconds), len(nodes)

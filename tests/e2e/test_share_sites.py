@@ -91,7 +91,7 @@ class Sites:
         return "yes" in self.stack.on(CLIENTS[site], f"timeout 10 touch {MOUNT}/probe && echo yes; true")
 
     def wait_for_copy(self):
-        """Wait until the other site has all files that the active site has now."""
+        """Wait until the passive site has all files that the active site has now."""
         start = time.monotonic()
 
         def is_copied():
@@ -160,7 +160,10 @@ def lose_site(sites, lost, run):
 
 
 def rejoin_site(sites, lost, writers, run):
-    """Start the lost site. Check that it stays read-only and saves the acknowledged files that the other lacks."""
+    """Start the lost site, and check that it stays read-only.
+
+    Then check that `site rejoin` sets aside the acknowledged files that never reached the active site.
+    """
     active = OTHER_SITE[lost]
     sites.on_all(lost, sites.stack.lab.start)
     check_mount = f"mountpoint -q {MOUNT} && ls {MOUNT}/kinds"

@@ -107,7 +107,7 @@ class Share:
         return state
 
     def is_healed(self) -> bool:
-        """Return whether all copies are running and no file needs healing."""
+        """Return whether all copies of the share (GlusterFS bricks) are running, and no file needs healing."""
         row = self.state()
         return all(row["copies"].values()) and row["unhealed"] == 0
 
@@ -245,7 +245,7 @@ def test_a_backup_has_all_files(share: Share, tmp_path: Path) -> None:
 
 
 def test_nfs_clients_continue_with_another_server(share: Share) -> None:
-    """The node with the active NFS server loses power. It might also hold the virtual IP."""
+    """The node with the active NFS server loses power. That node might also hold the virtual IP."""
     wait_for("all copies of the share to be in sync", share.is_healed, HEAL_SECONDS, every=1)
     share.stack.on("fs1", "rm -rf /srv/uploads/public; mkdir /srv/uploads/public; chmod 777 /srv/uploads/public")
     share.start_writer("client", NFS_WRITER)
@@ -272,7 +272,7 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
 
 
 def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:
-    """A copy stops, and so misses a file. Another node loses its mount."""
+    """GlusterFS stops on one node, whose copy then misses a new file. Another node loses its mount."""
     topology = share.stack.folder / "topology.yml"
     topology.write_text(topology.read_text() + MONITORING.replace("PORT", str(receiver.port)))
     up(share)

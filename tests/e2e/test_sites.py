@@ -1,8 +1,10 @@
 """A database at two sites: a planned switch, a disaster, the return of the lost site, and the switch back.
 
-`make test` runs one such cycle with two data nodes and an arbiter per site. It is the only proof that
-replication between sites loses no write. `make drill` uses inventories/two-sites in each mode. It runs five cycles
-with an interruption in each, faults of single nodes and of the link, and a restore.
+`make test` runs one such cycle with two data nodes and an arbiter per site. No other test shows that replication
+between sites loses no write. `make drill` uses inventories/two-sites in each replication mode, and runs five
+cycles, each with an interrupted command. It also tests faults of single nodes and of the link, and a restore.
+
+The test clients record the outcome of each write in a "ledger" (cluster_node/drill/ledger.py).
 """
 
 import random
@@ -43,7 +45,7 @@ def sites(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
 
 @pytest.fixture(autouse=True)
 def east_is_active(sites):
-    """Undo the switch of an earlier test that failed."""
+    """Switch back to east if an earlier test failed while west was active."""
     if DRILL and sites.state()["active"] != "main":
         sites.run("site", "switch", "east")
 
@@ -82,7 +84,7 @@ def lose_site(sites, lost, run):
 
 
 def rejoin_site(sites, lost, ledger, run):
-    """Start the lost site. Check that `rejoin` saves exactly the missing writes, and that they can be replayed."""
+    """Start the lost site. Check that `rejoin` saves exactly the missing writes to a file that can be replayed."""
     active, records = OTHER_SITE[lost], ledger.records()
     present = {row.number for rows in sites.rows(ledger.table, active).values() for row in rows}
     missing = {record.number for record in records if record.kind == OK} - present
@@ -150,7 +152,7 @@ def test_replication_continues_when_its_receiver_or_its_source_dies(sites):
             sites.stack.settle(240)
     verdict = sites.verdict(ledger)
     assert verdict.good, verdict.summary
-    for target in ("west", "east"):  # a node that has crashed must still give its site's writes the same GTIDs
+    for target in ("west", "east"):  # after a crash, a node must still assign the same GTIDs as its peers
         switch(sites, target, sites.run)
 
 

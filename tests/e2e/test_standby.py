@@ -1,4 +1,8 @@
-"""A standby for two databases, and a spare node that replaces a lost one."""
+"""Tests of standbys and spare nodes.
+
+A standby is an extra replica, optionally delayed. Here, one node is the standby of two databases. A spare is an
+unused node that can replace a lost database node.
+"""
 
 import json
 from collections.abc import Iterator
@@ -45,7 +49,7 @@ databases:
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 """
 MEMBERS = {"main": ("g1", "g2"), "orders": ("rep1", "rep2")}
-REPLICATION_TIMEOUT = 90  # seconds; the standby avoids an unresponsive source for a minute
+REPLICATION_TIMEOUT = 90  # seconds; after a source has failed, the standby prefers other sources for a minute
 pytestmark = only_in_drills
 
 
@@ -85,7 +89,7 @@ class Shop:
         return schema in self.sql(STANDBY, "SHOW SCHEMAS", database).split()
 
     def has_received(self, database: str, schema: str) -> bool:
-        """Return whether the relay log of the standby has a schema."""
+        """Return whether the name of a schema appears in the standby's relay log."""
         pattern = f"/var/lib/cluster-standby/{database}/data/relay.0*"
         return bool(self.stack.on(STANDBY, f"grep -ls {schema} {pattern} || true"))
 
@@ -157,7 +161,7 @@ def test_the_delay_of_a_standby_survives_a_restart(shop: Shop) -> None:
 
 
 def test_a_standby_changes_its_source_when_the_source_stops(shop: Shop) -> None:
-    shop.follows("orders", "rep2")  # on a busy machine, it may have chosen the primary at its last restart
+    shop.follows("orders", "rep2")  # on a busy machine, the standby sometimes chooses the primary at a restart
     for database, nodes in MEMBERS.items():
         source = shop.standby_state(database)["follows"]
         other = next(node for node in nodes if node != source)
@@ -253,7 +257,7 @@ def test_a_spare_replaces_a_dead_node(shop: Shop) -> None:
     shop.stack.lab.kill("rep2")
     done = shop.run("db", "replace", "rep2", "--yes")
     assert "+    nodes: [rep1, free1]" in done.err
-    shop.up()  # this also starts the dead node of the lab
+    shop.up()  # in a lab, `up` also restarts the killed node rep2
     shop.stack.settle(120)
     assert set(shop.database_status("orders")["replicas"]) == {"free1"}
     assert shop.sql("free1", "SELECT COUNT(*) FROM stock.items") == "3"
@@ -265,7 +269,7 @@ def test_a_spare_replaces_a_dead_node(shop: Shop) -> None:
     )
     assert shop.database_status("orders")["acknowledging"] == 1
     assert shop.up() == 0
-    shop.follows("orders", "rep1")  # free1 has no binary logs from before its copy
+    shop.follows("orders", "rep1")  # not free1, which lacks the binary logs from before it copied the data
 
 
 def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:

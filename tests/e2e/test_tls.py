@@ -108,7 +108,7 @@ def fetch_serial(context: ssl.SSLContext, address: str, port: int, name: str) ->
 
 
 def up(stack: Stack) -> Done:
-    """Run the two stages that apply certificates. The tests check the services themselves."""
+    """Run the two stages that apply certificates. Skip verification, because the tests have their own checks."""
     stages = ("--only", "certificates", "--only", "load_balancer")
     return cluster("up", stack.folder, *stages, "--no-verify", "-o", "json")
 
@@ -231,7 +231,7 @@ def test_a_plan_shows_expiry_dates_and_creates_nothing(tls: Stack) -> None:
 
 
 def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Stack, tmp_path: Path) -> None:
-    """Only commands that need the key of the root fail, and they name the reason."""
+    """A command fails only if it needs the root CA's key, and it then names the reason."""
     (tmp_path / "pass").write_text("correct horse battery staple\n")
     args = ("-C", tls.folder, "--passphrase-file", tmp_path / "pass", tmp_path / "root.key")
     assert cluster("certs", "take-offline", *args).code == 0
@@ -277,7 +277,7 @@ def test_an_operator_supplied_certificate_is_validated_and_used(tls: Stack) -> N
 
 
 def test_both_engines_get_certificates_from_an_acme_service(tls: Stack) -> None:
-    """Both engines answer the challenges of a real ACME service, and use its certificate."""
+    """haproxy and nginx answer the challenges of a real ACME service, and use the certificates that it issues."""
     fetch_root = start_pebble(tls)
     text = (tls.folder / "topology.yml").read_text()
     with_acme = text.replace("[www1.example.com]", "[www1.example.com], acme: true")
@@ -295,7 +295,7 @@ def test_both_engines_get_certificates_from_an_acme_service(tls: Stack) -> None:
 
 
 def start_pebble(stack: Stack):  # noqa: ANN201
-    """Run the ACME service on web1, and return a function that returns its root certificate."""
+    """Run the ACME service on web1. Return a function that fetches the service's root certificate."""
     now = datetime.now(UTC)
     scope = Scope(frozenset({"pebble"}), frozenset({"10.89.122.0/25"}))
     external_ca = new_issuing_ca(new_root_ca("acme", now), "acme", scope, now)

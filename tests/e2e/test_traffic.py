@@ -1,4 +1,4 @@
-"""Applications behind both load balancers: protocols, pauses, uploads, routes and backup servers."""
+"""Applications behind haproxy and nginx: protocols, pauses, uploads, routes and backup servers."""
 
 import base64
 import re
@@ -226,7 +226,7 @@ def test_requests_fall_back_to_the_spare_server_and_then_to_the_error_page(stack
 
 
 def test_applications_pass_the_verification(stack: Stack) -> None:
-    """The applications listen on all addresses, and only the topology names their ports."""
+    """Verification accepts applications that listen on all addresses, on the ports that the topology names."""
     done = cluster("verify", stack.folder)
     assert done.code == 0, done
 

@@ -16,8 +16,8 @@ COLD_SECONDS = 120  # limit for seven nodes on two idle cores
 BIN = Path(sys.executable).parent
 ONE_OF_EACH_KIND = ("lb1", "web1", "ops1")
 WITH_ALL_ROLES = ("lb1", "web1")  # plain Ansible takes three times as long as `cluster up`
-# Appends a line to all files that roles have written, and prints their names. It skips the files in SHARED,
-# because other programs may add lines to them.
+# This command appends a line to all files that roles have written, and prints their names. It skips the files in
+# SHARED, because other programs are allowed to add lines to them.
 APPEND_TO_FILES = """python3 -c '
 import json
 SHARED = ("authorized_keys", "-cert.pub", "/login.defs", "/pam.d/su")
@@ -27,7 +27,7 @@ for path in json.load(open("/var/lib/cluster/files.json")):
         with open(path, "a") as file:
             file.write("# drift\\n")'"""
 FIREWALL_TASK = "Load the rules, and restore the old ones if the control machine loses access"
-OTHER_MANUAL_CHANGES = {  # manual changes on web2, by the task that must report them
+OTHER_MANUAL_CHANGES = {  # maps each task to the manual change on web2 that the task must report
     "Run nginx with this configuration": "systemctl stop nginx",
     "Apply the kernel settings to the running system": "sysctl -qw net.ipv4.tcp_syncookies=0",
     FIREWALL_TASK: "nft delete table inet cluster",
@@ -97,8 +97,8 @@ def test_plain_ansible_changes_nothing(stack: Stack) -> None:
 def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
     """The test changes all managed files on one node of each kind.
 
-    It also changes a service, a sysctl and the firewall on web2. This needs only one `plan` and one `up`, and
-    covers the files of new roles.
+    It also changes a service, a sysctl and the firewall on web2. All changes are made together, so that one `plan`
+    and one `up` are enough. The file list comes from the node, so the files of new roles are covered too.
     """
     clean = cluster("plan", stack.folder, "-o", "json")
     assert (clean.code, clean.json["changes"]) == (0, []), clean

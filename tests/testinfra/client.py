@@ -103,7 +103,7 @@ def fetch_certificate(node: Any, address: str, port: int, tls_settings: Tls, *, 
 def stays_open(
     node: Any, address: str, port: int, tls_settings: Tls | None, seconds: float, *, proxied: bool = False
 ) -> bool:
-    """Return whether a connection stays open. A load balancer without a server closes it at once."""
+    """Return whether a connection stays open. A load balancer closes it at once if no server is up."""
     tls_fields = asdict(tls_settings) if tls_settings else {}
     return send(node, Request(address, port, seconds=seconds, proxied=proxied, **tls_fields)).is_open
 

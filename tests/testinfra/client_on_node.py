@@ -18,9 +18,9 @@ class Request:
 
     Attributes:
         path: The path of the page to request, or "" to connect without sending a request.
-        seconds: Only without a path. How long to wait for the server to close the connection.
+        seconds: How long to wait for the server to close the connection. It is used only if `path` is "".
         chain: The trusted certificates in PEM format, or "" for a connection without TLS.
-        name: The expected name in the server's certificate, or "" to expect its address.
+        name: The expected name in the server's certificate, or "" to expect the server's address.
         proxied: Whether to use the PROXY protocol.
     """
 
@@ -87,7 +87,7 @@ def send(request: Request) -> Response:
 
 
 def stays_open(connection: socket.socket, seconds: float) -> bool:
-    """Return whether a connection stays open. A load balancer without a server closes it at once."""
+    """Return whether a connection stays open. A load balancer closes it at once if no server is up."""
     connection.settimeout(seconds)
     try:
         return connection.recv(1) != b""

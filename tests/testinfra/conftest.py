@@ -1,8 +1,8 @@
-"""Fixtures and hooks for the verification of a running cluster. The directory of a module is named after its role.
+"""Fixtures and hooks for the verification of a running cluster.
 
-`cluster verify` and the molecule scenarios use the same modules. `cluster
-verify` passes the cluster as `config.cluster_workspace`. Other callers set the
-environment variable CLUSTER_TOPOLOGY.
+Each test module verifies one Ansible role, and its directory is named after that role. `cluster verify` and the
+molecule scenarios use the same modules. `cluster verify` passes the cluster as `config.cluster_workspace`. Other
+callers set the environment variable CLUSTER_TOPOLOGY.
 
 Slow steps run before the tests, on all nodes at the same time. A module declares them in two dictionaries:
 
@@ -10,7 +10,7 @@ COLLECT  Maps a name to a "question" for the node. A question is a shell command
          from units.py or files.py, or a function that takes the node and returns one of these. All questions
          run as root, in one SSH connection for each node.
 ASK      Maps a name to a function that takes the node and runs on the control machine. If several modules
-         declare the same function, it runs only once.
+         declare the same function, it runs only once for each node.
 
 The tests read the results of COLLECT from the fixture `observed`, and those of ASK from `asked`.
 """
@@ -78,7 +78,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Run tests with the argument `node` once for every node of the role."""
+    """If a test has the argument `node`, run the test once for every node of the role."""
     if "node" in metafunc.fixturenames:
         hosts = nodes_of(metafunc.config, role_of(metafunc.definition.path))
         metafunc.parametrize("node", hosts, ids=[host.name for host in hosts], scope="session")
@@ -127,7 +127,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 
 
 def fence_commands(config: pytest.Config) -> dict[str, str]:
-    """Return for each database node the command that checks whether the database is fenced."""
+    """Return for each database node the command that checks whether the database is fenced (writes blocked)."""
     databases = config.cluster_workspace.topology.databases.values()  # type: ignore[attr-defined]
     return {node: f"test -e {FENCE_FILES[database.engine]}" for database in databases for node in database.nodes}
 
@@ -166,7 +166,7 @@ def fences(pytestconfig: pytest.Config, databases: Mapping[str, Database]) -> Ma
 
 @pytest.fixture(scope="session")
 def shut(pytestconfig: pytest.Config, fences: Mapping[str, object]) -> Mapping[str, str]:
-    """Return the frontends and backends that are closed because of a fence, each with a message."""
+    """Return the frontends and backends that are closed because their database is fenced, each with a message."""
     topology = pytestconfig.cluster_workspace.topology  # type: ignore[attr-defined]
     return {f"{first_site(topology, name)}-{WRITE}": fenced_message(name) for name in fences}
 

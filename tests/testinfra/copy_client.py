@@ -2,8 +2,8 @@
 
 from cluster_cli.nodes.collect import Program
 
-# Sends one request without the node's certificate and one with it. For each, it prints the HTTP status, "refused",
-# or "silent" after a timeout.
+# Sends one request without the node's certificate and one with it. Prints one result for each request: the HTTP
+# status, "refused", or "silent" (if the request timed out).
 REQUESTS = """
 import http.client, json, ssl, sys
 settings = json.load(open(sys.argv[1]))

@@ -17,9 +17,7 @@ from cluster_cli.security.secrets.store import Secrets
 
 Report = Callable[[str, object], None]  # pytest's record_property
 NO_SERVER = 503  # haproxy's status if all servers are down; another test reports that case
-MIN_RATE_LIMIT = (
-    100  # frontends with a rate limit below this many requests are skipped, because the tests could hit it
-)
+MIN_RATE_LIMIT = 100  # a frontend with a lower rate limit is skipped, because the tests could exceed its limit
 QUEUE_SECONDS = (
     7.0  # seconds; longer than a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
 )
@@ -28,7 +26,8 @@ QUEUE_SECONDS = (
 def hold_seconds(backend: dict[str, Any]) -> float:
     """Return how many seconds a connection must stay open to show that it has reached a server.
 
-    Database backends get a long limit. It is rarely reached, because a database server sends data at once.
+    The time is long for database backends, whose connections the load balancer can queue. The test rarely waits
+    that long, because a database server sends data at once.
     """
     return QUEUE_SECONDS if backend.get("one_at_a_time") else 0.5
 
@@ -118,8 +117,8 @@ def active_servers(backend: dict[str, Any]) -> list[dict[str, Any]]:
 def responding_servers(endpoint: Endpoint) -> set[str]:
     """Return the servers that respond. Enough requests are sent to reach every active server twice.
 
-    If servers are missing, requests continue for a few seconds, because a server that was down is only used again
-    after two successful health checks.
+    If some servers have not responded by then, requests continue for a few seconds. The reason: a server that was
+    down gets requests again only after two successful health checks.
     """
     expected = len(active_servers(endpoint.backend))
     remaining = 2 * sum(server.get("weight", 1) for server in active_servers(endpoint.backend))
@@ -140,8 +139,8 @@ def responding_servers(endpoint: Endpoint) -> set[str]:
 def check_http_frontends(node: Any, engine: str, applications: Container[str], report: Report) -> None:
     """Check that every HTTP frontend answers, and that round-robin backends use all their servers.
 
-    `applications` names the backends that serve the user's applications. Their faults are reported as notes, and
-    do not fail the test.
+    `applications` names the backends that serve the user's applications. A fault of such a backend is reported as
+    a note, and does not fail the test.
     """
     for endpoint in endpoints(node, engine, "http"):
         if endpoint.backend["name"] in applications:
@@ -166,7 +165,7 @@ def check_tcp_frontends(
     Args:
         applications: The backends that serve the user's applications. Some applications close connections at
             once, so a closed connection is only reported as a note.
-        shut: The backends of fenced databases. Their frontends must not reach a server.
+        shut: The backends of databases whose writes are blocked (fenced). Their frontends must not reach a server.
     """
     for endpoint in endpoints(node, engine, "tcp"):
         is_open = client.stays_open(
@@ -232,7 +231,7 @@ def statistics_statuses(node: Any, engine: str, path: str) -> tuple[int, int]:
 
 
 def check_statistics_password(statuses: tuple[int, int]) -> None:
-    """Check the HTTP statuses that `statistics` returned. Skip the test if this machine has no access."""
+    """Check the HTTP statuses from `statistics_statuses`. Skip the test if this machine has no access."""
     if statuses in ((0, 0), (403, 403)):
         pytest.skip("this machine is not allowed to read the statistics")
     assert statuses == (401, 200)

@@ -27,9 +27,10 @@ for path in sys.argv[3:]:
 
 
 def question(prefix: str, *paths: str):  # noqa: ANN201
-    """Return a function for COLLECT that makes a node request pages from its own service, at its network address.
+    """Return a question for COLLECT (see conftest.py) that requests pages from a service on the node itself.
 
-    `prefix` is the name of the role. The variables PREFIX_address and PREFIX_port locate the service.
+    `prefix` is the name of the role. The requests go to the service's network address, which is in the variables
+    PREFIX_address and PREFIX_port.
     """
     return lambda node: Program(FETCH_PAGES, arguments(node, prefix, *paths))
 

@@ -23,8 +23,8 @@ def self_signed_certificate() -> str:
     return (signed + key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())).decode()
 
 
-# Opens a RELP session with each target in a configuration of rsyslog: with the node's certificate, with a
-# self-signed one, and without one.
+# Opens three RELP sessions with each target in an rsyslog configuration: with the node's certificate, with a
+# self-signed certificate, and without a certificate.
 CLIENT = """
 import base64, re, ssl, socket, tempfile
 def call(address, port, *chain):

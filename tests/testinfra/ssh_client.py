@@ -108,10 +108,11 @@ def names_in_log(messages: str, prefix: str) -> frozenset[str]:
 
 
 def log_in_to_node(node: Any) -> Login:
-    """Log in with the account that nodes use, and accept only the host certificate of this node.
+    """Log in with the account that nodes use among each other. The node must present its own host certificate.
 
-    ssh offers a certificate for another address, then one for another principal, then a valid one. It stops at the
-    first one that the server accepts. The output is the umask, and the limits of core dumps and idle time.
+    ssh offers three user certificates in order: one for another address, one for another principal, and a valid
+    one. ssh stops at the first certificate that the server accepts. The login prints the umask, the core dump
+    limit and the idle timeout.
     """
     certificates = [
         UserCertificate(NODE_PRINCIPAL, source="192.0.2.1"),

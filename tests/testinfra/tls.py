@@ -1,4 +1,4 @@
-"""TLS settings of test clients. They trust the cluster's CA, unless a certificate has another issuer."""
+"""TLS settings of test clients. A client trusts the cluster's CA, or else an external certificate's own chain."""
 
 from dataclasses import dataclass
 from functools import cache
@@ -22,7 +22,7 @@ class Tls:
 
     Attributes:
         chain: The trusted certificates in PEM format.
-        name: The expected name in the server's certificate, or "" to expect its address.
+        name: The expected name in the server's certificate, or "" to expect the server's address.
     """
 
     chain: str

@@ -17,7 +17,7 @@ RATING = re.compile(r"exposure level for (\S+): .*")
 
 
 def main(request: dict[str, Names]) -> None:
-    """Print for each kind of question the lines about each unit: {"state": {unit: [active state, ...]}, ...}."""
+    """Print the answers by kind of question and by unit: {"state": {unit: [active state, ...]}, ...}."""
     state, sandbox, account = request["state"], request["sandbox"], request["account"]
     names = sorted({*state, *sandbox, *account})
     units = dict(zip(names, properties([*map(full_name, names)], PROPERTIES), strict=True))
@@ -64,7 +64,7 @@ def child_processes() -> dict[int, Names]:
 
 
 def worker_accounts(main_process: int, workers: dict[int, Names]) -> Names:
-    """Return the accounts of a service's processes below its main process, two levels deep."""
+    """Return the accounts of the children and grandchildren of a service's main process."""
     first = workers.get(main_process, []) if main_process else []
     second = [pid for child in first for pid in workers.get(int(child), [])]
     return sorted({account_of(pid) for pid in [*first, *second]} - {""})

@@ -58,7 +58,7 @@ def test_a_role_without_its_own_scenario_is_tested_in_another_scenario(role: str
 
 @pytest.mark.parametrize("scenario", ["default", "database", "traffic"])
 def test_a_shared_scenario_has_nodes_for_every_role_it_tests(scenario: str) -> None:
-    """Ansible skips a play without nodes, and the role would not be tested."""
+    """Otherwise Ansible would skip the role's play, and the role would not be tested."""
     folder = ROOT / "molecule" / scenario
     imported = re.findall(
         r"import_playbook: \.\./(\w+)/side_effect\.yml\n  vars: {role_tested: (\w+)}",

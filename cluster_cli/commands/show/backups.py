@@ -49,7 +49,7 @@ def backups_document(
 
 
 def database_backups(entry: Document, name: str) -> dict[str, Any]:
-    """Return a node's backups of a database, and its last restore test."""
+    """Return a node's backups of a database, and the result of the last restore test (under the key `proof`)."""
     test = (entry.get("databases", {}).get(name, {}).get("proof", {})) or {}
     passed = test.get("good") or {}
     tested = set(passed.get("chain", ()))
@@ -129,8 +129,8 @@ def own_files_line(node: str, rows: list[Document]) -> Text:
 def database_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup.
 
-    The table also has a row for each restore of the database. This row marks a boundary: binary logs that were
-    written after a restore cannot be applied to a backup that was made before that restore.
+    The table also has a row for each restore of the database, because each restore is a boundary. Binary logs
+    from after a restore cannot be applied to a backup from before that restore.
     """
     rows = [header_row(*HEADER)]
     for backup in backups:

@@ -20,7 +20,7 @@ def certificates_table(document: Mapping[str, Any]) -> Group:
 
 
 def certificate_cells(row: Mapping[str, Any]) -> tuple[str | Text, ...]:
-    """Return the expiry date, the days left and the names of a certificate."""
+    """Return a certificate's expiry date, the number of days until that date, and the certificate's names."""
     if row["expires"] is None:
         return "", "", Text("missing", style="bold red")
     style = "bold red" if row["warning"] else "green"

@@ -7,7 +7,7 @@ from rich.console import Console, ConsoleOptions, RenderResult
 from rich.text import Text
 
 GAP = 2
-MIN_WRAP_WIDTH = 24  # if fewer columns remain, a last cell that does not fit starts on a new line
+MIN_WRAP_WIDTH = 24  # a row's last cell starts on a new line if it would have to wrap to fewer characters
 INDENT = 4
 Cell = str | Text
 
@@ -51,7 +51,7 @@ def column_count(rows: Sequence[Sequence[Text]]) -> int:
 
 
 def wrap_last_cell(line: Text, last_cell: Text, console: Console, width: int) -> Iterator[Text]:
-    """Yield the line with its last cell appended. If the cell wraps, further lines are indented to its column."""
+    """Yield the line with its last cell appended. If the cell wraps, its other lines align with its first line."""
     indent = line.cell_len
     if width - indent < min(MIN_WRAP_WIDTH, last_cell.cell_len):
         yield strip_trailing_spaces(line)

@@ -1,4 +1,4 @@
-"""Format the output of `cluster drill`."""
+"""Format the output of `cluster drill`. A drill injects a fault and measures the effect on clients."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

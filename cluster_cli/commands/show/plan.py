@@ -29,7 +29,7 @@ STYLES = {
 def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None) -> None:
     """Print the summary, and usually the changes.
 
-    On a terminal, the changes are printed only if the user asked for them, or if they fit on the screen.
+    On a terminal, the changes are printed only if they fit on the screen or the user asked for them.
 
     Args:
         detail: "quiet" prints only the summary; "verbose" always prints the changes.

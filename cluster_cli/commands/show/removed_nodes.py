@@ -33,7 +33,7 @@ def nodes_to_remove(workspace: Workspace, cluster: str, *, agreed: bool, may_ask
 
 
 def run_with_deletion_prompt(run: Callable[[bool], T], *, agreed: bool, may_ask: bool) -> T:
-    """Call run(agreed). If `run` needs consent to delete stopped nodes, ask on the terminal and call it again.
+    """Call run(agreed). If `run` needs consent to delete stopped nodes, ask the user and call `run` again.
 
     Raises NodesWithDataError if the user does not consent.
     """

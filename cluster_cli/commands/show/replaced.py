@@ -23,7 +23,7 @@ def show_replaced(replaced: Sequence[ReplacedService], *, err: bool = False) -> 
 
 
 def run_with_consent(run: Callable[[Consent], T], consent: Consent, *, may_ask: bool) -> T:
-    """Call run(consent). If `run` needs consent to replace services, ask on the terminal and call it again.
+    """Call run(consent). If `run` needs consent to replace services, ask on the terminal and call `run` again.
 
     No lock is held while waiting for the answer. Raises ClusterError if the user does not consent.
     """

@@ -74,7 +74,7 @@ def show_errors(errors_to_show: Sequence[ClusterError]) -> None:
 
 
 def show_notes(results: Sequence[TestEnded], console: Console) -> None:
-    """Print the notes from tests that passed. Each note is printed once, with the nodes that it applies to."""
+    """Print the messages of tests that passed. Each message is printed once, with the nodes that it applies to."""
     nodes: dict[str, list[str]] = {}
     for row in results:
         if row.outcome == "passed" and row.message:

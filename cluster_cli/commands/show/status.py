@@ -43,7 +43,7 @@ def summary(document: Document) -> Iterator[RenderableType]:
 
 
 def problem_rows(document: Document) -> Iterator[Columns]:
-    """Yield each problem and the command to run next. If consecutive problems share a command, show it once."""
+    """Yield each problem and the command to run next. If consecutive problems share a command, print it once."""
     problems = zip_longest(document["problems"], document.get("next", ()), fillvalue="")
     for command, rows in groupby(problems, key=itemgetter(1)):
         texts = [text for text, _ in rows]
@@ -67,7 +67,7 @@ def tables(document: Document) -> Iterator[RenderableType]:
 
 
 def drill_lines(drills: Sequence[Mapping[str, str]]) -> Iterator[Text]:
-    """Yield the last drills with their verdicts."""
+    """Yield the most recent drills (fault injection tests) with their verdicts."""
     for number, row in enumerate(drills):
         style = "green" if row["verdict"] == "passed" else "red"
         date = row["began"][:16].replace("T", " ")
@@ -169,7 +169,7 @@ def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 
 
 def service_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield the rows that the other services contribute through `Service.status`."""
+    """Yield the additional rows that services provide through `Service.status`."""
     for part in (part for service in SERVICES for part in service.status):
         yield from part.rows(document.get(part.part, {}))
 

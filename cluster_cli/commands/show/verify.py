@@ -21,7 +21,7 @@ def checks_table(results: Sequence[TestEnded]) -> Columns:
 
 
 def node_result(rows: Sequence[TestEnded]) -> Cell:
-    """Return how many of a node's checks passed. If any failed, return their number and their roles instead."""
+    """Return how many of a node's checks passed. If any failed, return how many, and in which Ansible roles."""
     failed = [row for row in rows if row.outcome == "failed"]
     if failed:
         roles = ", ".join(dict.fromkeys(row.role for row in failed))

@@ -1,9 +1,9 @@
 """Decide whether a restored Galera node can join by incremental state transfer (IST).
 
 A joining node reports its last change. If another node still has all newer changes in its cache (gcache), the
-joining node receives just those changes. Otherwise it receives a full copy. Galera also requires a safety margin
-at the old end of the cache: 1/128 of the cached changes, but at most a million (Galera's gcs/src/gcs_group.cpp,
-group_find_ist_donor).
+joining node receives just those changes. Otherwise the joining node receives a full copy. As a safety margin,
+Galera does not count on the oldest 1/128 of the cached changes. The margin is at most a million changes (Galera's
+gcs/src/gcs_group.cpp, group_find_ist_donor).
 """
 
 from collections.abc import Mapping

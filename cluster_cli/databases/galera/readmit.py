@@ -1,4 +1,4 @@
-"""Let a Galera node rejoin its group by incremental state transfer (IST) after it was restored from a backup."""
+"""After a Galera node was restored from a backup, let it rejoin its group by incremental state transfer (IST)."""
 
 import time
 from collections.abc import Sequence
@@ -51,7 +51,7 @@ def preconditions(live: LiveDatabase, node: str) -> Preconditions:
 
 
 def has_writes(live: LiveDatabase, node: str) -> bool:
-    """Return whether applications write to a node, by reading its commit counter twice, one second apart."""
+    """Return whether applications write to a node. Its commit counter is read twice, one second apart."""
     result = live.run(node, SAMPLE_COMMITS)
     return len({line.split("\t")[-1] for line in result.out.splitlines()}) > 1
 
@@ -105,7 +105,7 @@ def check_joined(live: LiveDatabase, node: str) -> None:
 
 
 def start_node(live: LiveDatabase, node: str) -> None:
-    """Start the node with its current data, and wait until it is synced. Raises ClusterError if it stops."""
+    """Start the node with its current data, and wait until it is synced. Raises ClusterError on failure."""
     if not run_step(live, node, "look")["running"]:
         run_step(live, node, "join")
     deadline = time.monotonic() + JOIN_SECONDS

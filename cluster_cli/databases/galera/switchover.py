@@ -7,8 +7,8 @@ from cluster_cli.databases.mode import Candidates
 from cluster_cli.databases.plan import refusal_error
 from cluster_cli.services.database.galera_status import is_healthy_member
 
-# A node with at most this many queued write sets counts as caught up: it applies them in less than a second. The
-# limit is not 0, because the queue is never empty while clients write.
+# A node counts as caught up if it has at most this many queued write sets, which take less than a second to apply.
+# The limit is not 0, because the queue is never empty while clients write.
 MAX_QUEUED = 500
 
 

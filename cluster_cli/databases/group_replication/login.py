@@ -13,11 +13,11 @@ CHANNEL = "group_replication_recovery"
 
 
 def set_passwords(live: LiveDatabase, node: str) -> None:
-    """Set the replication passwords on a server that is not in its group, so that it and other nodes can join.
+    """Set the replication passwords on a server outside its group, so that this server and other nodes can join.
 
-    The role `group_replication` sets the passwords in the same way. The statements are not written to the binary
-    log, so they create no transactions that only this node has. They are sent on standard input. If one fails,
-    ClusterError is raised with the server's message.
+    The role `group_replication` sets the passwords in the same way. The SQL statements are sent on standard input.
+    They bypass the binary log, because they would otherwise become transactions that only this node has. If a
+    statement fails, ClusterError is raised with the server's message.
     """
     paths = live.workspace.paths
     secret = Secrets.open(paths.secrets, paths.name).entry(

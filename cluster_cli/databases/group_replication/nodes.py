@@ -33,7 +33,7 @@ def describe_nodes(nodes: Mapping[str, Mapping[str, Any]]) -> tuple[str, ...]:
 
 
 def state_line(name: str, row: Mapping[str, Any], all_gtids: GtidSet) -> str:
-    """Return one line about a node: its state, its transactions, and how many it lacks."""
+    """Return one line about a node: its state, its transactions, and how many transactions it lacks."""
     if row["state"] is None:
         return f"{name}: its server does not answer"
     node_gtids = GtidSet.parse(row["has"])

@@ -1,8 +1,9 @@
-"""Let a MySQL node rejoin its group and catch up from binary logs after it was restored from a backup.
+"""After a MySQL node was restored from a backup, let it rejoin its group and catch up from binary logs.
 
-A joining node catches up from the binary logs of the other members. It gets a full copy (a clone) instead if the
-members no longer have the logs that it needs, or if it is more than `group_replication_clone_threshold`
-transactions behind (MySQL's manual, "Distributed Recovery"). This module avoids a full copy.
+Normally, a joining node catches up from the binary logs of the other members. In two cases, MySQL sends a full
+copy (a clone) instead: if the members no longer have the needed logs, or if the node is more than
+`group_replication_clone_threshold` transactions behind (MySQL's manual, "Distributed Recovery"). To avoid a full
+copy, this module first checks the logs, and raises the threshold during the join.
 """
 
 import time
@@ -36,7 +37,7 @@ from cluster_node.mysql.gtid_sets import GtidSet, union
 # MySQL's error messages if the server is starting to join its group, or is already fetching changes.
 ALREADY_JOINING = ("START or STOP GROUP_REPLICATION is ongoing", "with a running replica io thread")
 JOIN_SECONDS = 86400.0  # the time limit for the whole join
-NON_MEMBER_SECONDS = 180.0  # the time limit for a running server that is neither a member nor recovering
+NON_MEMBER_SECONDS = 180.0  # how long a running server may remain neither a member nor recovering
 POLL_SECONDS = 1.0
 LAST_ERRORS = (
     f"journalctl -u mysql -u {JOIN_UNIT} -n 40 --no-pager -o cat | "
@@ -95,7 +96,7 @@ def purged_gtids(live: LiveDatabase, nodes: Sequence[str]) -> dict[str, GtidSet]
 def refusal_reason(restored_gtids: GtidSet, group_gtids: GtidSet, purged: Mapping[str, GtidSet]) -> str:
     """Return why a restored node cannot catch up from binary logs, or "" if it can.
 
-    The node tries each member in turn, so it is enough if one of them still has all logs that the node needs.
+    The node tries each member in turn, so one member with all the needed logs is enough.
 
     Args:
         restored_gtids: The transactions of the restored node.

@@ -24,7 +24,7 @@ BOOTSTRAP_SECONDS, JOIN_SECONDS, MEMBER_SECONDS = 120.0, 180.0, 20.0
 
 
 def survey(live: LiveDatabase, excluded: tuple[str, ...]) -> Outage:
-    """Return the state of all nodes. An excluded node is shown, but does not have to respond."""
+    """Return the state of all nodes. A node in `excluded` is listed too, but does not have to respond."""
     nodes = member_states(live)
     unresponsive = [name for name, row in nodes.items() if row["state"] is None and name not in excluded]
     online = online_members(nodes)
@@ -92,8 +92,8 @@ def carry_out(live: LiveDatabase, plan: Plan) -> None:
 def start_group(live: LiveDatabase, plan: Plan) -> list[str]:
     """Stop replication on all nodes, start the group on one node, and let the others join.
 
-    The nodes join one at a time, and clients are admitted last. The reason is that, with MySQL 9.7.4, commits
-    during a membership change were observed to block forever. Return the nodes whose server responded.
+    With MySQL 9.7.4, a commit during a membership change can block forever. To avoid that, the nodes join one at
+    a time, and clients are admitted last. Return the nodes whose server responded.
     """
     responding = [name for name, row in member_states(live).items() if row["state"] is not None]
     others = [name for name in responding if name != plan.node]
@@ -118,7 +118,7 @@ def start_group(live: LiveDatabase, plan: Plan) -> list[str]:
 def refuse_changed(nodes: Mapping[str, Mapping[str, Any]], plan: Plan) -> None:
     """Raise ClusterError unless the plan's nodes are all offline and the chosen node still has all transactions.
 
-    The old group may have regained its majority, and accepted writes, since the plan was made.
+    After the plan was made, the old group might have regained its majority and accepted writes.
     """
     included = {name: nodes[name] for name in (plan.node, *plan.details["included"])}
     if any(row["state"] != OFFLINE for row in included.values()) or find_complete_node(included) != plan.node:
@@ -136,7 +136,7 @@ def clear_relay_log(live: LiveDatabase, node: str, first_node: str) -> None:
 
 
 def query_gtids(live: LiveDatabase, node: str, query: str) -> GtidSet:
-    """Return the GTID set that a query returns on a node. A large set spans several lines, so they are joined."""
+    """Return the GTID set that a query returns on a node. The lines of a large set are joined into one."""
     return GtidSet.parse("".join(row[0] for row in live.query(node, query)))
 
 

@@ -29,9 +29,10 @@ PRE_RESTORE_DIR = "/var/lib/mysql/.cluster-aside"  # the node's data from before
 INODE_COMMAND = (
     f"stat -c %i {DATA_DIR}/mysql.ibd"  # a clone replaces this file, so a new inode shows that it succeeded
 )
-# This script copies the old data to a directory next to the data directory. If only the data directory's file
-# system has enough space, the script stores the data inside the data directory, as a tar archive. A plain copy is
-# not possible there, because the server would load the tablespaces in any subdirectory.
+# This script preserves a node's old data before a clone replaces it. It copies the data to a directory next to the
+# data directory. If there is enough space only on the data directory's file system, the script writes a tar
+# archive inside the data directory instead. A plain copy is not possible there, because the server would load the
+# tablespaces in any subdirectory.
 SET_ASIDE_SCRIPT = f"""set -eu
 megabytes() {{ echo $(($1 / 1048576)); }}
 room() {{ df --output=avail --block-size=1 "$1" | tail -1; }}
@@ -81,7 +82,7 @@ def compare(live: LiveDatabase, node: str) -> Comparison:
         hint = f"cluster exec -n {node} 'systemctl start mysql'; if it has no data: cluster up --only database"
         raise refusal_error(f"the server of {node} does not answer", "its data cannot be compared:", hint, lines)
     errant = errant_transactions(nodes, node, online)
-    if errant:  # check again: the other nodes may have received these transactions after they were queried
+    if errant:  # check again: the other nodes might have received these transactions after the first query
         errant -= transactions_of_others(member_states(live), node, online)
     donors = sorted((name for name in online if name != node), key=lambda name: nodes[name]["role"] == "PRIMARY")
     donor = next(iter(donors), "")

@@ -10,8 +10,8 @@ from cluster_cli.databases.plan import refusal_error
 from cluster_cli.topology.site_pairs import pair_of
 
 TIMEOUT_SECONDS = 30.0  # long, because setting super_read_only waits for running writes to finish
-# This member action makes each new primary writable (MySQL's manual, "Configuring Member Actions"). Its setting is
-# stored for the whole group, so disabling it on one node keeps all future primaries read-only.
+# MySQL runs this "member action" to make each new primary writable (MySQL's manual, "Configuring Member Actions").
+# The setting applies to the whole group, so disabling the action on one node keeps all future primaries read-only.
 MEMBER_ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
 
 

@@ -30,7 +30,7 @@ def find_lost_primary(live: LiveDatabase, states: NodeStates) -> str:
 
 
 def root_source(states: NodeStates, node: str | None) -> str | None:
-    """Return the first source in a node's replication chain. An interrupted failover can leave such a chain."""
+    """Return the node at the top of a node's replication chain. An interrupted failover can create a chain."""
     seen = {node}
     while node and (state := states[node]) and state.follows in states and state.follows not in seen:
         seen.add(node := state.follows)
@@ -57,9 +57,9 @@ def comparable_nodes(states: NodeStates, old_primary: str) -> dict[str, NodeStat
 def promotable_nodes(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
     """Return the comparable nodes that can replace the old primary.
 
-    A node without a replication source is a former primary that did not rejoin. It can have transactions that were
-    lost when it was replaced, and MariaDB has since reused their sequence numbers. So such a node qualifies only
-    if it has everything that the replicas received.
+    A node without a replication source qualifies only if it has everything that the replicas received. Such a node
+    is a former primary that did not rejoin. It can have transactions that never reached its successor. MariaDB has
+    reused the sequence numbers of those transactions for other writes.
     """
     received = [state.latest_position for state in nodes.values() if state.follows]
     return {
@@ -72,8 +72,8 @@ def promotable_nodes(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
 def best_candidate(candidates: Mapping[str, NodeState], order: tuple[str, ...]) -> str:
     """Return the node that received the most changes. In a tie, prefer the node with the fewest changes to apply.
 
-    A delayed node is chosen only if all candidates are delayed. If a delayed node has received more changes than
-    the chosen node, the chosen node later fetches them from the delayed node.
+    A delayed node is chosen only if all candidates are delayed. If a delayed node has received changes that the
+    chosen node lacks, the chosen node later fetches those changes from the delayed node.
     """
     latest = positions.most_advanced(state.latest_position for state in candidates.values())
     nodes = [node for node in order if node in candidates]

@@ -1,7 +1,8 @@
 """After the primary is lost, promote the replica that received the most changes.
 
-A write is acknowledged as soon as one replica has received it, even if that replica has not applied it. So all
-replicas must be compared, and the new primary must apply its relay log before it accepts writes.
+A write is acknowledged as soon as one replica has received it, even if that replica has not applied it. To avoid
+losing such a write, the positions of all replicas are compared, and the new primary applies its relay log before
+it accepts writes.
 """
 
 from collections.abc import Mapping, Sequence
@@ -113,7 +114,7 @@ def refuse_loss(
 
 
 def refuse_held(candidates: Candidates, node: str, lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if the new primary needs changes that a node on hold has not applied."""
+    """Raise ClusterError if the new primary needs unapplied changes from a node that `db hold` has paused."""
     latest = candidates[node].latest_position
     for name, state in candidates.items():
         if state.held and (name == node or positions.distance(state.latest_position, latest)):
@@ -147,9 +148,9 @@ def stop_replication(live: LiveDatabase, old: str, candidates: Sequence[str]) ->
 def choose_and_catch_up(live: LiveDatabase, plan: Plan, received: Mapping[str, str], latest: str) -> str:
     """Return the node to promote, and make sure that it receives all changes up to the position `latest`.
 
-    Another node may have overtaken the planned node since the plan was made. Normally, that node is promoted
-    instead. But if it is delayed, or if the operator named the planned node, the planned node fetches the missing
-    changes and is promoted.
+    After the plan was made, another node might have received more changes than the planned node. Normally, that
+    other node is then promoted instead. But if the other node is delayed, or if the operator chose the planned
+    node with --to, the planned node fetches the missing changes and is promoted.
     """
     if not positions.distance(latest, received[plan.node]):
         return plan.node
@@ -201,7 +202,7 @@ def stop_receiving(live: LiveDatabase, node: str) -> str:
 
 
 def promote_when_applied(live: LiveDatabase, node: str, goal: str) -> None:
-    """Promote a node once it has applied all changes up to the position `goal`. Report its progress meanwhile."""
+    """Promote a node after it has applied all changes up to the position `goal`. Report its progress meanwhile."""
 
     def promote() -> None:
         run_step(live, node, "promote", goal or "''", seconds=APPLY_SECONDS)

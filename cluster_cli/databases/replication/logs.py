@@ -7,7 +7,7 @@ GTID = re.compile(r"\bGTID (\d+-\d+-\d+)")
 
 
 def first_position(text: str) -> tuple[str, str] | None:
-    """Return the GTID position at the start of a binary log, and its first transaction.
+    """Return the GTID position at the start of a binary log, and the log's first transaction.
 
     `text` contains the first lines of mariadb-binlog's output. The first transaction is returned only if the
     position is empty, which the log shows as `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT). If the

@@ -1,4 +1,4 @@
-"""Let a replica that was restored from a backup replicate from the primary again."""
+"""After a replica was restored from a backup, let it replicate from the primary again."""
 
 import time
 from collections.abc import Sequence
@@ -38,7 +38,7 @@ OLDEST_LOG_COMMAND = (
 def preconditions(live: LiveDatabase, node: str) -> Preconditions:
     """Check whether the node can be restored. The database must have exactly one primary.
 
-    Raises ClusterError if the node is on hold.
+    Raises ClusterError if `cluster db hold` has paused the node.
     """
     states = node_states(live)
     lines, primary_names, state = describe_nodes(states), primaries(states), states[node]
@@ -122,8 +122,8 @@ def primary_node(live: LiveDatabase) -> tuple[str, NodeState]:
 def oldest_log(live: LiveDatabase, node: str) -> tuple[str, str]:
     """Return the start position and first transaction of a node's oldest binary log. An unknown value is empty.
 
-    Both are read from the file, because the server does not respond to queries about binary logs while its writes
-    are waiting for a replica.
+    Both values are read from the log file, not with SQL. While its writes are waiting for a replica, a server does
+    not respond to queries about binary logs.
     """
     result = live.run(node, OLDEST_LOG_COMMAND, seconds=QUERY_SECONDS)
     position = logs.first_position(result.out)
@@ -160,7 +160,7 @@ def carry_out(live: LiveDatabase, node: str, restored: RestoredPosition) -> None
 
 
 def start_node(live: LiveDatabase, node: str) -> None:
-    """Start the server with its current data. It keeps its replication source."""
+    """Start the server with its current data. Its replication source is not changed."""
     exchange_step(live, node, "release")
     run_step(live, node, "start", seconds=START_SECONDS)
 

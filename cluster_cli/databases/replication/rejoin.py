@@ -29,7 +29,7 @@ APPLY_SECONDS = 0.5  # how long a replica gets to apply its first change before 
 
 
 def compare(live: LiveDatabase, node: str) -> Comparison:
-    """Return how the node can rejoin the database. If its server is not running, it must be started first.
+    """Return how the node can rejoin the database. A stopped server must be started before the comparison.
 
     Raises ClusterError if there is no primary to follow, or if the node does not respond.
     """
@@ -43,7 +43,7 @@ def compare(live: LiveDatabase, node: str) -> Comparison:
     if state is None:
         raise refusal_error(f"{node} does not answer", "its state is unknown:", f"see: cluster ssh {node}", lines)
     errant = describe_errant_changes(state, gtid_history(states[primary]))
-    if errant:  # check again, because the primary may have logged these changes after it was queried
+    if errant:  # check again, because the primary might have logged these changes after the first query
         errant = describe_errant_changes(state, gtid_history(node_states(live)[primary] or states[primary]))
     source = choose_donor(states, primary, node)
     return Comparison(
@@ -70,7 +70,7 @@ def describe_loss(node: str, state: NodeState, errant: str) -> str:
     if state.blank:
         return ""
     folder = "/var/lib/mysql.before-TIME"
-    # MySQL treats each folder in its data directory as a database, so only MariaDB can keep the old data there.
+    # MySQL treats each folder in its data directory as a database, so only MariaDB can store the old data in it.
     if not positions.is_gtid_set(state.history):
         folder += " (or cluster-aside/before-TIME in /var/lib/mysql if that is a mount point)"
     aside_text = f"the data of {node} will be moved aside on the node, to {folder}"
@@ -129,7 +129,7 @@ def carry_out(live: LiveDatabase, plan: Plan) -> None:
 
 
 def refuse_stopped_replica(live: LiveDatabase, node: str) -> None:
-    """Raise ClusterError if a replica has stopped right after its start because it cannot apply a change."""
+    """Raise ClusterError if a replica that has just started replicating has already failed to apply a change."""
     time.sleep(APPLY_SECONDS)
     if (state := node_states(live)[node]) and state.sql == "No" and state.error:
         hint = f"replace its data with a copy: cluster rejoin {node} {live.name} --clone"

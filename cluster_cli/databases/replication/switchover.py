@@ -18,7 +18,7 @@ from cluster_cli.databases.replication.nodes import (
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 
-# A replica counts as caught up if it is at most this many transactions behind. It applies them within a second.
+# A replica counts as caught up if it is at most this many transactions behind. Applying that many takes under 1 s.
 MAX_BACKLOG = 500
 APPLY_SECONDS = 5  # how long the new primary may take to catch up while no node accepts writes
 
@@ -77,7 +77,7 @@ def describe_backlog(live: LiveDatabase, old: str | None, new: str) -> str:
 
 
 def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:
-    """Make the old primary read-only, promote `new` once it has caught up, and point all other nodes at it."""
+    """Make the old primary read-only, promote `new` after it has caught up, and point other nodes at `new`."""
     assert old, "the plan always names the old primary"
     with pause_writes(live, old):
         last_position = str(run_step(live, old, "close", seconds=20)["position"])

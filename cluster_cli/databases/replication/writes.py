@@ -25,12 +25,12 @@ def check_block(live: LiveDatabase) -> WriteState:
 
 
 def block(live: LiveDatabase, _nodes: Sequence[str]) -> None:
-    """Make each node that accepts writes read-only. These nodes are looked up afresh, so `_nodes` is ignored."""
+    """Find the nodes that currently accept writes, and make them read-only. `_nodes` is ignored."""
     live.on_all(writers(node_states(live)), lambda node: run_step(live, node, "close"))
 
 
 def check_allow(live: LiveDatabase) -> WriteState:
-    """Return the node to make writable: a node that already accepts writes, or else the most common source.
+    """Return the node to make writable: a node that already accepts writes, or else the one with most replicas.
 
     Raises ClusterError if any node did not respond, or has changes that the chosen node lacks.
     """

@@ -14,7 +14,7 @@ MEBIBYTE = 1 << 20
 
 
 def compare(live: LiveDatabase, node: str) -> Comparison:
-    """Return how a standby rejoins. It always needs a full copy. Raises ClusterError if the standby is held."""
+    """Return how a standby rejoins: always with a full copy. Raises ClusterError if `db hold` has paused it."""
     report, lines = standby_state(live, node)
     if report["held"]:
         hint = f"resume it first: cluster db release {node} {live.name}"

@@ -19,7 +19,7 @@ from cluster_cli.nodes.lock.errors import lock_lost_error, lock_storage_error, l
 LEASE_SECONDS = 90  # a lock expires after this time unless its owner renews it
 RENEWAL_SECONDS = 20
 REPLY_SECONDS = 20  # generous, because a busy node responds slowly
-GRACE_SECONDS = 60  # how long an interrupted run's remaining commands may continue before they are killed
+GRACE_SECONDS = 60  # how long the commands of an interrupted run can keep running before they are killed
 SOURCE = Path(program.__file__).read_text()
 LEASE_FILE = "lease"  # this file in the run's directory tells the Ansible callback when the lock expires
 Reply = Mapping[str, Any]
@@ -27,7 +27,7 @@ Reply = Mapping[str, Any]
 
 @dataclass
 class Lease:
-    """The locks of one run.
+    """The locks that one run holds on the nodes. They form a lease: they expire unless the run renews them.
 
     Attributes:
         run: The name of the run.
@@ -88,7 +88,7 @@ class Lease:
         write_atomically(self.file, str(self.expires_at))
 
     def keep_renewing(self) -> None:
-        """Renew the lock until it is released or lost. The interval counts from the start of each renewal."""
+        """Renew the lock until it is released or lost. The interval is measured from the start of each renewal."""
         start_time = boot_seconds()
         while not self.stop_event.wait(start_time + RENEWAL_SECONDS - boot_seconds()) and not self.lost_error:
             start_time = boot_seconds()
@@ -108,7 +108,7 @@ class Lease:
             self.extend(start_time)
 
     def check(self) -> None:
-        """Raise ClusterError (exit 75) if the lock is lost or expired, since another run may have started."""
+        """Raise ClusterError (exit 75) if the lock is lost or expired, because another run may have started."""
         if self.hosts and boot_seconds() > self.expires_at and not self.lost_error:
             self.renew()
         if self.lost_error or (self.hosts and boot_seconds() > self.expires_at):
@@ -146,7 +146,7 @@ def parse_reply(output: str) -> Reply:
 def control_id(state: Path) -> str:
     """Return an ID for the combination of this machine, account and state directory.
 
-    Only one run at a time can have this ID, because the state directory has its own lock.
+    Only one run at a time can have this ID, because a run also locks the state directory.
     """
     machine = Path("/etc/machine-id")
     parts = (machine.read_text() if machine.exists() else "", platform.node(), str(state))

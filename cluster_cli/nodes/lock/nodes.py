@@ -42,7 +42,7 @@ def contact_and_lock(
 def lock_known_nodes(workspace: Workspace, lease: Lease, action: str, notify: Notify) -> None:
     """Take or check the lock on all nodes whose host key is stored.
 
-    Runs that skip the first-contact stage use this instead of `contact_and_lock`.
+    A run uses this function instead of `contact_and_lock` if it does not first check SSH access to every node.
     """
     known_hosts = workspace.paths.known_hosts
     hosts = [host for host in workspace.inventory.hosts if contact.fingerprints(known_hosts, host)]
@@ -63,7 +63,7 @@ def refuse_busy(workspace: Workspace) -> None:
 def wait_for_interrupted_runs(
     workspace: Workspace, lease: Lease, replies: Mapping[str, Reply], notify: Notify
 ) -> None:
-    """Wait for the commands that an interrupted run left running. The nodes kill them after GRACE_SECONDS."""
+    """Wait until the commands of an interrupted run have ended. The nodes kill them after GRACE_SECONDS."""
     busy = {name: reply for name, reply in replies.items() if reply.get("remaining")}
     for name, reply in busy.items():
         notify(name, f"waiting for `{reply['remaining'][0]}`, which an earlier run started")

@@ -1,9 +1,10 @@
 """Manage a run's lock on a node. This file is sent to the node's Python, followed by a call to `main`.
 
-The lock is a lease in a file in /run. All times are seconds since the node booted, including time spent suspended
-(CLOCK_BOOTTIME, clock_gettime(2)). So the clocks of different machines are never compared, and changing the system
-time does not affect the lock. The name of an interrupted run stays in the file, so the next run can first stop the
-processes that the interrupted run left behind.
+The lock is a lease: it expires unless the run renews it. It is stored in a file in /run. The name of an
+interrupted run stays in the file, so the next run can first stop the interrupted run's remaining processes.
+
+All times are seconds since the node booted, including time spent suspended (CLOCK_BOOTTIME, clock_gettime(2)). So
+the clocks of different machines are never compared, and changing the system time does not affect the lock.
 """
 
 import fcntl
@@ -55,8 +56,8 @@ def handle_request(request: Row, path: str = LOCK_FILE) -> Row:
 def take(request: Row, file: TextIO, lease: Row, now: float) -> Row:
     """Take the lock, unless a run from another machine or account holds it.
 
-    A lock from the same machine and account can be taken over. The run that held it must have ended, because the
-    control machine has a lock of its own that allows only one run at a time.
+    A lock from the same machine and account can be taken over. The run that held it has certainly ended, because
+    a separate lock on the control machine allows only one run at a time.
 
     In the reply, `interrupted` names the previous run if that run did not end properly. `remaining` lists the
     commands of that run that are still running on this node.
@@ -72,8 +73,8 @@ def renew(request: Row, file: TextIO, lease: Row, now: float) -> Row:
     """Extend the lock.
 
     The lock is missing if the node restarted, or if another run took and released it meanwhile. A missing lock is
-    taken again only if the request sets `again`. The caller sets `again` if its lease is still valid,
-    because then only a restart can have removed the lock.
+    taken again only if the request sets `again`. The caller sets `again` if its lease has not expired yet. In
+    that case, no other run can have taken the lock, so a restart must have removed it.
     """
     if lease and lease["run"] != request["run"]:
         return taken_reply(lease, now)

@@ -72,7 +72,7 @@ def topology_text(topology_draft: Draft) -> str:
 def unmanaged_ports(document: Mapping[str, Any], machines: Sequence[Machine]) -> list[dict[str, object]]:
     """Return `firewall.open` entries for the ports of unmanaged services, so that the firewall keeps them open.
 
-    Only nodes and open ports are parsed, so that errors in other parts of the topology do not matter.
+    Only the topology's nodes and `firewall.open` entries are parsed, so that errors elsewhere in it do not matter.
     """
     nodes = {name: {"address": entry["address"]} for name, entry in document["nodes"].items()}
     firewall = {"firewall": document["firewall"]} if document["firewall"]["open"] else {}

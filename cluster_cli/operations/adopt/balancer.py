@@ -38,7 +38,7 @@ class Balancer:
 def used_backends(frontends: Mapping[str, Any], config: str = "") -> set[str]:
     """Return the names of the backends that frontends, routes and `config` fields refer to.
 
-    `config` is the `config` field of the load balancer itself. Every word in such a field counts as a name.
+    `config` is the `config` field of the load balancer itself. Each word in any `config` field counts as a name.
     """
     names: set[str] = set(config.split())
     for frontend in strip_sources(frontends).values():

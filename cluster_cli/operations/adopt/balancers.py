@@ -44,7 +44,7 @@ def find_balancer(machine: Machine, nodes: Mapping[str, str], shared_ips: Sequen
 
 
 def changes_for_clients(machine: Machine, balancer: Balancer) -> Iterator[ReviewNote]:
-    """Yield the changes that clients will notice, even though the topology expresses the configuration lines."""
+    """Yield review notes for settings that are converted, but that will behave differently for clients."""
     for frontend in balancer.frontends.values():
         if "redirect" in frontend:
             yield ReviewNote(frontend["redirect"].source, "redirect to HTTPS", HSTS_NOTE)
@@ -118,7 +118,7 @@ def vrrp_settings(instances: Sequence[Instance]) -> dict[str, Any]:
 
 
 def vrrp_conflicts(instances: Sequence[Instance]) -> Iterator[ReviewNote]:
-    """Yield the virtual IPs whose VRRP settings differ from the first virtual IP's settings."""
+    """Yield a review note for each virtual IP whose VRRP settings differ from those of the first virtual IP."""
     for instance in instances:
         if strip_sources(vrrp_settings([instance])) != strip_sources(vrrp_settings(instances)):
             reason = f"`advert_int`, `nopreempt` and `unicast_peer` will be taken from {instances[0].address}"
@@ -126,7 +126,7 @@ def vrrp_conflicts(instances: Sequence[Instance]) -> Iterator[ReviewNote]:
 
 
 def prefix_conflicts(instances: Sequence[Instance]) -> Iterator[ReviewNote]:
-    """Yield the virtual IPs whose prefix length changes."""
+    """Yield a review note for each virtual IP whose prefix length will change."""
     for instance in instances:
         if instance.prefix != (prefix := common_prefix(instance.ip, instances)):
             yield ReviewNote(

@@ -6,7 +6,7 @@ from typing import Any
 from cluster_cli.operations.adopt.machines import Machine
 from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 
-# Galera listens on these ports only while a node joins (Galera's documentation, "Firewall settings").
+# Galera listens on these ports only while a node is joining (Galera's documentation, "Firewall settings").
 STATE_TRANSFER_PORTS = (4444, 4568)
 COMMENT_TEMPLATE = """\
 # {subject} {verb} running as before. `cluster up` changes neither servers nor data:

@@ -22,7 +22,7 @@ GLOBAL_KEYWORDS = frozenset(
         *("vrrp_garp_master_repeat", "vrrp_garp_master_refresh", "max_auto_priority"),
     ]
 )
-# Matches a script that checks whether the load balancer's process runs. The cluster makes this check anyway.
+# Matches a script that checks whether the load balancer's process is running. The cluster checks that anyway.
 PROCESS_CHECK = re.compile(r"(killall|pidof|pgrep|is-active)\b.*\b(haproxy|nginx)\b")
 TRACKING_ADVICE = (
     "a virtual IP moves if the load balancer stops or does not answer; there is no field for other conditions"
@@ -102,7 +102,7 @@ def is_process_check(block: Block) -> bool:
 
 
 def parse_instance_block(node: str, block: Block, notes: list[ReviewNote]) -> Iterator[Instance]:
-    """Yield an `Instance` for each virtual IP in a `vrrp_instance` block. Only the first one keeps the VRID."""
+    """Yield an `Instance` for each virtual IP of a `vrrp_instance`. Only the first gets `virtual_router_id`."""
     extra_lines = [line for line in block.children if line.words[0] == "track_interface"]
     for line in block.children:
         if line.words[0] not in INSTANCE_KEYWORDS and line not in extra_lines:
@@ -166,7 +166,7 @@ def block_text(block: Block) -> str:
 
 
 def common_prefix(ip: str, all_instances: Sequence[Instance]) -> int:
-    """Return the shortest prefix length that any machine has for a virtual IP, so that none loses a route."""
+    """Return the shortest prefix length that any machine has for a virtual IP, so no machine loses a route."""
     return min(instance.prefix for instance in all_instances if instance.ip == ip)
 
 

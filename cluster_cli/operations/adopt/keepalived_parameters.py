@@ -11,8 +11,8 @@ MAX_DEPTH = 10  # how deeply parameters can be nested in other parameters
 def expand_parameters(files: Mapping[str, str]) -> Iterator[tuple[str, list[tuple[int, str]]]]:
     """Yield each file's path and numbered lines, with known parameters replaced and their definitions removed.
 
-    A parameter has the value of its most recent definition. If it is used before any definition, a definition from
-    later in the files applies, because that definition may be in an included file.
+    A parameter has the value of its most recent definition. But included files are processed here after the file
+    that includes them. So if a parameter is used before any definition, a definition from later on applies.
     """
     by_path = {path: list(parse_statements(text)) for path, text in files.items()}
     values = {name: text for parsed in by_path.values() for _, name, text in parsed if name}

@@ -1,4 +1,4 @@
-"""Read the state of machines over SSH, in one round trip per machine. An ssh destination names each machine."""
+"""Read the state of machines over SSH, in one round trip per machine. Machines are given as ssh destinations."""
 
 import json
 import shlex
@@ -160,7 +160,7 @@ def ssh_settings(machine: Machine, address: str) -> Iterator[tuple[str, Any]]:
         yield "sudo", False
     if config["port"] != "22":
         yield "port", int(config["port"])
-    # The list includes virtual IPs. They can move to another node, so `host` must not be one of them.
+    # `local_ips` includes the virtual IPs. `host` must not be a virtual IP, which can move to another node.
     local_ips = [str(interface.ip) for _, interface in machine.addresses]
     if config["hostname"] not in (address, machine.name, *local_ips):
         yield "host", config["hostname"]

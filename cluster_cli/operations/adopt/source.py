@@ -1,8 +1,8 @@
 """Track which configuration lines each value of a new topology came from.
 
 Each configuration line must be expressed in the topology, match a setting that the cluster makes anyway, or be
-listed for the user to review. Because every value records its source lines, any line in none of these groups can
-be found. So no directive is lost silently, even if this code does not know the directive.
+listed for the user to review. Every value records its source lines, which makes it possible to find the lines
+that fit none of these three cases. So no directive is lost silently, even if this code does not know it.
 """
 
 from collections.abc import Iterable, Iterator
@@ -88,6 +88,6 @@ def source_lines(value: Any) -> Iterator[SourceLine]:
 
 
 def unaccounted_lines(lines: Iterable[ReviewNote], settings: Any, notes: Iterable[ReviewNote]) -> list[ReviewNote]:
-    """Return those of `lines` that neither the topology's settings nor the existing review notes account for."""
+    """Return the entries of `lines` whose line is neither the source of a setting nor mentioned in `notes`."""
     accounted = {*source_lines(settings), *(note.source for note in notes)}
     return [line for line in lines if line.source not in accounted]

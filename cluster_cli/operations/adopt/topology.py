@@ -103,7 +103,7 @@ def system_settings(machines: Sequence[Machine]) -> dict[str, Any]:
 
 
 def system_change_notes(machines: Sequence[Machine]) -> Iterator[ReviewNote]:
-    """Yield a review note for each time zone or locale that will change, because all nodes get the same ones."""
+    """Yield a review note for each time zone or locale that will change. All nodes get the most common value."""
     common = system_settings(machines)
     for machine in machines:
         for field, (key, file) in {

@@ -1,7 +1,7 @@
-"""Pack the cluster's own files into an archive, from which another control machine can take over.
+"""Pack the cluster's own files into an archive, so that another control machine can take over the cluster.
 
-The "own files" are what the control machine needs to manage the cluster: the topology, the files that it refers
-to, the secrets, the vault keys and the known host keys.
+The "own files" are what the control machine needs to manage the cluster: the topology, the files that the topology
+refers to, the secrets, the vault keys and the known host keys.
 """
 
 import gzip
@@ -49,7 +49,8 @@ class Bundle:
         files: The contents of the topology file and of the files that it refers to, by relative path.
         secrets: All secrets as plain text.
         known_hosts: The stored SSH host keys.
-        vault_key: The current vault key. It is empty if `cluster` does not manage the key and no file needs it.
+        vault_key: The current vault key. It is empty if the key comes from CLUSTER_VAULT_KEY_FILE and nothing in
+            `files` is encrypted.
         old_keys: The earlier vault keys, newest first.
     """
 
@@ -204,7 +205,7 @@ def refuse_not_empty(folder: Path) -> None:
 
 
 def install_keys(bundle: Bundle) -> None:
-    """Add a backup's vault keys to this machine's keys, because the restored files may need them."""
+    """Add a backup's vault keys to this machine's keys, because restored files may be encrypted with them."""
     key, keys = (
         VaultKey.for_cluster(bundle.cluster),
         [backup_key for backup_key in (bundle.vault_key, *bundle.old_keys) if backup_key],

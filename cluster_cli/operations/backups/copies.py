@@ -18,7 +18,7 @@ def request_program(action: str, **fields: str) -> str:
 
 
 def send_request(host: Host, action: str, **fields: str) -> ssh.CommandResult:
-    """Run the program with a request on a node, and return the result."""
+    """Run copies_program.py with a request on a node, and return the result."""
     return ssh.run(host, "exec python3 -I -", stdin=request_program(action, **fields), timeout=TIMEOUT_SECONDS)
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path("/var/lib/cluster/own-files")
-BACKUP_PROGRAM = Path("/usr/local/lib/cluster/backup")  # exists only on backup nodes, and reads their repository
+BACKUP_PROGRAM = Path("/usr/local/lib/cluster/backup")  # reads the repository; only backup nodes have it
 VAULT_HEADER = "$ANSIBLE_VAULT;"
 MAX_COPIES = 5
 Row = dict[str, Any]

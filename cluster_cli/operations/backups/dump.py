@@ -27,8 +27,8 @@ from cluster_cli.topology.problems import did_you_mean
 STAGE = "dump"
 SUFFIX = ".sql.gz"
 MEGA = 1_000_000
-IGNORED_LAG_SECONDS = 10  # when a replica is chosen for the dump, this much lag is ignored
-UNKNOWN_CLIENTS = 1_000_000  # assumed if the clients cannot be counted, so that the node is chosen last
+IGNORED_LAG_SECONDS = 10  # a replica that lags by at most this many seconds counts as up to date
+UNKNOWN_CLIENTS = 1_000_000  # used if a node's clients cannot be counted, so that this node is chosen last
 COUNT_CLIENTS = """
 SELECT COUNT(*) FROM information_schema.processlist
 WHERE user NOT IN ('', 'system user', 'event_scheduler', 'root', 'mysql') AND user NOT LIKE 'cluster%'
@@ -207,7 +207,7 @@ def suitable_nodes(status: Mapping[str, Any], requested: str | None = None) -> l
 
     Args:
         status: The database's entry in the document of `cluster status`.
-        requested: The node that the user selected. This node is suitable whenever its database server runs.
+        requested: The node that the user selected. This node is suitable if its database server is running.
     """
     if requested:
         return [requested] if status["nodes"][requested]["state"] else []
@@ -243,9 +243,9 @@ def selected_tables(
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the schemas and the tables to dump.
 
-    By default, all schemas are dumped. Tables are given as "SCHEMA.TABLE". If tables are given, the only returned
-    schema is theirs. Raises ClusterError (exit 2) if a name does not exist, or if the tables are in several
-    schemas.
+    By default, all schemas are dumped. Tables are given as "SCHEMA.TABLE". If tables are given, only the schema
+    that contains them is returned. Raises ClusterError (exit 2) if a name does not exist, or if the tables are in
+    several schemas.
     """
     if schemas and tables:
         hint = "make separate dumps for the schemas and for the tables"

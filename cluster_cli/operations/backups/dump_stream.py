@@ -19,9 +19,10 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
-# This program runs on the node. mysqldump writes a statement that disables the binary log while the dump is
-# loaded. The program comments that statement out, because replicas would otherwise not get the data. If the dump
-# fails, the program does not finish the gzip stream, so that the receiver notices the failure.
+# This program runs the dump command on the node, and compresses its output. If the dump fails, the program does
+# not finish the gzip stream, so that the receiver notices the failure.
+# mysqldump writes a statement that disables the binary log while the dump is being loaded. Replicas would then not
+# get the loaded data, so the program comments that statement out.
 PROGRAM = r"""
 import json, re, subprocess, sys, time, zlib
 command, rate = json.loads({arguments!r})
@@ -44,12 +45,12 @@ finally:
 sys.exit(process.returncode)
 """
 CHUNK_BYTES = 1 << 16
-# This much of the dump's start and end is kept in memory, because the GTID position is in one of the two.
+# The GTID position is near the start or the end of the dump, so this many bytes of each are kept in memory.
 HEAD_BYTES, TAIL_BYTES = 1 << 16, 1 << 16
 TRAILER = b"-- Dump completed"
-# Matches the line with the GTID position. MariaDB writes it with --gtid (since 10.11 at the end of the dump).
-# MySQL writes it with --set-gtid-purged=COMMENTED, and may spread it over many lines. Table data cannot match,
-# because line breaks in the data are escaped.
+# Matches the line with the GTID position. MariaDB writes the position with --gtid; from version 10.11 on, it is at
+# the end of the dump. MySQL writes it with --set-gtid-purged=COMMENTED, sometimes over many lines. Table data
+# cannot match this pattern, because line breaks in the data are escaped.
 POSITION = re.compile(
     rb"^(?:-- )?SET GLOBAL gtid_slave_pos *= *'([^']*)'"
     rb"|^(?:/\* )?SET @@GLOBAL\.GTID_PURGED *=(?:/\*!80000 '\+'\*/)? *'\+?([^']*)'",

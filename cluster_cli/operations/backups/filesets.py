@@ -107,8 +107,8 @@ def stream_backup(
     sender = start_piped(source, f"{BACKUP_PROGRAM} files-give {name} {backup_id}", stdin=subprocess.DEVNULL)
     copier = Thread(target=forward, args=(sender, receiver), daemon=True)
     copier.start()
-    # Wait for the receiver first. If it refuses the files, it exits while the sender may still be waiting for the
-    # repository.
+    # Wait for the receiver first, because it exits early if it refuses the files. At that time, the sender might
+    # still be waiting for the repository.
     receiver.wait()
     copier.join(FINISH_SECONDS)
     if copier.is_alive():
@@ -149,8 +149,8 @@ def restore_in_place(
     """Restore files to their original paths on all their nodes. Existing files are moved aside.
 
     If the file set consists of a service's snapshots, the service is stopped while its files are replaced. If an
-    earlier restore was interrupted, it is continued. If `absent` is set, only missing paths are restored, and
-    snapshots are restored only if the service has no data.
+    earlier restore was interrupted, it is continued. If `absent` is set, only missing paths are restored. For
+    snapshots, `absent` means that they are restored only if the service has no data.
 
     Raises ClusterError with exit code 2 if the user does not confirm, and 1 if a node fails.
     """

@@ -1,7 +1,7 @@
 """Choose the transaction numbers of a restored database. They must be higher than any number used before.
 
-MariaDB numbers transactions in sequence, so its next number is simply set. MySQL tracks sets of numbers, so a
-range of more than a million numbers is marked as executed, and the server skips that range.
+MariaDB counts its transactions in sequence, so the restore only has to set the next number. MySQL instead tracks
+sets of numbers. So the restore marks a range of more than a million numbers as executed, and MySQL skips them.
 """
 
 from collections.abc import Iterable

@@ -1,6 +1,7 @@
 """Restore a database in place: `cluster restore` with `--to cluster`, `--undo` or `--delete-previous`.
 
-Each operation checks the database's state, asks the user to confirm, and then runs its stages.
+Each operation checks the database's state, asks the user to confirm, and then runs the stages in stages.py.
+A file on the nodes, the "note", records the progress of a restore.
 """
 
 from collections.abc import Mapping, Sequence
@@ -84,8 +85,8 @@ def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreRes
 def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) -> None:
     """Raise ClusterError if any node has lost the previous data that the restore moved aside.
 
-    After an undo, that node would still have the restored data while the others had the previous data. The
-    database cannot start with such a mix.
+    After an undo, that node would still have the restored data, but the other nodes would have the previous data.
+    The database cannot start with such a mix.
     """
     missing = [node for node, state in states.items() if not state["before"]]
     if missing and note.phase in (notes.JOINING, notes.OPENING, notes.FILLING, notes.RESTORED):
@@ -177,7 +178,8 @@ def new_restore(
 def refuse_unreachable(live: LiveDatabase) -> None:
     """Raise ClusterError (exit 4) unless all backup nodes respond.
 
-    All of them are needed, because each must record that the restore begins a new history of the database.
+    All of them are needed, because each must record the restore. Backups from before a restore cannot be combined
+    with backups from after it.
     """
     for node, reply in list_backups(backup_nodes(live.workspace, live.name)).items():
         if reply.get("why"):

@@ -128,7 +128,7 @@ def run_unit(host: Host, verb: str, database: str, notify: Notify) -> dict[str, 
 def fetch_binlogs(host: Host, database: str) -> dict[str, Any]:
     """Copy the latest binary logs to a backup node, and return a result like that of `run_unit`.
 
-    If the job that copies them is already running, wait for it to finish, and then run it again.
+    If the job that copies the binary logs is already running, wait for it to finish, and then run it again.
     """
     ssh_run(host, WAIT_FOR_FETCH.format(database))
     return run_unit(host, "binlogs", database, lambda _node, _text: None)

@@ -1,6 +1,7 @@
 """`cluster restore --node`: restore one node of a running database, while its other nodes stay in use.
 
 This module checks the node's state and asks the user for confirmation. The stages are in one_node_stages.py.
+A file on the node, the "restore note", records the progress of a restore.
 """
 
 from collections.abc import Mapping, Sequence
@@ -185,7 +186,7 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
 
 
 def latest_request(backup: str | None) -> NodeRequest:
-    """Return the request to restore to the latest position from which a database node can catch up.
+    """Return a request for the latest restore position from which the restored node can catch up with the others.
 
     The key `seat` asks the backup node to report this replication position. The reply uses the same key.
     """
@@ -197,8 +198,8 @@ def latest_source(
 ) -> tuple[Host, dict[str, Any], NodeRequest]:
     """Return the backup node to restore from, its restore plan, and the request to send to it.
 
-    If the user selected no backup node, the node with the latest data is chosen. If no backup node can do the
-    restore, the first node's ClusterError is raised.
+    If the user selected no backup node, the backup node with the latest data is chosen. If no backup node can do
+    the restore, the ClusterError of the first backup node is raised.
     """
     hosts = (source_node(workspace, request),) if request.node else backup_nodes(workspace, live.name)
     restore_point = latest_request(request.backup)
@@ -218,7 +219,7 @@ def latest_source(
 
 
 def node_with_latest_data(node_positions: Mapping[str, str]) -> str:
-    """Return the backup node with the latest data. If several nodes are equal, return the first.
+    """Return the backup node with the latest data. If several have the same position, return the first.
 
     `node_positions` has the GTID position up to which each node can restore. If two positions have diverged, the
     position with more transactions is chosen.

@@ -1,7 +1,8 @@
 """These stages restore one node from a backup, or undo such a restore. The other nodes stay in use.
 
 Steps that can fail come first: the data is restored on a backup node, and the database is checked again before the
-node's server is stopped. A file on the node, the restore note, records the progress. Each stage can be repeated.
+server of the restored node is stopped. A file on that node, the "restore note", records the progress. Each stage
+can be repeated.
 """
 
 from cluster_cli.base.errors import ClusterError

@@ -1,4 +1,4 @@
-"""Back up and restore the cluster's own files: the topology, the files it refers to, the secrets and the keys.
+"""Back up and restore the cluster's own files: topology, files that it refers to, secrets and keys.
 
 These files are encrypted on the control machine, and no node can decrypt them.
 """
@@ -63,7 +63,7 @@ def back_up(workspace: Workspace, hosts: Sequence[Host]) -> dict[str, Reply]:
     After a success, the reply has `id` (the backup's id) and `new` (whether a new version was stored). After a
     failure, it has `why` (the error).
     """
-    key = recovery_key(workspace)  # create the key before the secrets are read, so that they include it
+    key = recovery_key(workspace)  # create the key first, so that the backed-up secrets include it
     archive = collect_bundle(workspace).to_tar()
     version = {"digest": digest(archive)}
     plain_hosts = [host for host in hosts if not has_repository(host)]

@@ -1,8 +1,10 @@
 """`cluster up --restore-from`: rebuild a cluster from a copy of a backup repository and the recovery sheet.
 
+The recovery sheet is the printed list of keys that `cluster backup keys --print` creates.
+
 The command does not change what already exists: a directory with the topology, a repository on its backup node, a
-database with tables, and files on nodes. So you can run it again after an interruption, and it also works if only
-the control machine was lost.
+database with tables, and files on nodes. So you can run the command again after an interruption. It also works if
+only the control machine was lost.
 """
 
 import subprocess
@@ -67,8 +69,9 @@ INSTALL_SCRIPT = """\
 set -e; install -d -m 700 {1}; for name in {2}; do touch {1}/$name; done; mkdir -p -m 700 {0}/locks
 for part in snapshots keys index data config; do [ -e {0}/$part ] || mv {0}/.coming/$part {0}/; done
 rm -rf {0}/.coming; sync"""
-# This script is for a repository in a bucket, which need not be copied. A node that already knows the repository's
-# id continues to use the repository. On a new node, backups are paused until the data has been restored.
+# This script pauses the backups on a new backup node until the data has been restored. It is used if the
+# repository is in a bucket, and therefore need not be copied to the node. A node that already knows the
+# repository's id is not new, so its backups continue.
 MARK_WAITING = """set -e; test -e $(dirname {0})/repository && echo known && exit
 install -d -m 700 {0}; for name in {1}; do touch {0}/$name; done; sync"""
 
@@ -319,7 +322,7 @@ def restore_database(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[
 
 
 def refuse_other_data(live: LiveDatabase, rows: Sequence[Mapping[str, Any]], backup_node: str) -> None:
-    """Raise ClusterError if a database with tables lacks transactions that its backups have.
+    """Raise ClusterError if a database already has tables, but lacks transactions that are in its backups.
 
     This happens if an application creates its tables in the new, empty database before the restore begins.
     """
@@ -364,8 +367,8 @@ def best_request(
 def refuse_unclear_history(rows: Sequence[Mapping[str, Any]], name: str, backup_node: str) -> None:
     """Raise ClusterError if the right data might be in the backups from before the database's last restore.
 
-    That is the case if no full or incremental backup was made after that restore. It is also the case if the newer
-    backups belong to a new database that began empty.
+    That is the case if no full or incremental backup was made after that restore. It is also the case if the
+    database was replaced by a new, empty one, and both the old and the new database have backups.
     """
     backups = [row for row in rows if row["database"] == name]
     marker = next((row for row in reversed(backups) if row["kind"] == "restored"), None)
@@ -392,8 +395,8 @@ def refuse_unclear_history(rows: Sequence[Mapping[str, Any]], name: str, backup_
 def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[str, str]]:
     """Return the possible restore points of a database as pairs (backup id, GTID position), the best first.
 
-    Only backups since the database's last restore count. The latest position is best. If positions are equal,
-    a backup that passed a restore test is preferred. Among the rest, the newer backup is preferred.
+    Only backups made after the database's last restore are considered. The latest position is best. If positions
+    are equal, a backup that passed a restore test is preferred. Any remaining tie goes to the newer backup.
     """
     backups = [row for row in rows if row["database"] == name]
     history = next((row["id"] for row in reversed(backups) if row["kind"] == "restored"), "")

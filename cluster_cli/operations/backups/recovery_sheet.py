@@ -146,7 +146,7 @@ CERTIFICATE_LINE = re.compile(
 RECOVERY_KEY = "recovery key"
 CHECK_CHARACTERS = 6
 UNKNOWN_NODE = "?"
-OWN_FILES_KEY = ""  # takes the place of a node name in `Keys`, for the recovery key
+OWN_FILES_KEY = ""  # in `Keys`, the recovery key is stored under this name instead of a node name
 Keys = Mapping[str, str]  # repository keys by backup node, and the recovery key
 
 
@@ -228,7 +228,7 @@ def current_keys(workspace: Workspace) -> Keys:
 
 
 def with_check_value(key: str) -> str:
-    """Return a key with its check value, which reveals typing errors."""
+    """Return a key followed by its check value, a short hash that reveals typing errors."""
     return f"{key}   check {check_value(key)}"
 
 
@@ -341,8 +341,9 @@ def write_sheet(text: str, file: Path) -> None:
 def sheet_problems(workspace: Workspace, sheet: Keys, credentials: Mapping[str, Credentials]) -> Iterator[str]:
     """Yield a message for each problem with a sheet.
 
-    The sheet's keys are compared with the current keys, and its recovery key is tested on the backups of the
-    cluster's own files. `credentials` has the sheet's bucket credentials, by backup node.
+    The sheet's keys are compared with the current keys. The sheet's recovery key must also decrypt the backups of
+    the cluster's own files (topology, secrets and keys). `credentials` has the sheet's bucket credentials, by
+    backup node.
     """
     for node, current in bucket_credentials(workspace).items() if workspace.topology.backup else ():
         if node not in credentials:

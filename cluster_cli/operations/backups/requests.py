@@ -1,4 +1,4 @@
-"""Send a request to a backup node, and run the job on that node that reads the request."""
+"""Run a job on a backup node, and pass it a request through a file on that node."""
 
 import json
 from collections.abc import Mapping
@@ -23,13 +23,14 @@ def run_request(
 ) -> dict[str, Any]:
     """Store a request on a backup node, run the job that reads it, and return a result like that of `run_unit`.
 
-    If an interrupted command left the job running, wait for it to finish. If that job handled the same request,
-    its result is used. Otherwise, the job is run again. Raises ClusterError if the request cannot be stored.
+    If the job is still running from an interrupted command, wait for the job to finish. If it handled the same
+    request, its result is used. Otherwise, the job is run again. Raises ClusterError if the request cannot be
+    stored.
     """
     for _ in range(MAX_ATTEMPTS):
         write_request(host, FILE_NAMES[verb].format(database), request)
         outcome = run_unit(host, verb, database, notify)
-        # Nodes that have not been updated yet do not return the request, so their result is accepted as it is.
+        # A node with an older version of the job does not echo the request, so its result is accepted unchecked.
         if not outcome["ok"] or outcome["result"].pop("request", request) == request:
             return outcome
     reason = "the node ran another request at the same time; run the same command again"

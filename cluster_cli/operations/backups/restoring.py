@@ -54,7 +54,7 @@ class RestoreRequest:
 
 @dataclass(frozen=True)
 class RestoreResult:
-    """The result of a restore, or its plan for a dry run."""
+    """The result of a restore. For a dry run, it holds the plan instead."""
 
     database: str
     node: str
@@ -174,7 +174,7 @@ def plan_on_node(
 
 
 def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
-    """Return lines for the user that list the backups that a restore uses."""
+    """Return text lines that tell the user which backups a restore uses."""
     backups, log_count = plan["copies"], len(plan["binlogs"])
     logs_text = f", then {log_count} backups of binary logs" if log_count else ""
     later = plan.get("later")  # nodes with an earlier version do not send this key

@@ -92,7 +92,11 @@ def refuse_invalid_address(address: str) -> None:
 
 @contextmanager
 def restic_options(credentials: Credentials) -> Iterator[ResticOptions]:
-    """Yield the parameters for restic. Secrets stay in memory, never on disk, in arguments or the environment."""
+    """Yield the parameters for restic.
+
+    Secrets are passed in a file that exists only in memory. They are never on disk, in arguments or in the
+    environment.
+    """
     args = [
         *(["-o", f"s3.region={credentials.region}"] if credentials.region else []),
         *(["-o", f"s3.bucket-lookup={credentials.lookup}"] if credentials.lookup else []),

@@ -95,7 +95,7 @@ def copy_data(job: Job) -> None:
 
 
 def complete_request(job: Job, states: Mapping[str, exchange.DataState]) -> NodeRequest:
-    """Return the request for the backup node. For a Galera group, add the group's UUID and first GTID."""
+    """Return the request for the backup node. For Galera, add the new group's UUID and first sequence number."""
     if not job.note.group:
         return job.restore_point
     job.update_note(sequence=next_sequence(job.live, [node for node, state in states.items() if state["running"]]))
@@ -105,8 +105,8 @@ def complete_request(job: Job, states: Mapping[str, exchange.DataState]) -> Node
 def first_nodes(live: LiveDatabase, note: Note) -> tuple[str, ...]:
     """Return the nodes that get the data directly from the backup node, the seed first.
 
-    All other nodes copy the data from these nodes. In a Galera group, the returned nodes get the same group UUID
-    and position, so they do not copy from each other.
+    All other nodes copy the data from these nodes. In a Galera group, these first nodes all get the same group
+    UUID and position, so they do not copy from each other.
     """
     return required_nodes(live, note.seed) if note.group else (note.seed,)
 
@@ -114,7 +114,7 @@ def first_nodes(live: LiveDatabase, note: Note) -> tuple[str, ...]:
 def refuse_older_server(
     data_version: str, node_version: str, node: str, engine: str = ENGINE_NAMES["mariadb"]
 ) -> None:
-    """Raise ClusterError if the data was written by a newer database release than the node runs.
+    """Raise ClusterError if the data was written by a database release that is newer than the node's release.
 
     Args:
         data_version: The version of the server that wrote the data.
@@ -184,10 +184,10 @@ def record_next_numbers(job: Job, running: Sequence[str]) -> None:
 
 
 def avoid_used_numbers(job: Job, next_number: int) -> None:
-    """Choose a higher first transaction number if the live database has since passed the planned number.
+    """Choose a higher first transaction number if the running database has meanwhile passed the planned number.
 
-    The restored data was prepared with the planned number. So if the number changes, only the seed uses its
-    prepared copy, and all other nodes copy from the seed.
+    The restored data was prepared with the planned number. So if the number changes, only the seed uses the data
+    that it received from the backup node. All other nodes then copy the data from the seed.
     """
     if next_number - MILLION > job.note.sequence:
         job.live.report(
@@ -276,7 +276,8 @@ def start_with_restored_data(job: Job) -> None:
 def required_nodes(live: LiveDatabase, seed: str) -> tuple[str, ...]:
     """Return the nodes that must have the data before applications may write.
 
-    A write must survive the loss of any node. In most modes, the primary can only be chosen once all nodes run.
+    A write must survive the loss of any node. In most database modes, all nodes are required, because the
+    primary can be chosen only when all nodes are running.
     """
     others = [node for node in live.nodes if node != seed]
     return (seed, *others[:1]) if get_mode(live).writable_with_two_nodes else live.nodes
@@ -312,7 +313,7 @@ def reopen_with_restored_data(job: Job) -> None:
 
 
 def allow_writes_unless_fenced(job: Job) -> None:
-    """Let the running servers accept writes, unless the database was fenced before the restore or its undo."""
+    """Let the running servers accept writes, unless the database was fenced before this operation began."""
     live = job.live
     if job.note.fenced:
         live.report(
@@ -372,7 +373,8 @@ def any_replaced(states: Mapping[str, exchange.DataState]) -> bool:
 def begin_undo(job: Job) -> None:
     """Record in the note that an undo has begun, and block writes."""
     if job.note.phase not in (notes.UNDOING, notes.REOPENING):
-        # While the database is not in use, the restore itself blocks writes. So keep the note's value of `fenced`.
+        # `fenced` records whether writes were already blocked before. Until the restored database is in use, the
+        # restore itself blocks writes, so `is_fenced` would be misleading. In that case, keep the note's value.
         in_use = job.note.phase in (notes.FILLING, notes.RESTORED)
         job.update_note(phase=notes.UNDOING, fenced=is_fenced(job.live) if in_use else job.note.fenced)
     if job.note.phase == notes.UNDOING and any_replaced(data_states(job.live)):
@@ -382,7 +384,8 @@ def begin_undo(job: Job) -> None:
 def start_with_previous_data(job: Job) -> None:
     """Start the servers with their previous data.
 
-    For MySQL, first mark the GTIDs that may have been used since the restore as executed, so they are not reused.
+    MySQL must not reuse any GTID that might have been used after the restore. So these GTIDs are first marked as
+    executed.
     """
     live, note = job.live, job.note
     if note.phase == notes.UNDOING and note.unspent and any_replaced(data_states(live)):

@@ -27,10 +27,10 @@ Row = Mapping[str, Any]  # for its keys, see `Statement` in cluster_node/backup/
 def find_statement(
     workspace: Workspace, request: RestoreRequest, pattern: str, since: str | None
 ) -> RestoreRequest | RestoreResult:
-    """Search the binary logs for a statement, and return the request with the position just before it.
+    """Find a statement in the binary logs, and return a request to restore to just before that statement.
 
-    If several statements match in a dry run, they are returned as the result instead. In all other cases,
-    exactly one statement must match, or ClusterError is raised.
+    If several statements match in a dry run, a RestoreResult that lists them is returned instead. In all other
+    cases, exactly one statement must match, or ClusterError is raised.
 
     Args:
         pattern: A regular expression for the statement.

@@ -16,7 +16,7 @@ COMMAND = "if systemctl is-enabled --quiet {1}; then systemctl {0} {1}; fi"
 
 @contextmanager
 def service_stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
-    """Keep the service of a snapshot file set stopped on these nodes while the `with` block runs.
+    """If `files` are the snapshots of a service, stop that service on these nodes during the `with` block.
 
     Each systemd unit is stopped on all nodes before the next unit is stopped. For a plain file set, nothing is
     stopped. Raises ClusterError if a unit does not stop or start.

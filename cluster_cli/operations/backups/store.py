@@ -183,7 +183,7 @@ def refuse_unreadable_bucket(source: Source, error: str) -> None:
 
 
 def newest_bundle(source: Source, key: str, recovery: str, snapshots: list[Mapping[str, Any]]) -> Bundle:
-    """Return the newest complete version of the cluster's own files."""
+    """Return the newest complete backup of the cluster's own files (topology, secrets and keys)."""
     complete = [row for row in snapshots if {"whole", f"kind:{OWN_FILES}"} <= set(row.get("tags") or ())]
     versions = sorted(
         ((snapshot_metadata(row), row["id"]) for row in complete), key=lambda version: float(version[0]["at"])

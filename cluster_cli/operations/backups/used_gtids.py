@@ -27,9 +27,9 @@ def next_sequence(live: LiveDatabase, running: Sequence[str]) -> int:
 
 
 def used_gtids(live: LiveDatabase, running: Sequence[str], used_before: str) -> GtidSet:
-    """Return the MySQL GTIDs that must not be used again: all GTIDs so far, and over a million beyond them.
+    """Return the MySQL GTIDs that must not be used again: all GTIDs so far, plus more than a million.
 
-    `used_before` is the GTID set that already counted as used. The result includes this set.
+    `used_before` is a GTID set that was marked as used earlier. The result includes this set.
     """
     return gtid_numbers.used_range(
         text

@@ -65,7 +65,7 @@ class Balancer:
                 raise ClusterError(message, where=reply.node, why=reason, hint="see: cluster status")
 
     def drainable_server(self, request_counts: Counts) -> str:
-        """Return a server that can be drained because another server of its backend is up, or "" if there is none.
+        """Return a server that can be drained, or "". Another server of the same backend must be up to take over.
 
         The result has the format "BACKEND/SERVER". `request_counts` has the number of requests that each server
         got under load.

@@ -52,7 +52,7 @@ def run_generator(args: Sequence[str], files: Mapping[str, str], host: Host | No
 
 
 def run_with_input(command: Sequence[str], text: str, timeout: float) -> tuple[str, str]:
-    """Send `text` to a program, and return its stdout and stderr. Closing its standard input stops the program."""
+    """Send `text` to a program, and return its stdout and stderr. Closing stdin stops the program."""
     with (
         tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as errors,
         subprocess.Popen(
@@ -82,7 +82,7 @@ def run_with_input(command: Sequence[str], text: str, timeout: float) -> tuple[s
 
 
 def stop_process(process: subprocess.Popen[str]) -> None:
-    """Close a program's input, and wait until the program has stopped its load generator. Kill it on timeout."""
+    """Close a program's input, and wait until it has stopped its load generator. On timeout, kill the program."""
     try:
         process.communicate(timeout=STOP_SECONDS)
     except subprocess.TimeoutExpired:

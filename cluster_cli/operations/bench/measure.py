@@ -1,4 +1,4 @@
-"""Run the parts of a measurement: send load in normal operation, during a reload, and during a drain."""
+"""Run the parts of a measurement: load in normal operation, during a load balancer reload, and during a drain."""
 
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,6 +1,7 @@
-"""Recover a database after a drill was killed or interrupted.
+"""Recover a database after a drill (a test that injects a fault) was killed or interrupted.
 
-The guard process (guard.py) calls these functions. A "leftover" describes a change that the guard must undo.
+These functions are called by the guard (guard.py), a separate process that undoes the changes of such a drill.
+A "leftover" describes a change that the guard must undo.
 """
 
 import sys
@@ -61,8 +62,9 @@ def recover(workspace: Workspace, leftover: Leftover) -> None:
 def finish_failover(live: LiveDatabase, old_primary: str) -> None:
     """Repeat an interrupted failover, and make the old primary rejoin.
 
-    The old primary must not accept writes again, because the promotion of a replica may still be running. If the
-    old primary gets a new copy of the data, print what happened to its previous data.
+    The failover is finished rather than reverted, because the promotion of a replica might still be running. The
+    old primary must therefore not accept writes again. If the old primary gets a new copy of the data, print what
+    happened to its previous data.
     """
     if not writers(node_states(live)):
         plan = failover.make_plan(live, to=None, accept_loss=False)

@@ -1,4 +1,4 @@
-"""Check whether monitoring detected the fault of a drill."""
+"""Check whether monitoring detected the fault that a drill injected."""
 
 import json
 import math
@@ -13,7 +13,7 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 
-MIN_INTERVALS = 2  # a fault that lasts for fewer monitoring intervals can go undetected
+MIN_INTERVALS = 2  # a fault that is shorter than this many monitoring intervals can go undetected
 
 
 @dataclass(frozen=True)
@@ -22,8 +22,8 @@ class AlertCheck:
 
     Attributes:
         names: The expected alerts that were pending or firing during the drill.
-        missing: An error message if the alert check fails the drill, otherwise "".
-        unchecked: A note if the fault was too short to be sure to raise an alert, otherwise "".
+        missing: An error message if no expected alert was raised, which makes the drill fail. Otherwise "".
+        unchecked: A remark for the user if the fault was too short to raise an alert reliably. Otherwise "".
     """
 
     names: tuple[str, ...] = ()
@@ -41,7 +41,7 @@ def min_detectable_seconds(topology: Topology, fault: Fault) -> int:
 def check_alerts(
     workspace: Workspace, fault: Fault, nodes: Sequence[str], start_time: float, end_time: float
 ) -> AlertCheck:
-    """Return which of the fault's expected alerts were pending or firing since the fault began.
+    """Return which of the expected alerts were pending or firing at any time after the fault began.
 
     Alerts about nodes that are not in `nodes` are ignored. Raises ClusterError if no monitoring node responds.
     """

@@ -29,7 +29,7 @@ ALL_JOBS, FREQUENT_JOBS, FILE_JOBS = "cluster-backup@*", "cluster-backup@binlogs
 
 
 def backup_request(victim: Victim, request: Request) -> Request:
-    """Return the request with the backup job's unit, and with the lock that the job shares with other backups."""
+    """Add the backup job's unit to a request, and also the lock that the job shares with other backups."""
     name, job = victim.target.name.partition("/")[2], victim.target.job
     return {
         **request,
@@ -41,7 +41,7 @@ def backup_request(victim: Victim, request: Request) -> Request:
 def failing_backup_fault(
     name: str, description: str, change: Callable[[Victim], Request], applies: Callable[[DrillTarget], object]
 ) -> Fault:
-    """Return a fault that must make one backup fail. `change` returns the change that only this backup sees."""
+    """Return a fault that must make one backup fail. `change` returns the damage, which only this backup sees."""
     return Fault(
         name,
         f"a backup on {{node}} {description}, and is then repeated",
@@ -82,7 +82,10 @@ def with_empty_bucket(_: Victim) -> Request:
 
 
 def fill_repository_request(victim: Victim) -> Request:
-    """Return the request to fill the repository's disk and start a backup. It is refused while a backup runs."""
+    """Return the request to fill the repository's disk and start a backup.
+
+    The node refuses this request if a backup is already running.
+    """
     return combine_requests(
         {"fault": "idle", "jobs": ALL_JOBS, "except": FREQUENT_JOBS},
         {"fault": "fill", "path": repository_path(victim)},

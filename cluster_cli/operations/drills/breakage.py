@@ -1,4 +1,7 @@
-"""Track the active faults of a drill. The faults end in parallel, as booting nodes may wait for each other."""
+"""Track the faults that a drill has injected.
+
+The faults are ended in parallel, because nodes that are booting sometimes wait for each other.
+"""
 
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor

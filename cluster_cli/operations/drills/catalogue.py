@@ -1,4 +1,4 @@
-"""List and select the drills of a topology. There is one drill for each fault that a service can have."""
+"""List and select the drills (fault injection tests) of a topology. Each fault of each service is one drill."""
 
 import random
 from collections.abc import Iterator, Sequence
@@ -20,8 +20,8 @@ class Drill:
 
     Attributes:
         impossible: The reason why the fault cannot be injected in this cluster, or "" if it can.
-        needs_force: The reason why the drill runs only with --force, or "" if it can always run. Such a fault
-            either interrupts clients for as long as it lasts, or harms data.
+        needs_force: The reason why the drill runs only with --force, or "" if it can always run. A fault needs
+            --force if it interrupts clients for as long as it lasts, or if it harms data.
         survivable: Whether clients must be served during the fault. This can be true even if --force is needed.
     """
 

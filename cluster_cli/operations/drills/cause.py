@@ -76,7 +76,7 @@ def inject_on_all(run: Run, drill: Drill, active_faults: ActiveFaults, settings:
 
 
 def inject_one_by_one(run: Run, drill: Drill, active_faults: ActiveFaults, settings: Settings) -> dict[str, float]:
-    """Inject the fault on the active node, then on its successor. Return the Unix start times by node."""
+    """Inject the fault on the active node, then on the node that takes over. Return Unix start times by node."""
     start_times: dict[str, float] = {}
     for index in range(drill.fault.nodes):
         if start_times:

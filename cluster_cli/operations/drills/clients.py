@@ -47,7 +47,7 @@ class Result(NamedTuple):
     Attributes:
         client: The name of the client.
         at: The Unix time of the result.
-        kind: "ok", "refused", "unknown" or "lost". The last means that an acknowledged write was missing later.
+        kind: "ok", "refused", "unknown" or "lost". "lost" means that an acknowledged write was missing later.
         number: The sequence number of the write.
         reason: The error message of a failed request.
     """
@@ -154,7 +154,7 @@ class Clients:
         return self.acknowledged(client) - lost
 
     def failed_from_the_start(self) -> dict[str, str]:
-        """Wait until each client has succeeded once. Return the last error of each client that did not.
+        """Wait until each client has had one successful request. Return the last error of each client without one.
 
         Raises ClusterError if the process that runs the clients has exited.
         """

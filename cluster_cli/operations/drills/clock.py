@@ -7,8 +7,8 @@ import time
 class Clock:
     """Estimates the offset of a node's clock from the timestamps in its messages.
 
-    The smallest difference between arrival time and timestamp is used, because it includes the least network
-    delay.
+    For each message, the timestamp is subtracted from the arrival time. The smallest result is used as the offset,
+    because that message had the least network delay.
     """
 
     def __init__(self) -> None:

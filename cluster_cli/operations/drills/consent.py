@@ -19,7 +19,10 @@ MAX_SHOWN = 3  # a message lists at most this many problems or drills
 
 
 def refuse_unrunnable(selected: Sequence[Drill], *, force: bool) -> None:
-    """Raise ClusterError (exit 2) if there is no drill, or if a drill is impossible or lacks a needed --force."""
+    """Raise ClusterError (exit 2) if no drill is selected, or if a selected drill cannot run.
+
+    A drill cannot run if it is impossible in this cluster, or if it needs --force and `force` is false.
+    """
     if not selected:
         raise ClusterError(
             "this cluster is not expected to survive any drill",
@@ -83,8 +86,8 @@ def confirm_drills(workspace: Workspace, selected: Sequence[Drill], *, force: bo
 def confirm_action(workspace: Workspace, consequence: str, *, force: bool, yes: bool) -> None:
     """Ask the user to confirm by typing the cluster's name. Raises ClusterError if the user does not confirm.
 
-    A lab never needs a confirmation. During the maintenance window, only an action with `force` needs one, because
-    such an action may interrupt clients for as long as it lasts.
+    A lab never needs a confirmation. During the maintenance window, the user is asked only if `force` is true,
+    because a forced action can interrupt clients until the action ends.
     """
     topology = workspace.topology
     now = datetime.now(ZoneInfo(topology.system.timezone))

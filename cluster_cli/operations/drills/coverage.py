@@ -13,7 +13,7 @@ KINDS_WITHOUT_CLIENTS = ("backup", "coordination")  # for these services, a dril
 def is_measured(
     topology: Topology, target: DrillTarget, clients: Iterable[str], unmeasured: Collection[str]
 ) -> bool:
-    """Return whether a test client of the service was measured, or the service is of a kind that has none."""
+    """Return whether a test client of the service was measured. Return True for kinds without test clients."""
     return target.kind in KINDS_WITHOUT_CLIENTS or bool(
         set(clients_of(topology, target, clients)) - set(unmeasured)
     )
@@ -26,7 +26,7 @@ def clients_of(topology: Topology, target: DrillTarget, clients: Iterable[str]) 
 
 
 def client_prefixes(topology: Topology, target: DrillTarget) -> Iterable[str]:
-    """Return the name prefixes of a service's clients."""
+    """Return the prefixes with which the names of a service's test clients begin."""
     name = target.name.partition("/")[2]
     match target.kind:
         case "load-balancer" | "virtual-ips":

@@ -41,7 +41,7 @@ def database_clients(
     """
     root_ca, clients = root_certificate(workspace), []
     all_databases = workspace.topology.databases.items()
-    # Both sites of a database have the same rows, so they get only one client.
+    # If a database has two sites, both have the same rows, so one client is enough.
     databases = {
         name: config
         for name, config in all_databases
@@ -68,7 +68,7 @@ def database_clients(
             )
         yield clients
     finally:
-        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, the guard process cleans up
+        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, guard.py cleans up instead
             for name, leftover in leftovers.items():
                 guard.undo(f"rows of {name}", leftover)
 

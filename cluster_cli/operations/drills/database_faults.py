@@ -22,10 +22,10 @@ def hide_data(fault: str, victim: Victim) -> Request:
 
 
 def block_logins(victim: Victim) -> Request:
-    """Return the request to change the test account on a primary that cannot reach any replica.
+    """Return the request that blocks all logins on a primary.
 
-    The statement hangs and blocks all logins, including those of the replicas. So only a restart of the server
-    ends this fault.
+    The request cuts the primary off from its replicas, and then runs ALTER USER on the test account. That
+    statement hangs and blocks all logins, even those of the replicas. So only a server restart ends this fault.
     """
     unit, client = victim.target.unit, CLIENTS[victim.target.unit]
     replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})

@@ -26,7 +26,7 @@ from cluster_cli.topology.site_pairs import first_site
 from cluster_node.backup.restored_files import restore_directory
 from cluster_node.drill.rows import TABLE
 
-SEARCH_SECONDS = 600  # the search for the DELETE starts this much earlier, because clocks can differ
+SEARCH_SECONDS = 600  # the search for the DELETE starts this long before the fault, because clocks can differ
 
 
 def target_database(target: DrillTarget) -> str:
@@ -48,8 +48,8 @@ def delete_marker(began: float) -> str:
 def delete_rows(victim: Victim) -> float:
     """Delete all test rows, and return the Unix time of the deletion. Raises FaultError on a failure.
 
-    The drill later restores the rows into the scratch instance on the backup node. If that instance already
-    exists, the drill refuses to run, so that it does not overwrite the instance.
+    The drill later restores the rows into a temporary database server on the backup node. If an earlier restore
+    has left such a server there, the drill refuses to run, so that the earlier restore is not overwritten.
     """
     name, workspace, message = target_database(victim.target), victim.workspace, "the fault could not be injected"
     reply = ssh.run(victim.host, f"test ! -e {restore_directory(name)}")

@@ -53,7 +53,7 @@ def run_drill(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_la
 def not_injected_result(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_last: bool) -> DrillResult:
     """Return the result of a drill whose fault could not be injected.
 
-    The fault may already have been injected on another node, so this also waits until the cluster is healthy.
+    The injection may have succeeded on other nodes, so this function also waits until the cluster is healthy.
     """
     start_time, is_impossible = time.time(), isinstance(error, ImpossibleFaultError)
     healthy_at, problems = wait_until_healthy(run, drill)

@@ -14,9 +14,9 @@ from cluster_cli.render.workspace import Workspace
 Request = Mapping[str, Any]
 DISK_FULL = "disk-full"
 NO_POWER = "power"  # in a lab, the container engine injects this fault
-PRIMARY_LOST = "primary-lost"  # the control machine promotes a replica while this fault lasts
+PRIMARY_LOST = "primary-lost"  # during this fault, the control machine promotes a replica
 ROWS_DELETED = "rows-deleted"  # the control machine injects this fault, on the node that accepts writes
-UNTIL_BEGUN = "until_begun"  # a preparation whose request has this key ends as soon as the fault has begun
+UNTIL_BEGUN = "until_begun"  # a request key; see `preparation` in the class Fault
 # Use --no-block, because a starting database server could wait for its peers for longer than the fault lasts.
 RESTART = ["systemctl", "restart", "--no-block"]
 INVALID_CONFIG = "this line is no valid configuration {\n"
@@ -51,12 +51,14 @@ class Fault:
         description: A description for the user, with the placeholders {node} and {unit}.
         request: A function that returns the request for the program that injects the fault on the node.
         applies: A function that returns whether a service can have this fault.
-        preparation: A function that returns requests for other nodes, by node. These are injected just before the
-            fault. They end together with the fault, or as soon as it has begun if they have the key UNTIL_BEGUN.
+        preparation: A function that returns the requests for supporting faults on other nodes, by node. A
+            supporting fault begins just before the main fault, and ends together with the main fault. If its
+            request has the key UNTIL_BEGUN, it ends as soon as the main fault has begun.
         not_in_lab: The reason why a container cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
-            clients for as long as it lasts, or harms data.
-        nodes: How many nodes fail, one after the other, and then stay down together. 0 means all nodes at once.
+            clients until the fault ends, or harms data.
+        nodes: How many nodes fail. They fail one after the other, and all stay down until the fault ends. 0 means
+            that all nodes of the service fail at once.
         only_this_service: Whether the node's other services keep working.
         fails_job: Whether the service's job must report an error during the fault.
         logs: A function that returns the texts that a node must log during the fault.
@@ -64,7 +66,7 @@ class Fault:
         repeats_job: Whether the service's job is run again after the fault. The drill fails if that run fails.
         needs_copy: Whether the node must copy all data from another node before the fault ends.
         needs_health: Whether the fault needs a healthy cluster, even with --force.
-        seconds: The minimum duration of the fault. It applies unless the user sets the duration.
+        seconds: The minimum duration of the fault. This minimum is ignored if the user sets the duration.
         clients_continue: Whether clients must be served during the fault, even though the fault needs --force.
         alerts: The expected alerts. If the fault lasts long enough, at least one must be pending or firing.
         alert_delay: How many seconds it takes until the node's metrics show the fault.

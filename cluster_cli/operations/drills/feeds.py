@@ -30,8 +30,9 @@ class Feed:
     """The reports of one run of a program.
 
     Attributes:
-        rows: The reports, each with its time on the node's monotonic clock, which ignores a wrong system time.
-        offset: The seconds to add to such a time to get the Unix time on this machine. The offset is calculated
+        rows: The reports, each with a timestamp. The timestamps come from the node's monotonic clock, so a wrong
+            system time does not affect them.
+        offset: The seconds to add to a timestamp to get the Unix time on this machine. The offset is calculated
             from the report that arrived with the least delay.
     """
 

@@ -4,8 +4,9 @@ The guard reads JSON lines from the drill. Before the drill changes something, i
 "leftover" describes what to undo. After the drill has undone the change itself, it sends [key, null]. When the
 input ends, the guard undoes the remaining changes.
 
-To recover a database, the guard needs the cluster's lock, which the drill holds. In that case, the guard prints a
-message, and the drill exits without waiting for the guard.
+The drill normally waits for the guard to finish. But to recover a database, the guard needs the cluster's lock,
+which the drill holds. So if a database needs a recovery, the guard prints a message, and the drill exits without
+waiting.
 """
 
 import json
@@ -117,7 +118,7 @@ def error_line(error: ClusterError) -> str:
 
 
 def remaining_leftovers(lines: "list[str]") -> dict[str, Mapping[str, str]]:
-    """Return the changes that were not undone. Ignore an incomplete line, as its change was never made."""
+    """Return the changes that were not undone. Skip an incomplete line, because its change was never made."""
     leftovers: dict[str, Mapping[str, str]] = {}
     for line in lines:
         if line.endswith("\n"):
@@ -148,7 +149,10 @@ def main(topology: str) -> None:
 
 
 def undo_all(workspace: Workspace, leftovers: Sequence[Leftover]) -> None:
-    """Undo changes, and print the failures. This runs in parallel, as booting nodes may wait for each other."""
+    """Undo changes, and print the failures.
+
+    The changes are undone in parallel, because nodes that are booting may wait for each other.
+    """
     deadline = time.monotonic() + RETRY_SECONDS
     with ThreadPoolExecutor(max(1, len(leftovers))) as pool:
         results = [pool.submit(undo_with_retries, workspace, leftover, deadline) for leftover in leftovers]
@@ -157,7 +161,10 @@ def undo_all(workspace: Workspace, leftovers: Sequence[Leftover]) -> None:
 
 
 def recover_with_lock(workspace: Workspace, leftover: Leftover) -> None:
-    """Recover a database, and record that in the history. Raises ClusterError if another run keeps the lock."""
+    """Take the cluster's lock, recover a database, and record the recovery in the history of runs.
+
+    Raises ClusterError if another run does not release the lock in time.
+    """
     with ExitStack() as stack:
 
         def take_lock(*_: object) -> None:  # an interrupted drill needs a moment to release the lock

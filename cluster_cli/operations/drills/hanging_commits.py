@@ -1,8 +1,8 @@
 """Make the commits of a MySQL group wait for each other (see cluster_node/group_replication/stuck_commits.py).
 
 After a member has joined, all commits wait for the commits that began earlier. A bug in MySQL can keep one of the
-earlier commits from ever finishing. The drill produces the same effect: it locks a table on one member, so that a
-commit waits, and then makes another member rejoin.
+earlier commits from ever finishing. The drill produces the same effect: it locks a table on one member to block a
+commit, and then it makes another member rejoin.
 """
 
 from cluster_cli.databases.live import CLIENTS, LiveDatabase

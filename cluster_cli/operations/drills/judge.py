@@ -92,8 +92,8 @@ def judge_drill(run: Run, drill: Drill, observed: Observation, *, verify_all: bo
 def missing_takeover(drill: Drill, observed: Observation, clients: Iterable[ClientMeasurement]) -> Iterator[str]:
     """Yield a reason for each client that got no response during the second half of the fault.
 
-    Without a failover, a short fault could still meet the outage objective. Drills that expect an outage are not
-    checked.
+    This check detects a missing failover. The outage objective alone cannot do that, because a short fault may
+    end before the allowed outage time is over. Drills that expect an outage are not checked.
     """
     seconds = observed.ended - observed.began
     for client in clients if drill.survivable else ():

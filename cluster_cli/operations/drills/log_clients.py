@@ -41,8 +41,8 @@ def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, li
 def received_records(receivers: Sequence[Host], mark: str, clients: Clients) -> list[set[int]]:
     """Return, for each receiver, the IDs of its records that contain `mark`.
 
-    Records arrive in order. If the last record has arrived and no more follow, the missing records are lost, so
-    the wait ends early.
+    Wait until all records have arrived. The wait ends early if the client's last record has arrived and no more
+    follow. Records arrive in order, so any record that is still missing then is lost.
     """
     expected, rows = {result.number for result in clients.results}, list[set[int]]()
     search = f"grep -rhos '{mark} [0-9][0-9]*' {LOG_DIRECTORY}/logs; true"

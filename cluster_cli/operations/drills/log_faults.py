@@ -1,4 +1,8 @@
-"""Define the faults of log senders and shippers. docs/how-to/logs.md says which faults lose records."""
+"""Define the faults of log senders and shippers. docs/how-to/logs.md says which faults lose records.
+
+A sender sends a node's logs to the receivers. A shipper runs on a receiver, and forwards the logs to external
+destinations.
+"""
 
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.drills.fault import RESTART, Fault, Request, Victim, combine_requests

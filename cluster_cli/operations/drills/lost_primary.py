@@ -1,6 +1,7 @@
 """Follow the runbook for a lost primary in mode `replication`: `cluster failover`, and then `cluster rejoin`.
 
-The failover never accepts data loss. If it is refused, the drill fails, and the old primary accepts writes again.
+The drill never allows the failover to lose data. If the failover is refused, the drill fails, and the old primary
+accepts writes again.
 """
 
 from collections.abc import Iterator
@@ -36,7 +37,7 @@ def live_database(run: Run, drill: Drill) -> LiveDatabase:
 
 
 def primary_to_kill(run: Run, drill: Drill, requested: str | None) -> str:
-    """Return the primary. Raises ImpossibleFaultError if a failover is unsafe, or `requested` is another node."""
+    """Return the primary. Raises ImpossibleFaultError if failover is unsafe or `requested` is not the primary."""
     live = live_database(run, drill)
     states = node_states(live)
     node = requested or next(iter(writers(states)), live.nodes[0])
@@ -102,7 +103,10 @@ def rejoin_old_primary(run: Run, drill: Drill, node: str, seconds: float) -> Ite
 
 
 def keep_test_rows(workspace: Workspace, done: Event) -> None:
-    """Keep postponing the removal of the test rows until `done` is set, because copying data can take hours."""
+    """Keep postponing the automatic removal of the test rows until `done` is set.
+
+    The old primary may need a full copy of the data before it rejoins, and copying can take hours.
+    """
     while not done.wait(CLEANUP_DELAY_SECONDS / 10):
         for name, config in workspace.topology.databases.items():
             with suppress(ClusterError):  # it is possible that neither site is active at the moment

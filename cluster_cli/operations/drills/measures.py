@@ -41,7 +41,7 @@ class ClientMeasurement:
 def measure_client(
     name: str, results: Iterable[Result], began: float, ended: float, rows: Sequence[Collection[int]] = ()
 ) -> ClientMeasurement:
-    """Measure a client's results between two Unix times. `rows` has the IDs of its writes on each node."""
+    """Measure a client's results between two Unix times. `rows` has the IDs of its writes, per node."""
     client_results = sorted(
         (result for result in results if result.client == name and result.kind != LOST),
         key=lambda result: result.at,
@@ -96,7 +96,7 @@ def milestone_times(
     ended: float,
     clients: Sequence[ClientMeasurement],
 ) -> Mapping[str, float | None]:
-    """Return the milestones of a drill, in seconds after the fault began. A milestone not reached is None.
+    """Return the milestones of a drill, in seconds after the fault began. Unreached milestones are None.
 
     Args:
         changes: The state changes of all nodes, as (Unix time, node, description).

@@ -1,4 +1,7 @@
-"""Start a fault on a node, as a systemd unit with a time limit, so that it ends even if the drill is killed."""
+"""Start a fault on a node.
+
+The fault runs as a systemd unit with a time limit, so the fault ends even if the drill is killed.
+"""
 
 import json
 import time
@@ -70,10 +73,10 @@ def cut_power(victim: Victim) -> float:
 def ssh_endpoints(host: Host) -> dict[str, Any]:
     """Return the endpoints of this machine's SSH connection to a node, as the node sees them.
 
-    The values come from $SSH_CONNECTION, which is read without sudo because sudo removes it. The keys are:
+    The values come from $SSH_CONNECTION, which is read without sudo because sudo unsets it. The keys are:
 
         control: The address of this machine, the SSH client.
-        own: The address of the node to which the client is connected.
+        own: The node's address that this connection uses.
         ssh_port: The port of the node's SSH server.
     """
     reply = ssh.run(host, "echo $SSH_CONNECTION", sudo=False)

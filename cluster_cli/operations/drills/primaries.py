@@ -39,11 +39,12 @@ def resume_primary(live: LiveDatabase) -> None:
 def bring_back_primary(live: LiveDatabase, old: str) -> str:
     """Make the old primary replicate from the new primary, even if the failover was interrupted.
 
-    If no replica was promoted, only start the old server, so that `resume_primary` can make it writable later.
+    If no replica was promoted, only start the old primary's server. `resume_primary` makes it writable later.
     Raises ClusterError on a failure.
 
     Returns:
-        A warning about the old primary's previous data if a new copy has replaced that data, otherwise "".
+        If a full copy from another node replaced the old primary's data, a warning that says what happened to
+        the replaced data. Otherwise "".
     """
     states = node_states(live)
     if (old_state := states[old]) is None:
@@ -61,7 +62,7 @@ def bring_back_primary(live: LiveDatabase, old: str) -> str:
 
 
 def rejoin_node(live: LiveDatabase, node: str) -> str:
-    """Do what `cluster rejoin` does. If a new copy replaces the node's data, return a warning about that data."""
+    """Do what `cluster rejoin` does. Return a warning if a full copy replaces the data on the node."""
     rejoin_plan = rejoin.make_plan(live, node, clone=False)
     if rejoin_plan.preparation:
         rejoin_plan.preparation.run(live)

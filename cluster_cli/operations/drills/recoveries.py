@@ -1,8 +1,11 @@
 """Recover a database after a fault, with the steps that an operator would normally take.
 
-An operator cannot take these steps while a drill holds the cluster's lock. The steps change no configuration, and
-never discard acknowledged writes. A Galera group needs no such steps, because it restarts by itself when all its
-nodes are back.
+The drill has to take these steps itself, because it holds the cluster's lock, which blocks an operator. The steps
+change no configuration, and never discard acknowledged writes. A Galera group needs no such steps, because it
+restarts by itself when all its nodes are back.
+
+If the drill is killed, a separate process, the guard, recovers the database (see guard.py). A "leftover" is a
+mapping that tells the guard what to do.
 """
 
 import time
@@ -24,7 +27,7 @@ from cluster_node.base.majority import majority_of
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 RECOVERY = "recovery"  # the value of "what" in a leftover that asks the guard to recover a database
 RECOVERY_KEY = "writes of {}"  # the guard's key for that leftover; the placeholder is the database's name
-DOWN_SECONDS = 5.0  # wait this long before restarting a group, as it also seems down while it elects a primary
+DOWN_SECONDS = 5.0  # wait this long before restarting a group, because a group also seems down during an election
 
 
 def recovery_leftover(name: str, failed: int) -> dict[str, str]:

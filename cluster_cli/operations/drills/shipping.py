@@ -51,7 +51,7 @@ def shipping_problems(run: Run, stage: str, before: Mapping[str, Report]) -> Ite
 
 
 def wait_until_shipped(host: Host) -> tuple[float, Report]:
-    """Wait for a receiver to ship all records up to now. Return that time, and the shipper's last status."""
+    """Wait for a receiver to ship all records up to now. Return the wait's start time, and the last status."""
     cutoff: float = 0
     report: Report = {}
     for _ in attempts(TIMEOUT_SECONDS, interval=1):

@@ -22,8 +22,8 @@ REMOVE_SQL = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
 TIMER, CLEANUP_DELAY_SECONDS = "cluster-drill-rows", 900  # the delay must be longer than a drill
 TIMEOUT_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
-# Ending a fault deletes its request file. If the file still exists, the last attempt failed, so try again. If the
-# file is missing, no fault is active, and only the directory is removed.
+# Ending a fault deletes its request file. If the file still exists, the fault has not ended, so this command
+# tries again to end it. If the file is missing, no fault is active, and only the directory is removed.
 RETRY_END = f"if [ -e {REQUEST_FILE} ]; then exec python3 -IB {DRILL_DIR}/program end; fi; rm -rf {DRILL_DIR}"
 
 
@@ -48,7 +48,7 @@ def end_fault(workspace: Workspace, leftover: Leftover) -> None:
 def if_writable_command(client: str, sql: str, query: str = NOT_READ_ONLY) -> str:
     """Return a shell command that runs `sql` only if `query` shows that the server accepts writes.
 
-    On a replica, the statements would create errant GTIDs.
+    On a replica, `sql` would create errant GTIDs, which are transactions that the primary does not have.
     """
     return f'[ "$({client} -e {ssh.shell_quote(query)} | cut -f1)" != 1 ] || {client} -e {ssh.shell_quote(sql)}'
 
@@ -56,7 +56,7 @@ def if_writable_command(client: str, sql: str, query: str = NOT_READ_ONLY) -> st
 def removal_query(live: LiveDatabase) -> str:
     """Return the query that checks whether a server can drop the test user.
 
-    In mode `replication`, the primary needs a replica to confirm the statement. Without a replica, the statement
+    In mode `replication`, the primary needs a replica to confirm DROP USER. Without a replica, that statement
     hangs, and on MySQL it also blocks all logins.
     """
     return PRIMARY_QUERIES[live.database.engine] if live.database.mode == "replication" else NOT_READ_ONLY

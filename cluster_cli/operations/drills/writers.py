@@ -30,7 +30,7 @@ def sampling_statements(mode: str, engine: str, table: str) -> dict[str, str]:
 
     A Group Replication member that was frozen or cut off claims to be writable although it cannot commit, so the
     request includes a test write. In mode `replication`, there is no test write, because a primary that is cut off
-    would keep the write, and its data would differ from the new primary's.
+    would store the write locally. Its data would then differ from the data of the new primary.
     """
     if mode == "replication":
         return {"question": PRIMARY_QUERIES[engine], "write": "", "source": SOURCE_QUERIES[engine]}

@@ -41,8 +41,8 @@ class DataDirectory:
     def move_aside_command(self) -> str:
         """The shell command that stops the server and moves its data aside.
 
-        A mount point cannot be renamed. Instead, its content is moved to a subdirectory that the database server
-        and state transfers ignore.
+        If the data directory is a mount point, it cannot be renamed, so its content is moved to a subdirectory.
+        The database server ignores that subdirectory, and so does a full copy of the data between nodes.
         """
         stop = f"systemctl stop {self.engine} && "
         if not self.mounted:

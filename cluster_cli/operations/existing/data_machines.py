@@ -19,7 +19,7 @@ FILE = "data-machines.json"
 
 
 def check_and_record(workspace: Workspace, reports: Mapping[str, Mapping[str, Any]]) -> None:
-    """Record the nodes that have data. Raises ClusterError if a database would lose all such nodes.
+    """Record the nodes that have data. Raises ClusterError if a database would keep none of its nodes with data.
 
     Args:
         reports: Each node's output of on_node/databases.py.
@@ -38,7 +38,7 @@ def check_and_record(workspace: Workspace, reports: Mapping[str, Mapping[str, An
 
 
 def data_left_behind_error(name: str, old_nodes: Mapping[str, str]) -> ClusterError:
-    """Return the error for a database whose data is on machines that it does not use any more.
+    """Return the error for a database whose data is on machines that are no longer among its nodes.
 
     `old_nodes` maps the node names of these machines to their addresses.
     """
@@ -55,8 +55,9 @@ def data_left_behind_error(name: str, old_nodes: Mapping[str, str]) -> ClusterEr
 def record_data_nodes(workspace: Workspace, nodes: Collection[str]) -> None:
     """Record that these nodes hold the data of their databases.
 
-    A database's other nodes stay in the record, because an unreachable node still has its data. Labs need no
-    record, because a lab node can still be queried after it was removed from the topology.
+    A database node that was recorded earlier stays in the record even if it is not in `nodes`, because it may only
+    be unreachable. Labs need no record, because a lab node can be queried even after its removal from the
+    topology.
     """
     if workspace.topology.is_lab:
         return

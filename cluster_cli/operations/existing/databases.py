@@ -50,7 +50,7 @@ def check_databases(
 
 
 def refuse_unused_data(topology: Topology, data: Mapping[str, DataDirectory]) -> None:
-    """Raise ClusterError if a node's server would be stopped, but no database in the topology uses its data."""
+    """Raise ClusterError if stopping a node's existing database server would make its data unavailable."""
     members = {node for database in topology.databases.values() for node in database.nodes}
     fields = {
         node: field
@@ -108,7 +108,7 @@ def refuse_empty_start(
 
 
 def stopped_servers(topology: Topology) -> Iterator[tuple[str, str]]:
-    """Yield each node on which `cluster` stops the packaged database server, and the field that lists the node."""
+    """Yield each node on which `cluster` stops the distribution's database service, with its topology field."""
     for name, database in topology.databases.items():
         yield from ((node, f"databases.{name}.spares") for node in database.spares)
         yield from ((node, f"databases.{name}.standby") for node in database.standby)

@@ -37,7 +37,7 @@ def run(source, arguments):
         return [1, "", traceback.format_exc()]
     return [0, out.getvalue(), ""]
 json.dump({{name: run(*program) for name, program in json.loads({programs!r}).items()}}, sys.stdout)
-"""  # runs all programs in one process, because Python takes longer to start than most of them take to run
+"""  # runs all programs in one process, because starting Python takes longer than running most of the programs
 
 
 @dataclass(frozen=True)

@@ -25,7 +25,7 @@ def packages_to_check(topology: Topology, node: str) -> tuple[str, ...]:
 
 @cached_per_topology
 def mariadb_members(topology: Topology, mode: str) -> set[str]:
-    """Return the nodes and spares of the MariaDB databases that use this mode."""
+    """Return the nodes, including spare nodes, of the MariaDB databases that use this mode."""
     databases = (
         config for config in topology.databases.values() if (config.engine, config.mode) == ("mariadb", mode)
     )
@@ -91,7 +91,7 @@ def refuse_non_debian(systems: Mapping[str, Mapping[str, str]]) -> None:
 
 
 def refuse_old_mariadb(nodes: Sequence[str]) -> None:
-    """Raise ClusterError if `nodes` is not empty. Their MariaDB version cannot start reading logs at a GTID."""
+    """Raise ClusterError if `nodes` is not empty. `nodes` have a MariaDB that cannot start reading at a GTID."""
     if nodes:
         raise ClusterError(
             "MariaDB is too old for replication and backups",
@@ -103,7 +103,7 @@ def refuse_old_mariadb(nodes: Sequence[str]) -> None:
 
 
 def refuse_separate_galera(nodes: Sequence[str]) -> None:
-    """Raise ClusterError if `nodes` is not empty. Their MariaDB version needs a separate package for Galera."""
+    """Raise ClusterError if `nodes` is not empty. `nodes` have a MariaDB that needs a separate Galera package."""
     if nodes:
         raise ClusterError(
             "the MariaDB package does not contain Galera",

@@ -17,7 +17,7 @@ UNUSED_PORTS = {("udp", port) for port in (68, 111, 123, 323, 546, 5353, 5355)} 
 DATABASE_PROCESSES = ("mariadbd", "mysqld")
 # on nodes with these roles, databases.py checks the existing database server, so its port is not reported here
 DATABASE_ROLES = {"galera", "replication", "group_replication", "standby", "spare", "backup"}
-# before these programs are configured, any other service on their ports is stopped
+# before `cluster` configures one of these programs, it stops any other service that uses the program's ports
 PORT_CLAIMING_PROGRAMS = ("haproxy", "nginx", "apache2")
 TIME_SERVERS = ("chrony", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
 
@@ -33,8 +33,8 @@ class ReplacedService:
         ports: The affected ports.
         files: The configuration files that would no longer be used.
         asks: Whether the user's consent is needed.
-        stop_for_port: The systemd unit to stop, and the configuration file of the service that needs its port.
-            None if no other service needs the port.
+        stop_for_port: If a service of the cluster needs this service's port, a pair: the systemd unit to stop, and
+            the configuration file of the cluster's service. Otherwise None.
         protocol: The protocol of `ports`: "tcp" or "udp".
     """
 
@@ -107,7 +107,7 @@ def replaced_on_node(topology: Topology, host: Host, report: Mapping[str, Any]) 
 
 
 def configured_units(topology: Topology, node: str) -> dict[str, str]:
-    """Return the units that the cluster configures on a node, with their stages. Time services are left out."""
+    """Return the units that the cluster configures on a node, with their stages. NTP services are omitted."""
     cluster = cluster_of(topology)
     return {
         unit: service.name

@@ -14,7 +14,7 @@ from cluster_cli.topology.model import Topology
 
 MIN_HISTORY_BLOCKS = 7 * BLOCKS_PER_DAY  # a week of history is required, because load often has a weekly cycle
 MIN_KNOWN_FRACTION = 0.5  # at least this fraction of the blocks must have a value
-GROWTH_SAFETY_FACTOR = 3  # if three times the observed growth does not reach the limit, no model is fitted
+GROWTH_SAFETY_FACTOR = 3  # no model is fitted if the usage stays below the limit even at 3 times the observed rate
 LIKELY_PROBABILITY, POSSIBLE_PROBABILITY = 0.5, 0.1  # thresholds for the probability that a resource runs out
 Finding = dict[str, Any]
 # The states, worst first. "unclear" means that the resource may run out, but the history is too irregular to tell.
@@ -99,9 +99,9 @@ def could_run_out(values: list[float], history_blocks: int, blocks_ahead: int) -
 def expected_times(forecast: Trend, at: datetime) -> Mapping[str, str | None]:
     """Return when the resource runs out: the expected time, and the bounds of the 90 % interval.
 
-    A time is None if it lies after the forecast period. The model returns blocks, not exact times. The earliest
-    time is the start of its block, the expected time is the middle of its block, and the latest time is the end
-    of its block.
+    A time is None if it lies after the forecast period. The model returns a block for each of the three times,
+    not an exact time. This function uses the start of the block for the earliest time, the middle for the expected
+    time, and the end for the latest time.
     """
     bounds = {
         "earliest": (forecast.limit_blocks[0], 0.0),

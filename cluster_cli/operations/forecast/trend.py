@@ -23,9 +23,9 @@ MIN_WEEKS = 2  # weeks of history that are needed to distinguish a weekly cycle 
 # trend in 12 of 30 series with a weekend pattern.
 HARMONICS = 6
 SIMULATIONS, SEED = 400, 1  # the number of simulated futures; the fixed seed makes the results repeatable
-# The quantiles of the time at which the limit is reached. The interval should contain 90 % of the outcomes. The
-# model treats its estimated variances as exact, so its 5 % and 95 % quantiles would be too close together.
-# Therefore, 2.5 % and 97.5 % are used.
+# The quantiles of the time at which the limit is reached. The interval from the early to the late quantile should
+# contain 90 % of the outcomes. The model treats its estimated variances as exact, so its 5 % and 95 % quantiles
+# would be too close together. Therefore, 2.5 % and 97.5 % are used.
 EARLY_QUANTILE, MEDIAN, LATE_QUANTILE = 0.025, 0.5, 0.975
 CONFIDENCE_Z_SCORE = 2.326  # standard deviations; the 99th percentile of a normal distribution
 MAX_ITERATIONS = 50  # the maximum number of iterations of the optimiser; it needs about twenty

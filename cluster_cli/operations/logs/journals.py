@@ -15,7 +15,7 @@ Reporter = Callable[[str], None]
 
 
 def read(hosts: Sequence[Host], query: Query, report: Reporter) -> list[Record]:
-    """Return all records, oldest first. Report nodes that do not respond. Raises ClusterError if all fail."""
+    """Return all records, oldest first. Report each node that fails. Raises ClusterError if all nodes fail."""
     results = ssh.on_all(hosts, lambda host: ssh.run(host, query.journal_command(), timeout=TIMEOUT_SECONDS))
     failed = {name: result for name, result in results.items() if result.rc != 0}
     if len(failed) == len(results):

@@ -14,7 +14,7 @@ from cluster_cli.render.inventory import Inventory
 TIMEOUT_SECONDS = 120
 USAGE_EXIT_CODE = 2  # the log reader exits with this code if an option is invalid
 NOT_INSTALLED_MESSAGE = (
-    "can't open file"  # Python exits with the same code if the reader is missing, and prints this
+    "can't open file"  # if the log reader is missing, Python prints this text and also exits with code 2
 )
 Reporter = Callable[[str], None]
 
@@ -25,7 +25,10 @@ def receivers(inventory: Inventory) -> list[Host]:
 
 
 def read(hosts: Sequence[Host], query: Query, report: Reporter) -> list[Record] | None:
-    """Return all records, oldest first, or None if no receiver responds. Raises ClusterError for a bad time."""
+    """Return all records, oldest first, or None if no receiver responds.
+
+    Raises ClusterError if a time in the query is invalid.
+    """
     for host in hosts:
         result = ssh.run(host, query.receiver_command(), timeout=TIMEOUT_SECONDS)
         if result.rc == 0:
@@ -42,7 +45,7 @@ def read(hosts: Sequence[Host], query: Query, report: Reporter) -> list[Record] 
 def deduplicate(records: Iterable[Record]) -> Iterator[Record]:
     """Yield each record once, because a sender that was killed may send some records again.
 
-    Records from log files have no process ID, so different records can look equal. They are all kept.
+    Records from log files have no process ID, so different records can look equal. Such records are never dropped.
     """
     seen: set[Record] = set()
     for record in records:

@@ -22,7 +22,7 @@ ADDRESS_ATTRIBUTES = {
     "vultr_instance": ("internal_ip", "main_ip"),
 }
 NAME_ATTRIBUTES = ("tags.Name", "name", "hostname", "label")
-Index = int | str | None  # an instance's index is a number with `count`, and a key with `for_each`
+Index = int | str | None  # a number if the resource uses `count`, or a string key if it uses `for_each`
 
 
 def read_machines(state: Mapping[str, Any]) -> list[ListedMachine]:

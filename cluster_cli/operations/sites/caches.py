@@ -20,7 +20,7 @@ class CacheSiteCommand:
     site: str
 
     def site_servers(self, live: LiveCache, state: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-        """Return the state of each server at the site. Servers that do not respond are left out."""
+        """Return the state of each server at the site. Servers that do not respond are omitted."""
         topology_nodes = live.workspace.topology.nodes
         return {
             node: row

@@ -1,8 +1,9 @@
 """Replace the data of a site with a copy from the active site.
 
 One node, the "seed", receives the copy while its server keeps running. Then all servers of the receiving site
-are stopped, and their data is moved aside. The other nodes get the data from the seed. During a copy, the nodes
-keep a note with the seed's name and the start time, so that an interrupted copy can be continued.
+are stopped, and their data is moved aside. The site's other nodes get the data from the seed. An interrupted copy
+can be continued, because each node stores a "note" during the copy: a file with the seed's name and the start
+time.
 """
 
 import time
@@ -51,7 +52,10 @@ def replace_data(live: LiveDatabase, reports: Reports, *, start_over: bool = Fal
 
 
 def copy_to_seed(live: LiveDatabase, reports: Reports, seed: str) -> None:
-    """Copy the data to the seed from the active site's least preferred node, which is rarely the writer."""
+    """Copy the data of the active site to the seed.
+
+    The source is the node that ranks last in `preferred_sources`, because that node is rarely the writer.
+    """
     active = reports.record.active
     members = preferred_sources(
         [state for state in reports.states_at(active) if state.member and state.owns_history]

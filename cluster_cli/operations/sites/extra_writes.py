@@ -1,4 +1,4 @@
-"""Find and show the writes that `cluster site rejoin` has saved from a site."""
+"""Find and show the writes that `cluster site rejoin` has saved to files, because the active site lacked them."""
 
 import json
 import shlex

@@ -1,4 +1,4 @@
-"""Run the hook: a program of the operator that is called after another site has become active."""
+"""Run the hook after the active site has changed. The hook is a program that the operator provides."""
 
 import os
 import subprocess

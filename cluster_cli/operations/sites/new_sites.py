@@ -33,7 +33,7 @@ def finish_copies(run: Run, reachable: Collection[str]) -> None:
 
 
 def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
-    """Copy the data to each passive site that has no tables. Wait briefly until the other sites replicate."""
+    """Copy the data to each passive site that has no tables. First, give each site a short time to replicate."""
     for live, initial_reports in passive_sites(run, reachable):
         reports = wait_until(live, initial_reports, is_settled, SETTLE_SECONDS, lambda _: "")
         site_state, source = reports.latest_member(live.name), reports.latest_member(reports.record.active)
@@ -57,7 +57,7 @@ def is_empty(live: LiveDatabase, site_state: NodeState) -> bool:
 
 
 def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> None:
-    """In a rebuilt cluster, make the second site active if it is `restorable` and the first site is not."""
+    """In a rebuilt cluster, make the second site active if it is in `restorable` and the first site is not."""
     for pair in pairs(workspace.topology).values():
         if pair.second in restorable and pair.first not in restorable:
             live = LiveDatabase(pair.second, workspace.topology.databases[pair.second], workspace)

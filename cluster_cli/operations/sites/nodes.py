@@ -1,4 +1,7 @@
-"""Read the reports from the nodes at both sites, and run steps on these nodes."""
+"""Read the status reports from the nodes at both sites, and run steps on these nodes.
+
+A "record" names the active site. Its "term" is a number that grows whenever an operator chooses the active site.
+"""
 
 import json
 import shlex

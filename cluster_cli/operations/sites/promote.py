@@ -1,4 +1,7 @@
-"""Make a site the active site, even if the other site is lost and cannot hand over."""
+"""Make a site the active site, even if the other site is lost and cannot hand over.
+
+A "lease" is a site's permission to accept writes. It expires unless it is renewed.
+"""
 
 from dataclasses import replace
 from enum import Enum
@@ -30,7 +33,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_node.mysql import positions
 from cluster_node.sites.record import Record, lease_terms
 
-MARGIN_SECONDS = 3  # time that a node needs to notice that its lease has expired, and to stop running writes
+MARGIN_SECONDS = 3  # time for a node to notice that its lease has expired, and to stop the writes in progress
 FENCE_SECONDS = 30.0
 APPLY_SECONDS = 3600.0  # long, because a site first applies all changes that it has received
 
@@ -154,7 +157,7 @@ def data_loss_warning(new_site: str, old_site: str, protection: Protection) -> s
 
 
 def carry_out(live: LiveSite, plan: Plan) -> None:
-    """Make this site the active site, unless it already is. Then run the hook."""
+    """Make this site the active site, unless it already is. Then run the operator's hook program."""
     if protection := plan.details.get("protection"):
         activate_site(live, plan.details["reports"], protection)
         old_site = site_pair(live).other(live.name)

@@ -1,4 +1,7 @@
-"""Make a database's site follow the active site again. Writes that the active site lacks are saved first."""
+"""Make a database's passive site replicate from the active site again.
+
+If the passive site has writes that the active site lacks, these writes are first saved to a file.
+"""
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError
@@ -72,7 +75,10 @@ def start_group(live: LiveDatabase) -> None:
 
 
 def carry_out(live: LiveDatabase, plan: Plan) -> None:
-    """If necessary, save the writes that the active site lacks and copy its data. Then wait for replication."""
+    """Make this site replicate from the active site, and wait until replication works.
+
+    If necessary, first save the writes that only this site has to a file, and copy all data from the active site.
+    """
     if plan.preparation:
         hint = f"run `cluster up`, or replace the site's data: cluster site rejoin {live.name} --clone"
         raise refusal_error(f"the group of {live.name} does not start", "state of the nodes:", hint, plan.evidence)
@@ -87,7 +93,7 @@ def carry_out(live: LiveDatabase, plan: Plan) -> None:
 
 
 def save_extra_writes(live: LiveDatabase, reports: Reports, fork: str, *, required: bool) -> None:
-    """Save the transactions after the position `fork`, on a node that has them.
+    """Save the transactions after the position `fork` to a file, on a node that has these transactions.
 
     If no node can save them, raise ClusterError if `required` is set, and otherwise only report the failure.
     """

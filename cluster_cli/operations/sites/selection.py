@@ -42,7 +42,7 @@ def resolve_site_name(topology: Topology, name: str, *, allow_caches: bool = Fal
 
 
 def site_setting(topology: Topology, pair: Pair, name: str) -> str | None:
-    """Return the `site` setting of a database's or share's data nodes; None if it is not set or differs."""
+    """Return the `site` setting of a database's or share's data nodes, or None unless all share one value."""
     site_settings = {
         topology.nodes[node].site
         for node in (topology.shares if pair.is_share else topology.databases)[name].nodes

@@ -1,7 +1,7 @@
 """Carry out the site operations that are specific to shares.
 
-They wait until the files have been copied from the active site, and list the saved files. These are the files that
-a site moved aside because the copy replaced them.
+The operations wait until the files have been copied from the active site, and list the "saved files". When the
+copy replaces a file at the passive site, the old version is moved aside and becomes a saved file.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -71,7 +71,7 @@ def carry_out(live: LiveShare, plan: Plan) -> None:
 def copy_latest_changes(live: LiveShare, reports: Reports) -> Reports:
     """Copy the latest changes repeatedly until a round is quick, and return the newest reports.
 
-    Writes pause during the final copy of a switch, so as little as possible should be left for that copy.
+    Writes pause during the final copy of a switch, so that copy should have as little as possible to transfer.
     """
     for _ in range(MAX_ROUNDS):
         receiver, previous_mark = reports.receiver(live.name), site_mark(reports.states, live.name)

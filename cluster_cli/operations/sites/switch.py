@@ -22,9 +22,9 @@ from cluster_cli.operations.sites.nodes import (
 from cluster_cli.operations.sites.shares import copy_latest_changes
 
 MAX_LAG_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
-RESUME_SECONDS = 20.0  # time for replication to resume, for example after a backup or a failure of the receiver
+RESUME_SECONDS = 20.0  # time for replication to resume, for example after a backup or a node failure
 CATCH_UP_SECONDS = 30.0
-MOVE_SECONDS = 20.0  # if the move takes longer, the writes return to the previous site; clients wait meanwhile
+MOVE_SECONDS = 20.0  # clients wait during the move; after this time, the previous site becomes active again
 MOVE_POLL_SECONDS = 1.0  # polling during the move is slow on purpose, to leave the nodes' CPUs free
 WRITABLE_SECONDS = 60.0
 
@@ -74,7 +74,7 @@ def is_following(live: LiveSite, reports: Reports) -> bool:
 
 
 def refuse_fenced_sites(*sites: LiveDatabase) -> None:
-    """Raise ClusterError if one of these database sites is fenced."""
+    """Raise ClusterError if one of these database sites is fenced, which means that its writes are blocked."""
     for site in filter(is_fenced, sites):
         raise refusal_error(
             f"{site.name} is fenced", "a switch would allow writes again", f"cluster db unfence {site.name}"
@@ -121,9 +121,9 @@ def carry_out(live: LiveSite, plan: Plan) -> None:
 
 
 def begin_move(live: LiveSite, reports: Reports) -> None:
-    """Start the move by sending its record to one node, or to all nodes if that fails.
+    """Start the move: send the record that names the new active site to one node, or to all if that fails.
 
-    One node is enough, because its service forwards the record faster than this command could send it.
+    One node is enough, because that node forwards the record to the others faster than this command could.
     """
     record = record_for_move(reports, live.name)
     first_node = [state.node for state in reports.states_at(live.name)][:1]

@@ -38,7 +38,10 @@ def problems_by_text(document: Document) -> dict[str, str]:
 
 
 def find_moves(before: Document, after: Document) -> Iterator[Change]:
-    """Yield virtual IPs and primaries that moved to another node, and databases whose guarantee changed."""
+    """Yield virtual IPs and primaries that moved to another node, and databases whose guarantee changed.
+
+    A database's "guarantee" says how safe its acknowledged writes are.
+    """
     old = dict(holders_and_guarantees(before))
     for label, holder in holders_and_guarantees(after):
         if label in old and old[label] != holder:

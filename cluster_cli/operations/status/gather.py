@@ -104,7 +104,7 @@ def member_problems(
 ) -> Iterator[StatusProblem]:
     """Yield a problem for each service with too few healthy nodes.
 
-    Services with their own part in the status document are skipped, because they report their problems themselves.
+    A service is skipped if it has its own section in the status document, because it reports its problems itself.
     """
     for service in services:
         for group in service.members(topology) if not service.status else ():

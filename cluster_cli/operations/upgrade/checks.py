@@ -16,8 +16,8 @@ from cluster_cli.runs.run import Run
 
 WAIT_STAGE = "wait"
 POLL_SECONDS = 1.0
-# The longest wait without progress. It is long because a database node may have many changes to catch up on, and a
-# share may have many files to copy.
+# The longest wait without progress. It is long because a database node may have many changes to catch up on. A
+# share may also have many files to copy.
 TIMEOUT_SECONDS = 900.0
 
 
@@ -38,7 +38,7 @@ def check_node(run: Run, node: str) -> None:
 def wait_until_healthy(run: Run, node: str, seconds: float = TIMEOUT_SECONDS) -> None:
     """Wait until the status shows that all services on the node are healthy.
 
-    Raises ClusterError after `seconds`. The timeout restarts whenever the shares have fewer files left to copy.
+    Raises ClusterError after `seconds`. The timeout restarts whenever the shares make progress in copying files.
     """
     topology, deadline, fewest_files = run.workspace.topology, 0.0, math.inf
     while reasons := list(

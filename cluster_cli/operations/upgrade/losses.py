@@ -11,7 +11,7 @@ BACKUP_KINDS = ("copies", "files", "own")  # the kinds of backup jobs that store
 
 
 def data_only_on_node(topology: Topology, node: str) -> Iterator[str]:
-    """Yield the data that exists only on this node. Replacing the node deletes this data, and is not refused."""
+    """Yield the data that exists only on this node. The node can still be replaced, but this data is then lost."""
     yield from (group.local_data[node] for group in cluster_of(topology).members() if node in group.local_data)
 
 

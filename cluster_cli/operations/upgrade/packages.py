@@ -107,8 +107,8 @@ def change_packages(host: Host, step: Mapping[str, Any]) -> bool:
 def request_with_retries(host: Host, step: Mapping[str, Any]) -> Mapping[str, Any]:
     """Send a request, and repeat it if the connection is lost. Raises ClusterError if it fails.
 
-    Repeating is safe. The installation continues on the node without the connection, and the repeated request
-    waits for it and then finds nothing to install.
+    Repeating is safe. The installation continues on the node without the connection. The repeated request
+    waits for that installation to finish, and then finds nothing to install.
     """
     deadline = math.inf
     while True:
@@ -123,7 +123,7 @@ def request_with_retries(host: Host, step: Mapping[str, Any]) -> Mapping[str, An
 
 def send_request(host: Host, step: Mapping[str, Any], seconds: float) -> Mapping[str, Any]:
     """Send a request to cluster_node/upgrade/packages.py. Return its reply, or raise ClusterError."""
-    # The shell waits for a running installation, because Python may be broken while its packages are replaced.
+    # The shell waits for a running installation, because Python may be broken while Python itself is updated.
     command = f"while [ -e {RUNNING_MARKER} ]; do sleep 1; done; python3 -IB - {ssh.shell_quote(json.dumps(step))}"
     result = ssh.run(host, command, stdin=program_script("upgrade.packages"), timeout=seconds)
     if result.rc == 0:

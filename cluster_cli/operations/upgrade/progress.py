@@ -28,7 +28,7 @@ def mark_finished(workspace: Workspace, node: str) -> None:
 
 
 def clear(workspace: Workspace) -> None:
-    """Record that all nodes serve clients, after the whole topology was applied and verified."""
+    """Record that all nodes serve clients. Call this after the whole topology was applied and verified."""
     write_progress(workspace, (), ())
 
 

@@ -16,7 +16,7 @@ def refuse_needed_node(topology: Topology, document: Mapping[str, Any], node: st
     """Raise ClusterError if a service or its data would be lost without the node.
 
     `replacing` means that the node's data will be deleted too. If `replacing` is false, a service that runs only
-    on this node is no reason to refuse, although it will be interrupted.
+    on this node causes no error, although that service will be interrupted.
     """
     for group in cluster_of(topology).members():
         if node in group.nodes and (explanation := reason_needed(group, document, node, replacing=replacing)):

@@ -1,4 +1,4 @@
-"""Upgrade MariaDB's system tables to the server's version, after a node received data from an older version."""
+"""Upgrade MariaDB's system tables to the server's version, after a node got its data from an older server."""
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.nodes import ssh

@@ -13,7 +13,7 @@ from cluster_cli.render.drawing.views import CLIENTS, EdgeView, NodeView, Pictur
 CARD_W, CARD_H, GAP = 148, 54, 14
 CARDS_PER_ROW = 5
 PAD, TITLE_H = 16, 18  # space in a tier's box: around the cards, and for a title above them
-TITLE_COLUMN_W = 124  # titles are left of the main column, because edges would cross them inside the boxes
+TITLE_COLUMN_W = 124  # titles go to the left of the main column; inside the boxes, edges would cross them
 LAYER_GAP = 68  # space between two layers, for the edges and their labels
 CLIENTS_W, VIP_W, PILL_H = 128, 190, 44
 MAX_SEPARATE_EDGES = 24  # if there are more edges between two layers, they are drawn as a single edge
@@ -136,7 +136,7 @@ def _main_column(picture: Picture, tiers: list[Tier]) -> list[Layer]:
 
 
 def _side_column(tiers: list[Tier], x: float) -> list[Layer]:
-    """Return the services at the side, stacked. If one has many nodes, all get two columns of cards."""
+    """Return the services at the side, stacked. If any service has many nodes, each gets two columns of cards."""
     layers: list[Layer] = []
     y = 0.0
     columns = 2 if any(len(nodes) > CARDS_PER_ROW for _, nodes in tiers) else 1

@@ -49,8 +49,8 @@ Tier = tuple[str, tuple[NodeView, ...]]
 class Picture:
     """The content of a drawing.
 
-    Tiers without connections, such as time servers and monitoring, are drawn at the side. A node can be in several
-    tiers; its edges are drawn in the first of them.
+    Tiers without connections, such as time servers and monitoring, are drawn at the side. If a node is in several
+    tiers, its edges are drawn only in the first of these tiers.
 
     Attributes:
         tiers: The title (for example `Web · shop`) and the nodes of each tier, in the order in which requests

@@ -1,4 +1,4 @@
-"""Add a node to `nodes`. If it is modelled on an existing node, also add it to every list that has that node."""
+"""Add a node to `nodes`. If an existing node is the model, add the new node to every list that has the model."""
 
 import re
 from collections.abc import Mapping
@@ -25,7 +25,7 @@ def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: b
     """Add a node with these settings.
 
     Args:
-        like: An existing node. The new node gets its services, and its settings except for those in `settings`.
+        like: An existing node whose services and settings the new node gets. Values in `settings` have priority.
         at_end: Whether to add the node at the end of `nodes` instead of after `like`. A lab assigns addresses in
             the order of `nodes`, so inserting a node would change the addresses of the nodes after it.
     """
@@ -58,7 +58,7 @@ def lacks_node(reference: Reference, node: str) -> bool:
 
 
 def add_after_reference(text: str, reference: Reference, node: str) -> str:
-    """Insert a node after a reference to another node. In a map, the new node gets that node's value."""
+    """Insert a node after a reference to an existing node. In a map, copy the existing node's value."""
     name, value = reference.entry.name, reference.entry.value
     if longer_range := extend_range(reference.pattern, node):
         return text[: name.start] + format_pattern(longer_range, reference.parent) + text[name.end :]
@@ -67,7 +67,10 @@ def add_after_reference(text: str, reference: Reference, node: str) -> str:
 
 
 def extend_range(pattern: str, node: str) -> str | None:
-    """Return the range `pattern` extended by the node; None if it is no range, or the node does not come next."""
+    """Return the range `pattern`, extended by the node.
+
+    Return None if `pattern` is not a range, or if the node's name is not the next name after the range.
+    """
     ranges = as_range([*expand(pattern), node]) if RANGE.search(pattern) else []
     return ranges[0] if len(ranges) == 1 else None
 

@@ -29,7 +29,8 @@ class Reference:
 
     Attributes:
         path: The path of the field.
-        positions: The enclosing maps and lists, outermost first, each with the index of the entry that leads here.
+        positions: The enclosing maps and lists, outermost first, each with the index of the entry that contains
+            the reference.
         pattern: The name or the range, as it is written.
         single: Whether the name is the whole value of a field, as opposed to an entry in a list or map of names.
     """
@@ -110,7 +111,7 @@ def nodes_element(text: str) -> Element:
 
 
 def entry_indexes(nodes: Element, node: str) -> list[int]:
-    """Return the indexes of the entries in `nodes` that define a node: ranges first, its own entry last."""
+    """Return the indexes of the entries in `nodes` that define a node. Ranges come before the node's entry."""
     patterns = [entry.name.scalar for entry in nodes.entries]
     indexes = [index for index, pattern in enumerate(patterns) if node in expand(pattern)]
     return sorted(indexes, key=lambda index: patterns[index] == node)

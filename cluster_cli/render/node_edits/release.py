@@ -1,4 +1,4 @@
-"""Set the Debian release of a lab once in `lab.release`, instead of in each node's settings."""
+"""Set the Debian release of a lab in one place, `lab.release`, instead of in each node's settings."""
 
 from collections.abc import Collection
 

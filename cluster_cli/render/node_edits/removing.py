@@ -51,8 +51,8 @@ def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
     """Remove a node from all services, but not from `nodes`.
 
     Args:
-        databases: The databases whose data is on the node. The node becomes a spare of each, so that `cluster up`
-            stops its database server.
+        databases: The databases whose data is on the node. The node is added to `spares` of each database, so that
+            `cluster up` stops the node's database server.
     """
     text = remove_references(text, node, except_in="spares")
     for name in databases:

@@ -83,7 +83,7 @@ class Reader:
         return result
 
     def resolve_anchor(self, anchor: str) -> Element:
-        """Return the value with this anchor. Raises ClusterError if an edit has removed it."""
+        """Return the value with this anchor. Raises ClusterError if an edit has removed the anchor."""
         if anchor not in self.anchors:
             raise ClusterError(
                 f"the YAML anchor &{anchor} is still used, but this change would remove it",
@@ -126,7 +126,7 @@ def find_key(element: Element, key: str) -> EntryPosition | None:
 
 
 def without_entry(text: str, parent: Element, index: int) -> str:
-    """Return the text without one entry of a map or list. The map or list must have another entry."""
+    """Return the text without one entry of a map or list. The entry must not be the only one."""
     entry, following = parent.entries[index], parent.entries[index + 1 :]
     start, end = entry.name.start, entry.value.end
     line_start = text.rfind("\n", 0, start) + 1

@@ -41,7 +41,8 @@ def check_history(state: Path, node_heads: Mapping[str, Iterable[Head]] | None =
     """Check the history in a state directory.
 
     Args:
-        node_heads: For each node, the heads of the chain that were written to its systemd journal.
+        node_heads: For each node, the heads that were written to the node's systemd journal. A head identifies the
+            record that was the newest at that time.
     """
     lines = chain.read_lines(chain.history_path(state))
     records = [record for line in lines if (record := chain.parse_record(line))]
@@ -91,7 +92,7 @@ def tampered_runs(state: Path, records: list[Line]) -> Iterator[Fault]:
 
 
 def missing_heads(lines: list[bytes], node_heads: Mapping[str, Iterable[Head]]) -> Iterator[Fault]:
-    """Yield a fault for each head that a node has but the chain lacks because it was truncated or rewritten."""
+    """Detect a truncated or rewritten chain: yield a fault for each head that a node has and the chain lacks."""
     own_chain_id = chain.chain_id(lines)
     for node, heads in node_heads.items():
         for head in heads:

@@ -13,7 +13,7 @@ from cluster_cli.services.monitoring.last_runs import RUNS_FILE as PLACE
 
 TIMEOUT_SECONDS, CONNECT_SECONDS = 8, 3
 # This program runs on a node. It merges the new runs with the stored runs, which may be from other control
-# machines, and keeps the newest. It does nothing if the node has no metrics program to read the runs.
+# machines, and keeps the newest. It does nothing if the node lacks the metrics program, which reads the runs.
 MERGE_PROGRAM = """
 import json, os
 place, reader, new, kept = json.loads({given!r})
@@ -30,13 +30,13 @@ if os.path.exists(reader):
         os.fsync(file.fileno())
     os.rename(place + ".new", place)
 """
-METRICS_SETTINGS = "/etc/cluster/metrics.json"  # configures the program that reads the runs; `down` removes it
+METRICS_SETTINGS = "/etc/cluster/metrics.json"  # the metrics program's settings; `cluster down` removes this file
 SUBJECT_ARGUMENTS = ("database", "drill", "target")  # the arguments that name the subject of a run
 Row = dict[str, Any]
 
 
 def store_on_nodes(workspace: Workspace) -> dict[str, str]:
-    """Store the last runs on every monitoring node after a run. Return the reason for each node where that failed.
+    """Store the last runs on every monitoring node after a run. Return the error of each node that failed.
 
     Several runs are written, because a node may have missed some. Nodes without a stored host key are skipped. The
     function never raises an error, so that it cannot make the run fail.

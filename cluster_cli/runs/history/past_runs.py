@@ -18,7 +18,7 @@ READ_HEADS_COMMAND = f"journalctl -q -o cat --no-pager -t {SYSLOG_TAG} _UID=0"
 
 @dataclass(frozen=True)
 class PastRun:
-    """A past run. `code` and `seconds` are None if it did not end, because it was killed or is still running.
+    """A past run. `code` and `seconds` are None if the run was killed or is still running.
 
     Attributes:
         login: The user who logged in, before sudo or su.
@@ -65,7 +65,7 @@ def records_by_run(state: Path, kind: str) -> dict[str, Line]:
 
 
 def load_past_run(name: str, folder: rundir.RunDir | None, started: Line, ended: Line) -> PastRun:
-    """Return a run from its records in the history, and from its directory if it exists."""
+    """Build a run from its start and end records in the history, and from its directory if there still is one."""
     journal = list(read(folder.journal)) if folder else []
     facts = folder.facts() if folder else {}
     end_record: Record = next((r for r in reversed(journal) if r["type"] == "RunEnded"), ended)
@@ -94,7 +94,11 @@ def load_past_run(name: str, folder: rundir.RunDir | None, started: Line, ended:
 
 
 def heads_on_nodes(hosts: Iterable[Host]) -> tuple[dict[str, list[Head]], dict[str, str]]:
-    """Return the history's heads from each node's systemd journal, and the error for each unreadable journal."""
+    """Return the heads in each node's systemd journal, and the error for each unreadable journal.
+
+    A head identifies the history's newest record at the time of a run. Nodes store heads so that records removed
+    from the end of the history are detected.
+    """
     replies = collect_all((host, {"heads": READ_HEADS_COMMAND}) for host in hosts)
     heads_by_node = {
         name: list(parse_heads(row["heads"].stdout)) for name, row in replies.items() if row["heads"].rc == 0
@@ -113,6 +117,6 @@ def parse_heads(text: str) -> Iterator[Head]:
 
 
 def _count_results(records: list[Record], status: str) -> int:
-    """Return the number of results with a status. Rescued failures do not count."""
+    """Return the number of results with a status. Failures that Ansible rescued do not count."""
     results = (r for r in records if r["type"] == "TaskEnded" and r["status"] == status)
     return sum(not r.get("ignored", False) for r in results)

@@ -2,7 +2,7 @@
 
 A fingerprint is computed from metadata and not from content, so that thousands of files take little time. Every
 write updates the change time (ctime), which programs cannot set, so no change of content is missed. Symbolic links
-are followed, as Ansible does.
+are followed, because Ansible follows them too.
 """
 
 import hashlib

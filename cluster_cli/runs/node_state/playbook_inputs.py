@@ -57,13 +57,13 @@ def playbook_digests(
 
 
 def other_files_fingerprint(playbook: Path, files: Sequence[Path], topology: Path) -> str:
-    """Return a fingerprint of the files that a playbook can copy, except the files whose content is compared.
+    """Return a fingerprint of the metadata of the files that a playbook can copy, except small files in `files`.
 
     The fingerprint covers the playbook's directory, and all other paths that the playbook refers to. If the
     playbook computes a path that cannot be determined, the fingerprint is random, so the playbook always runs.
 
     Args:
-        files: The files whose content is compared.
+        files: The files whose content the caller already includes in the playbook's digest.
     """
     small_files = [file for file in files if not is_large(file)]
     handled = [*small_files, topology, *(topology.parent / name for name in CLUSTER_FILES)]

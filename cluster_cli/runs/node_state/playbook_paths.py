@@ -11,7 +11,7 @@ from cluster_cli.topology.playbook_files import PLAYBOOK_DIR
 
 # Where Ansible looks for files, relative to the directory of a task file.
 ROLE_FOLDERS = ("", "files", "templates", "../files", "../templates", "..")
-# Matches the value of `src` or of a loop over files. It follows a colon or an equals sign, and may be quoted.
+# Matches the value of `src` or of a loop over files. The value follows `:` or `=`, and may be quoted.
 SOURCE_ARGUMENT = re.compile(
     r"""\b(?:src|script|with_file|with_fileglob|with_filetree|with_first_found)["']?\s*"""
     r"""(?::\s*(?:-\s+)?(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"'][^,}\n]*))|=\s*["']?((?:\{\{.*?\}\}|[^\s"'])+))"""

@@ -1,4 +1,4 @@
-"""Detect on a node whether anything has changed since the last successful run.
+"""Detect whether a node's state has changed since the last successful run. This program runs on the node.
 
 The argument is a JSON request. The state covers everything that roles may have written or started. There is one
 digest for each kind of state:
@@ -58,7 +58,7 @@ Row = dict[str, Any]
 
 
 def main(request: Row) -> None:
-    """Print the current state and the last successful run's record. If the request has `roles`, write a record."""
+    """Print the current state and the last successful run's record, or write a record if `roles` is given."""
     if "roles" in request:
         write_record(request)
         return
@@ -223,7 +223,7 @@ def database_rows() -> Iterator[object]:
 
 
 def data_copy_rows() -> Iterator[object]:
-    """Yield a row for the repository of a backup node, and for each copy on a standby node."""
+    """Yield a row for the repository of a backup node, and for each database copy on a standby node."""
     if store := read_document(Path("/etc/cluster/backup.json")).get("store"):
         yield file_attributes(f"{store}/config")
     yield from (

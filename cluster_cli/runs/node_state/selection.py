@@ -23,7 +23,7 @@ FOUNDATION_ROLES = (
     "audit",
 )
 DATABASE_ROLES = frozenset(role for stage in STAGES if stage.name == "database" for role in stage.roles)
-# The roles that are applied again if the state of the kind `databases` has changed (see program.py).
+# The roles that are applied again if the `databases` digest of a node's state has changed (see program.py).
 DATA_ROLES = DATABASE_ROLES.union(
     *(stage.roles for stage in STAGES if stage.name in ("sites", "backup", "standby"))
 )
@@ -93,6 +93,6 @@ def extend_to_all_members(
 
 
 def restrict_inventory(inventory: Inventory, roles: Mapping[str, tuple[str, ...]]) -> Inventory:
-    """Return the inventory with each node only in the groups of the roles that it needs."""
+    """Return an inventory in which each role's group has only the nodes that need the role applied."""
     hosts = (replace(host, groups=roles.get(host.name, host.groups)) for host in inventory.hosts)
     return replace(inventory, hosts=tuple(hosts))

@@ -37,7 +37,7 @@ class Work:
     """The roles that a run applies on each node, and the results that are still valid for the other roles.
 
     Attributes:
-        inventory: The inventory in which each node is only in the groups of the roles to apply.
+        inventory: An inventory with one group per role. A group has only the nodes that need the role applied.
         inputs: The digest of the inputs of every role, by node and role.
         known: The results that are still valid, by node.
     """
@@ -126,6 +126,6 @@ def valid_roles(work: Work, host: Host, applied: Collection[str]) -> Iterator[tu
 
 
 def delete_records(run: Run, nodes: Collection[str]) -> None:
-    """Delete the record, so that the next run applies all roles on these nodes."""
+    """Delete the record of the last successful run on these nodes, so that the next run applies all roles."""
     hosts = [host for host in run.workspace.inventory.hosts if host.name in nodes]
     ssh.on_all(hosts, lambda host: ssh.run(host, f"rm -f {program.RECORD_FILE}"))

@@ -29,7 +29,8 @@ def create_progress_listener(
 
     Args:
         estimate: The seconds that each stage took in a past run.
-        stage_nodes: The nodes of each stage, used to show which nodes the stage's first task is waiting for.
+        stage_nodes: The nodes of each stage. With these, the display can name the nodes that even the first task
+            of a stage is waiting for.
         plain: Whether to write plain lines even on a terminal.
         detail: "verbose" writes a line for every change; "quiet" writes only the result.
     """

@@ -96,7 +96,7 @@ def _display_lines(board: Board, now: float, marks: Symbols, limit: int, width: 
         if stage.state == "running":
             yield from _activity_lines(stage, marks, width)
         yield from (Text(f"  {strip_controls(note)}", style="dim") for note in stage.notes[:limit])
-        if not (stage.tests and board.ended):  # failed checks are printed below, by cause
+        if not (stage.tests and board.ended):  # after the run, failed checks are printed grouped by cause
             yield from _failure_lines(stage.failures, marks, limit, MESSAGE_LINES * (not stage.tests))
     if board.ended:
         yield Text(summary_line(board, now), style="bold green" if board.ended.code == 0 else "bold red")

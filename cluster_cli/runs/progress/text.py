@@ -83,7 +83,7 @@ def abbreviate_names(names: tuple[str, ...], shown: int) -> str:
 
 
 def fit_names(names: tuple[str, ...], width: int) -> str:
-    """Return as many names as fit in the width, and the number of the others.
+    """Return as many names as fit in the width, followed by the number of omitted names.
 
     >>> fit_names(("db1", "db2", "db3", "db4"), 15), fit_names(("db1", "db2"), 5)
     ('db1 and 3 more', '2 nodes')

@@ -14,7 +14,7 @@ from cluster_cli.runs.progress.board import EXIT_CODE_TEXTS
 from cluster_cli.runs.report.checks import verification_results
 
 SCHEMA_VERSION = 1
-MAX_EXCERPT_LENGTH = 2000  # the maximum length of a diff or message; the journal keeps more
+MAX_EXCERPT_LENGTH = 2000  # the maximum length of a diff or message; the journal has a higher limit
 
 
 def build(
@@ -25,7 +25,7 @@ def build(
     run_facts: Mapping[str, Any] | None = None,
     tool_versions: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
-    """Return the report of the run with the journal `records`.
+    """Return the report of a run. `records` is the content of the run's journal.
 
     Args:
         run_facts: The content of the run's run.json.
@@ -96,7 +96,7 @@ def _changes(records: Sequence[Record], nodes: Sequence[str]) -> dict[str, list[
 
 
 def _failures(records: Sequence[Record]) -> list[dict[str, str]]:
-    """Return the failed tasks. Rescued failures are left out."""
+    """Return the failed tasks. Failures that Ansible rescued are left out."""
     failed = (r for r in records if r["type"] == "TaskEnded" and r["status"] in ("failed", "unreachable"))
     return [{"node": r["node"], "status": r["status"], **_task(r)} for r in failed if not r.get("ignored")]
 

@@ -1,8 +1,8 @@
 """Group failed checks by cause.
 
-If a service does not run or its configuration is invalid, most checks of its role fail. Checks on other nodes that
-depend on the broken node fail, too: for example, a load balancer reports its server as down. Such consequences are
-listed with the check that shows the cause.
+If a service is down or has an invalid configuration, most checks of the service's role fail. Checks on other nodes
+also fail if they depend on the broken node: for example, a load balancer reports that node as down. Such
+consequences are listed with the check that shows the cause.
 """
 
 import re
@@ -13,7 +13,8 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.events import TestEnded
 
 NODE_WIDE_ROLES = ("firewall", "node_exporter")  # roles that check all services of their node
-# Tests in tests/testinfra that explain other failures of their role, the most fundamental first.
+# If one of these tests in tests/testinfra fails, it explains the other failures of the same role. The most
+# fundamental test comes first.
 ROOT_CAUSE_TESTS = (
     "configuration is valid",
     "configuration on disk is valid",

@@ -113,7 +113,7 @@ def issue_certificate(
 
 
 def read_public_key(path: Path) -> str:
-    """Return the public key in a file. Raises ClusterError if the file has no key that can be certified."""
+    """Return the public key in a file. Raises ClusterError if no certificate can be issued for it."""
     try:
         text = path.read_text(encoding="utf-8").strip()
     except (OSError, UnicodeDecodeError) as error:

@@ -1,4 +1,7 @@
-"""Manage the operator's SSH key for lab nodes. It is stored as a secret, and copied to a file for ssh."""
+"""Manage the operator's SSH key for a lab, which is a test cluster in local containers.
+
+The key is stored as a secret, and copied to a file for ssh.
+"""
 
 from pathlib import Path
 

@@ -63,7 +63,7 @@ class Terms:
         return {b"source-address": ",".join(sorted(self.source_addresses)).encode()}
 
     def extension_options(self) -> dict[bytes, bytes]:
-        """Return the extensions. Unlike critical options, a server may ignore them."""
+        """Return the extensions. A server ignores an unsupported extension, unlike a critical option."""
         return {name.encode(): b"" for name in self.extensions}
 
 

@@ -1,7 +1,7 @@
 """Order a certificate from an ACME service (RFC 8555).
 
 Orders use the stateless form of the HTTP-01 challenge: every load balancer is configured to answer any token.
-So no file has to be deployed, and the ACME service can contact any load balancer.
+No challenge file has to be deployed, and it does not matter which load balancer the ACME service contacts.
 """
 
 from collections.abc import Sequence

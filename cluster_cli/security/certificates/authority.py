@@ -155,7 +155,7 @@ def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
 
 
 def expiry_time(issuing: Authority, now: datetime, lifetime: timedelta) -> datetime:
-    """Return the expiry date of a new certificate. A certificate never outlives its CA."""
+    """Return the expiry date of a new certificate. The date is never later than the expiry date of the CA."""
     return min(now + lifetime, issuing.certificate.not_valid_after_utc)
 
 

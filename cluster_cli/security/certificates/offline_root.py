@@ -43,7 +43,8 @@ def bring_online(authority: TlsAuthority, file: Path, passphrase: str) -> None:
 def read_key_file(file: Path, passphrase: str) -> str:
     """Return the decrypted text of the file."""
     ciphertext = file.read_bytes()
-    # The first release kept a passphrase file's byte order mark, so try the passphrase with that mark too.
+    # The first release treated a byte order mark (BOM) in the passphrase file as part of the passphrase. To read
+    # key files from that release, also try the passphrase with a BOM.
     passphrase_with_bom = passphrase.encode("utf-8-sig")
     try:
         return decrypt(

@@ -1,7 +1,7 @@
 """Manage a cluster's TLS certificate authority (CA). Its keys are stored as secrets, and are renewed as needed.
 
-The root key can be kept offline. It is needed only to renew the issuing CA, because the issuing CA's secret
-includes a copy of the root certificate.
+The root key can be kept offline. It is needed only to renew the issuing CA. The root certificate stays available,
+because the issuing CA's secret includes a copy.
 """
 
 from collections.abc import Mapping
@@ -147,7 +147,7 @@ class TlsAuthority:
         return None if unusable else issuing
 
     def _new_authorities(self, values: Values, timestamp: datetime) -> dict[str, str]:
-        """Return secrets for a new issuing CA and its root CA. The root CA is kept unless missing or expired."""
+        """Return the secrets of a new issuing CA and of the root CA. Only a missing or expired root is new."""
         root, issuing = self._read(values, TLS_ROOT), self._read(values, TLS_ISSUING)
         if root is None and issuing is not None:
             raise root_key_needed_error(unusable_reason(issuing, None, self.scope, timestamp))

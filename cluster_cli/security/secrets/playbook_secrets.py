@@ -26,7 +26,7 @@ TOP_LEVEL_KEY = re.compile(rb"^(\w+)\s*:", re.MULTILINE)
 def refuse_role_variables(topology: Topology, paths: ClusterPaths) -> None:
     """Raise ClusterError if a file in group_vars or host_vars sets a role's variable, or cannot be decrypted.
 
-    `cluster up` computes these variables from the topology, and would ignore other values.
+    `cluster up` computes role variables from the topology, so a value in such a file would have no effect.
     """
     for path in playbook_files(topology, paths.topology):
         if not {*VARIABLE_DIRECTORIES} & {*path.parts}:

@@ -17,8 +17,8 @@ from cluster_cli.base.events import Event
 MIN_SECRET_LENGTH = 6  # shorter secrets are not replaced, because they also occur in common words
 MIN_LINE_LENGTH = 12  # shorter lines, such as a key's last line, are not replaced: they reveal little
 BITS_PER_BASE64_CHAR = 6  # RFC 4648
-# The public parts of secrets, whose lines are not redacted: certificates, public keys, and the first lines of an
-# OpenSSH private key, which contain the public key.
+# Matches the public parts of a secret: certificates, public keys, and the first lines of an OpenSSH private key
+# (they contain the public key). The lines of these parts are not redacted individually.
 PUBLIC_PARTS = re.compile(
     r"-----BEGIN (CERTIFICATE|PUBLIC KEY)-----.*?-----END \1-----"
     r"|-----BEGIN OPENSSH PRIVATE KEY-----\n[^\n]*\n[^\n]*",

@@ -147,7 +147,7 @@ class Secrets:
             return current[name]
 
     def export_plaintext(self) -> bytes:
-        """Return all secrets as plaintext, for a backup that has its own encryption. `restore` reads it back."""
+        """Return all secrets as plaintext, for a backup that is encrypted separately. `restore` reverses this."""
         entries = self.entries()
         return dump_yaml({name: entries[name].to_dict() for name in sorted(entries)})
 
@@ -193,7 +193,7 @@ class Secrets:
     def _parse(self, plaintext: bytes) -> Entries:
         try:
             return dict(parse_entries(plaintext))
-        except (YAMLError, ValueError, AttributeError):  # not shown, because their messages may contain secrets
+        except (YAMLError, ValueError, AttributeError):  # hide the original message: it might contain secrets
             raise ClusterError(
                 "the secrets are not a map of names to strings",
                 where=str(self.path),

@@ -24,8 +24,8 @@ class VaultKey:
     """The file with the vault key, which encrypts the secrets.
 
     Attributes:
-        is_managed: Whether `cluster` creates the file and checks its permissions. It is false for a file that
-            CLUSTER_VAULT_KEY_FILE names.
+        is_managed: Whether `cluster` creates the file and checks its permissions. It is false if the path comes
+            from CLUSTER_VAULT_KEY_FILE.
     """
 
     path: Path
@@ -33,7 +33,7 @@ class VaultKey:
 
     @classmethod
     def for_cluster(cls, cluster: str) -> "VaultKey":
-        """Return the file that CLUSTER_VAULT_KEY_FILE names, or else the one in the user's config directory."""
+        """Return the key file: the path in CLUSTER_VAULT_KEY_FILE, or else one in the user's config directory."""
         if env_path := os.environ.get(KEY_FILE_ENV):
             return cls(Path(env_path).expanduser(), is_managed=False)
         return cls(user_config_path("cluster") / cluster / "vault-key", is_managed=True)
@@ -205,7 +205,7 @@ def can_decrypt(ciphertext: bytes, key: bytes) -> bool:
 
 
 def encrypt(plaintext: bytes, key: bytes) -> bytes:
-    """Return the text encrypted in ansible-vault's format. Ansible is slow to import, so it is imported here."""
+    """Return the text encrypted in ansible-vault's format. Ansible is imported lazily, because it loads slowly."""
     from ansible.parsing.vault import VaultLib, VaultSecret
 
     return bytes(VaultLib().encrypt(plaintext, secret=VaultSecret(key)))

@@ -20,7 +20,7 @@ CERTIFICATE_ID = re.compile(r"[ -~]{1,200}")
 
 
 def check_operator_names(topology: Topology) -> Iterator[Problem]:
-    """Report operators with the name of a system account, or of the account that the cluster uses."""
+    """Report operators with the name of a system account, or of the account that `cluster` logs in to."""
     ssh_users = {node.ssh.user or topology.ssh.user or DEFAULT_USER for node in topology.nodes.values()}
     for name in topology.access.operators:
         if name in ssh_users:

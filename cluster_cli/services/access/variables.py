@@ -1,4 +1,4 @@
-"""Compute the variables of the `access` role: the operators, and the services that they can restart."""
+"""Compute the variables of the `access` role: the operators, and the services that operators can restart."""
 
 from typing import Any
 
@@ -43,5 +43,5 @@ def principal(account: str) -> str:
 
 
 def restartable_units(cluster: Cluster, node: str) -> list[tuple[str, tuple[str, ...]]]:
-    """Return the units of a node that operators can restart, with the commands that check their configuration."""
+    """Return the units that operators can restart on a node, each with the command that checks its config."""
     return sorted({unit.unit: unit.check for unit in cluster.restartable_units(node)}.items())

@@ -10,7 +10,7 @@ from cluster_cli.topology.model import Topology
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate for mutual TLS between backup nodes or standbys and the nodes that they copy from."""
+    """Yield a node's certificate for mutual TLS, if the node sends or receives data for backups or standbys."""
     if sends_copies(topology, node) or is_backup_node(topology, node) or standby_databases(topology, node):
         yield Certificate(BACKUP, usage="both", group="mysql")
     elif sends_files(topology, node):

@@ -1,4 +1,4 @@
-"""Declare the backups of databases, files and snapshots as targets for `cluster drill`."""
+"""Declare the backups of databases, files and snapshots as targets for `cluster drill`, which injects faults."""
 
 from collections.abc import Iterator
 
@@ -13,7 +13,7 @@ BUCKET_KEY_FILE, BUCKET_CA_FILE = "/etc/cluster/backup-s3.ini", "/etc/cluster/ba
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield one target per database and file set, made up of its backup nodes.
+    """Yield a target for each database and each file set. A target consists of the nodes that store the backups.
 
     No client needs the backup nodes, so a drill may stop them all.
     """
@@ -28,7 +28,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (Members("backup", name, tuple(stores), needed=0),),
             unit="",
             port=0,
-            # If databases are backed up, their targets already cover the faults of whole backup nodes.
+            # Faults that hit a whole backup node are already tested with the database targets, if there are any.
             only_process=bool(databases) and name not in databases,
             clients_wait=True,
             job=f"cluster-backup@{job}:{name}.service",

@@ -36,7 +36,7 @@ def check_backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:
 
 
 def check_database_backup_nodes(topology: Topology) -> Iterator[Problem]:
-    """Report nodes in a database's `backup.nodes` that are not backup nodes."""
+    """Report nodes in a database's `backup.nodes` that the top-level `backup.nodes` does not list."""
     backup_nodes = topology.backup.nodes if topology.backup else ()
     for name, database in topology.databases.items():
         for i, node in enumerate(database.backup.nodes or ()):
@@ -50,7 +50,7 @@ def check_database_backup_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def check_one_engine_per_backup_node(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that would need both MariaDB and MySQL, because their Debian packages conflict."""
+    """Report backup nodes that would need both MariaDB and MySQL, whose Debian packages conflict."""
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         engines = {name: database.engine for name, database in databases_backed_up_by(topology, node).items()}
         if len(set(engines.values())) > 1:

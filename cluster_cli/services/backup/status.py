@@ -66,7 +66,7 @@ def kinds_by_backup(topology: Topology) -> dict[str, tuple[str, ...]]:
 
 
 def last_runs(report: Mapping[str, Any], database: str, now: float, run_kinds: tuple[str, ...]) -> dict[str, Any]:
-    """Return the last run of each kind for one database or file set."""
+    """Return the last run of each kind of backup job, for one database or file set."""
     runs_by_kind = report.get("databases", {}).get(database, {})
     since = report.get("since")
     rows = {kind: last_run(runs_by_kind.get(kind, {}), now) for kind in run_kinds}

@@ -140,8 +140,8 @@ def file_set_for_role(topology: Topology, backup: Backup, name: str, file_set: F
 def test_server_vars(topology: Topology) -> dict[str, list[str]]:
     """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
-    The variables list the server packages to install. They also list the packages' systemd units, which must not
-    run.
+    The variables list the server packages to install. They also list the packages' systemd units, which the role
+    masks so that the servers never start as services.
     """
     all_snapshots = snapshots_by_name(topology).values()
     packages = sorted({package for snapshots in all_snapshots for package in snapshots.packages})

@@ -45,7 +45,7 @@ def check_preferred_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def check_machine_addresses(topology: Topology) -> Iterator[Problem]:
-    """Report existing machines that have no address. Addresses are assigned automatically only in a lab."""
+    """Report nodes without an address. Only a lab (a test cluster in containers) assigns addresses itself."""
     for name, node in topology.nodes.items() if not topology.is_lab else ():
         if node.address is None:
             message = "an existing machine needs its address"
@@ -131,7 +131,7 @@ RULES = (
 
 
 def check_node_names(cluster: Cluster) -> Iterator[Problem]:
-    """Report node names that already name an Ansible group, localhost, another address, or the cluster."""
+    """Report nodes with the same name as an Ansible group, localhost, another address, or the cluster."""
     topology = cluster.topology
     groups = RESERVED_GROUPS.union(*(service.roles for service in cluster.services))
     vip_names = {

@@ -7,7 +7,7 @@ from cluster_cli.topology.problems import Problem
 
 
 def check_flat_repositories(topology: Topology) -> Iterator[Problem]:
-    """Report `components` in a flat repository, whose suite is a directory (sources.list(5))."""
+    """Report `components` in a flat repository. A repository is flat if its suite is a path (sources.list(5))."""
     for name, repository in topology.system.repositories.items():
         if repository.is_flat and repository.components:
             message = f'"{repository.suite}" is a directory, which has no components'

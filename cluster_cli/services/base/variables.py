@@ -85,8 +85,8 @@ def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
     """Return the units that are allowed on a node. The role `base` stops other units that the cluster set up.
 
     If the topology has no web servers at all, for example because the section is commented out, the existing web
-    servers keep running. They also keep running if only their engine changes, because otherwise they would stop on
-    all nodes at once. The same applies to load balancers.
+    servers keep running. If only the engine changes, the old engine is also allowed, because it would otherwise
+    stop on all nodes at once. Both exceptions apply to load balancers too.
     """
     names = {role.name for role in roles}
     allowed = {*units(roles), *(["cluster-backup.target"] if "backup" in names else [])}

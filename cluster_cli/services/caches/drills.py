@@ -1,4 +1,4 @@
-"""Declare the caches as targets of `cluster drill`."""
+"""Declare the caches as targets of `cluster drill`, which injects faults to test failover."""
 
 from collections.abc import Iterator
 
@@ -25,7 +25,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
 
 
 def force_reason(cache: Cache) -> str:
-    """Return why a drill needs `--force`: the reason why writes would stop. Empty if a replica takes over."""
+    """Return why a drill would stop writes and therefore needs `--force`; empty if a replica takes over."""
     if len(cache.nodes) <= cache.min_replicas_to_write + 1:
         return f"its primary refuses writes if the number of replicas falls below {cache.min_replicas_to_write}"
     return too_few_voters(cache.voters, "Sentinels")

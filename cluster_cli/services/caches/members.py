@@ -19,8 +19,9 @@ def members(topology: Topology) -> Iterator[Members]:
 def redis_members(topology: Topology) -> Iterator[Members]:
     """Yield three groups for each cache: the data nodes, the Sentinels, and all of these nodes together.
 
-    The first group needs the primary and its minimum number of replicas, because the primary refuses writes with
-    fewer. The third group ensures that no two nodes of a cache install updates at the same time.
+    In the first group, the primary and `min_replicas_to_write` replicas must be healthy, because the primary
+    refuses writes with fewer replicas. The third group ensures that no two nodes of a cache install updates at the
+    same time.
     """
     for name, cache in redis_caches(topology).items():
         needed = 1 + cache.min_replicas_to_write
@@ -36,7 +37,7 @@ def redis_members(topology: Topology) -> Iterator[Members]:
             impact={node: warning.format(node) for node in cache.nodes if len(cache.nodes) <= needed},
         )
         yield Members("cache", name, cache.voters, majority(cache.voters))
-        # A node must leave the cache before it is deleted, because it could still become the primary.
+        # A node must leave the cache before the node is deleted. Otherwise it could still become the primary.
         yield Members("cache", name, cache.members, needed=0, leaves_first=True, leave_in_turn=("caches", name))
 
 

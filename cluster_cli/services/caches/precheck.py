@@ -57,7 +57,7 @@ def refuse_unsafe_removal(name: str, cache: Cache, current: list[str]) -> None:
     """Raise ClusterError if several nodes would leave at once, or if the remaining nodes would refuse writes.
 
     `current` lists the nodes that run the cache at present. New nodes do not count as remaining nodes, because a
-    leaving node stops before they have the data.
+    leaving node stops before the new nodes have the data.
     """
     leaving = [node for node in current if node not in cache.members]
     staying = [node for node in current if node in cache.nodes]
@@ -78,7 +78,7 @@ def refuse_unsafe_removal(name: str, cache: Cache, current: list[str]) -> None:
 
 
 def refuse_edited_password(name: str, accepted: Iterable[str], current: Iterable[Mapping[str, Any]]) -> None:
-    """Raise ClusterError if a node would reject the password that the other nodes use to replicate from it."""
+    """Raise ClusterError if a node would reject the replication password that is now stored in the secrets."""
     digests = {hashlib.sha256(value.encode()).hexdigest() for value in accepted}
     if any(output["passwords"] and not digests.intersection(output["passwords"]) for output in current):
         raise ClusterError(

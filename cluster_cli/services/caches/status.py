@@ -81,7 +81,7 @@ def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
 def command_without_primary(row: Mapping[str, Any], is_reachable: Mapping[str, bool]) -> str:
     """Return the command to suggest if a cache has no primary.
 
-    If only one of its two sites is reachable, the suggestion is to promote that site.
+    If only one of the cache's two sites is reachable, the suggestion is to promote that site.
     """
     sites = [site for site, nodes in row["sites"].items() if any(is_reachable.get(node) for node in nodes)]
     return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"

@@ -141,7 +141,7 @@ def is_key_of(public_key: str, certificate: x509.Certificate) -> bool:
 
 
 def derive_public_key(private_key: str, where: str = "") -> str:
-    """Return the public key (PEM) of an unencrypted private key (PEM). Raises ClusterError if it is invalid."""
+    """Return the public key (PEM) of an unencrypted private key (PEM). Raises ClusterError for an invalid key."""
     try:
         key = load_pem_private_key(private_key.encode(), password=None)
     except (ValueError, TypeError):

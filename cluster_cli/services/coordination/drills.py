@@ -1,4 +1,4 @@
-"""Declare the coordination services as targets of `cluster drill`."""
+"""Declare the coordination services as targets of `cluster drill`, which injects faults to test failover."""
 
 from collections.abc import Iterator
 

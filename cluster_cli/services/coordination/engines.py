@@ -86,5 +86,8 @@ ENGINES = {
 
 
 def service_unit(engine: str, service: str) -> str:
-    """Return the unit that represents a service on a node. It stops if the topology omits the service."""
+    """Return the systemd unit that marks a node as a member of a service.
+
+    `cluster up` stops this unit when the service is removed from the topology.
+    """
     return f"cluster-{engine}@{service}"

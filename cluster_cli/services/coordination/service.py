@@ -68,8 +68,8 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 def former_member_listeners(topology: Topology, name: str) -> Iterator[Listener]:
     """Yield the peer ports for the nodes that, according to the topology, do not run the engine.
 
-    Any of these nodes might be a former member that has not been replaced yet. It might even be the leader, from
-    which its replacement must copy the data. The ports therefore stay open.
+    Any of these nodes might be a former member that has not been replaced yet. The former member might even be the
+    leader, and the new member must then copy the data from it. The ports therefore stay open.
     """
     service = topology.coordination[name]
     engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), all_node_sources(topology)

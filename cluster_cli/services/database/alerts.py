@@ -102,7 +102,7 @@ def replication_alerts(databases: dict[str, Database], for_seconds: int) -> Iter
 
 
 def lag_exprs(name: str, database: Database) -> Iterator[str]:
-    """Yield PromQL expressions that match lagging replicas. A delayed node's limit includes its delay."""
+    """Yield PromQL expressions that match lagging replicas. A configured delay raises a node's lag limit."""
     metric, selector = "cluster_database_lag_seconds", f'database="{name}"'
     not_delayed = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""
     yield f"{metric}{{{selector}{not_delayed}}} > {max_lag_seconds(database)}"
@@ -111,7 +111,7 @@ def lag_exprs(name: str, database: Database) -> Iterator[str]:
 
 
 def standby_alerts(databases: dict[str, Database], for_seconds: int) -> Iterator[Alert]:
-    """Yield the alerts about standbys. They are not urgent, because standbys serve no clients."""
+    """Yield the alerts about standbys. These alerts are not urgent, because standbys serve no clients."""
     if not databases:
         return
     yield Alert(

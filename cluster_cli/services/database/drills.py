@@ -1,4 +1,4 @@
-"""Declare the databases as targets of `cluster drill`."""
+"""Declare the databases as targets of `cluster drill`, which injects faults to test failover."""
 
 import re
 from collections.abc import Iterator
@@ -41,7 +41,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
 
 
 def force_reason(database: Database) -> str:
-    """Return why a drill needs `--force`: the reason why writes would stop. Empty if failover is automatic."""
+    """Return why a drill would stop writes and therefore needs `--force`; empty if failover is automatic."""
     if database.mode == "replication":
         return "in mode `replication`, an operator must run `cluster failover`"
     return too_few_voters(database.voters, "nodes")

@@ -45,11 +45,11 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 def backend(topology: Topology, name: str, kind: str) -> Backend:
     """Return the write or read backend of a database.
 
-    Writes go to one node at a time, at either site. Reads go to all nodes of this site except delayed replicas.
-    Reads go to the other site only while no node of this site can serve them.
+    Writes go to one node at a time, at either site. Reads go to all nodes of database `name` except delayed
+    replicas. They go to the other site only while none of those nodes can serve reads.
     """
     database, remote_nodes = topology.databases[name], other_site_nodes(topology, name)
-    # The fallback is needed only for an invalid topology, in which every node is delayed.
+    # The fallback to all nodes is needed only if every node is delayed, which is an invalid topology.
     readers = [node for node in database.nodes if node not in database.delayed] or database.nodes
     return Backend.model_validate(
         {

@@ -38,7 +38,7 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
     """Return the state of the whole database. `chosen` is the node to which load balancers send writes, if any."""
     healthy = [name for name, row in nodes.items() if is_healthy_member(row)]
     # The group still counts a failed node for a few seconds, so cap the votes at the number of nodes that reply.
-    # An arbiter is not queried, so it counts as replying. Only the group's own count shows whether it is up.
+    # An arbiter is not queried, so it counts as replying. Only the reported group size shows whether it is up.
     responding = sum(row["state"] is not None for row in nodes.values()) + bool(database.arbiter)
     votes = min(member_count(nodes), responding)
     tolerated = votes - majority(database.voters)
@@ -64,7 +64,7 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
 
 
 def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
-    """Return the number of members according to the group."""
+    """Return the group size that the healthy nodes report."""
     return max((row["members"] for row in nodes.values() if is_healthy_member(row)), default=0)
 
 

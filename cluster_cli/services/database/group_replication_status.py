@@ -47,7 +47,7 @@ def member(outcome: Outcome | None) -> dict[str, Any]:
         "unreachable": sum(entry[1] == UNREACHABLE for entry in group),
         "has": str(union(GtidSet.parse(row[1]) for row in rows if row[0] == "has")),
         "waiting": int(values.get("waiting", 0)),
-        # A primary's applier threads may still show changes from before its election, so ignore their lag.
+        # A primary's applier threads can still show changes from before the election, so report no lag for it.
         "lag_seconds": 0.0 if own_entry and own_entry[2] == PRIMARY else float(values.get("lag", 0)),
     }
 

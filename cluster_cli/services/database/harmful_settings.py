@@ -1,7 +1,7 @@
 """Detect server settings that would lose data, disconnect the nodes from each other, or lock `cluster` out.
 
-The tables are based on the option lists of MariaDB 10.11 and MySQL 9.7, and on their manuals about replication and
-InnoDB.
+The lists in this module are based on the options of MariaDB 10.11 and MySQL 9.7, and on what their manuals say
+about replication and InnoDB.
 """
 
 import re

@@ -6,9 +6,9 @@ from dataclasses import dataclass, fields
 
 from cluster_node.mysql import positions
 
-# A source refuses a replica with this error in two cases. Either the source lacks transactions that the replica
-# has, or it has purged the transactions that the replica needs next. The numbers are from "Error Codes" in
-# MariaDB's documentation, and from "Server Error Message Reference" in MySQL's.
+# A source refuses a replica with this error in two cases. Either the replica has transactions that the source
+# lacks, or the source has purged the transactions that the replica needs next. The numbers are from "Error Codes"
+# in MariaDB's documentation, and from "Server Error Message Reference" in MySQL's.
 DIVERGED, MYSQL_DIVERGED = 1236, 13114
 TIME_UNITS = ((86400, "d"), (3600, "h"), (60, "m"))
 STUCK_SECONDS = 5  # a healthy primary acknowledges all writes within this time
@@ -23,7 +23,7 @@ class NodeState:
         running: Whether its database server responds.
         blank: Whether it has no data, or only an incomplete copy.
         foreign: Whether it has schemas, but has never belonged to one of the cluster's databases.
-        fenced: Whether a fence blocks its writes.
+        fenced: Whether it is fenced, that is, deliberately kept from accepting writes.
         held: Whether an operator stopped it from applying changes.
         read_only: Whether its server is read-only.
         master: Whether it acknowledges a write only after a replica has received it.
@@ -44,7 +44,8 @@ class NodeState:
         stale_password: Whether its replication password is outdated.
         delay: The delay with which it applies changes, in seconds.
         stale_delay: Whether `delay` differs from the configured delay.
-        strangers: The addresses of servers that replicate from it as database nodes, but are not in the topology.
+        strangers: The addresses of servers that replicate from it like regular replicas of the database, but are
+            not in the topology.
         why: The error message if its server does not respond.
     """
 

@@ -153,7 +153,7 @@ def plan_without_primary(states: Mapping[str, NodeState], members: Sequence[str]
 
 
 def can_supply_writes(states: Mapping[str, NodeState], source: str, primary: str) -> bool:
-    """Return whether `source` can send back the writes that it received and that the primary lost in a crash.
+    """Return whether the primary can recover the writes that it lost in a crash from the replica `source`.
 
     The source must also have every write that the primary still has, and its SQL thread must be running.
     """
@@ -224,6 +224,6 @@ FAILOVER_HINT = "run `cluster failover`, which compares all nodes and shows the 
 
 
 def refused_plan(reason: str, states: Mapping[str, NodeState], members: Sequence[str], hint: str) -> Plan:
-    """Return a plan that does nothing. Its message has the reason, the node states and the next command."""
+    """Return a plan that does nothing. Its message gives the reason, each node's state and the next command."""
     evidence = "; ".join(describe_state(name, states.get(name)) for name in members)
     return Plan(refused=f"{reason}. State of the nodes: {evidence}. No data was changed. Next: {hint}")

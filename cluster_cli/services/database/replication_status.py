@@ -74,7 +74,7 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
 
 
 def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None) -> NodeState | None:
-    """Return the state of the primary, with failed replicas left out of `clients`.
+    """Return the state of the primary, without counting failed replicas in its field `clients`.
 
     This is needed because the primary keeps counting a failed replica for a few seconds.
     """
@@ -85,7 +85,7 @@ def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None
 
 
 def describe_replica(state: NodeState, primary: NodeState | None, *, running: bool) -> dict[str, Any]:
-    """Return the state of a replica. Its key `behind` is the number of transactions that it has not applied."""
+    """Return the state of a replica. The key `behind` counts the transactions that are not yet applied."""
     return {
         "running": running,
         "lag_seconds": state.lag if running else None,

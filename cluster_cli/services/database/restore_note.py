@@ -1,6 +1,6 @@
 """Define the restore note, a file that records the progress of restoring a running database.
 
-The nodes keep the note so that the restore can be continued or undone.
+The note is stored on the nodes, so that the restore can be continued or undone.
 """
 
 import json
@@ -46,10 +46,10 @@ class Note:
         node: The node that is restored; empty if the whole database is restored.
         group: The Galera group of the restored data. Restoring a whole Galera database creates a new group.
         seqno: The sequence number of the restored data in that Galera group.
-        spent: Only for MySQL: the GTIDs that must not be used again in the restored history (see
+        spent: Only for MySQL: the GTIDs that new writes must not reuse after the restore (see
             operations/backups/gtid_numbers.py).
-        unspent: Only for MySQL: the GTIDs that must not be used again after an undo, because the restored history
-            may have used them.
+        unspent: Only for MySQL: the GTIDs that new writes must not reuse after an undo, because writes to the
+            restored data might have used them.
     """
 
     database: str

@@ -130,7 +130,7 @@ def standbys_hold_no_data(topology: Topology) -> Iterator[Problem]:
 
 
 def spares_are_unused(topology: Topology) -> Iterator[Problem]:
-    """Report spare nodes that are already in use, or that are spares for databases of different engines."""
+    """Report spare (replacement) nodes that are already in use, or that databases of different engines share."""
     current_use = dict.fromkeys(topology.backup.nodes if topology.backup else (), "stores backups")
     for name, database in topology.databases.items():
         current_use |= dict.fromkeys(database.standby, f"is a standby of database {name}")

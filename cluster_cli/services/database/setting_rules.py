@@ -77,8 +77,8 @@ def is_known_zone(zone: str) -> bool:
 def name_case_is_supported(topology: Topology) -> Iterator[Problem]:
     """Report uses of lower_case_table_names that cannot work.
 
-    MySQL can change the setting only while it creates its data directory, so the setting is always refused for
-    MySQL. MariaDB accepts the setting, but then schema names must differ in more than their case.
+    In MySQL, the setting can be chosen only when the data directory is created, so this rule always refuses it.
+    MariaDB accepts the setting, but then schema names must differ in more than their case.
     """
     for path, name, value in all_options(topology):
         if (

@@ -113,7 +113,7 @@ def is_working(row: Mapping[str, Any]) -> bool:
 
 
 def describe_restore(outcomes: Mapping[str, Outcome]) -> dict[str, str] | None:
-    """Return a database's unfinished or unconfirmed restore; None if no node has a restore note.
+    """Return a database's unfinished or unconfirmed restore; None if no node has a record of a restore.
 
     In the result, `node` is the restored node, or empty for the whole database. `told` describes the state of the
     restore and the next step.

@@ -64,7 +64,7 @@ def doorbell_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def spare_vars(topology: Topology, node: str) -> dict[str, Any]:
-    """Return the variables of role spare: the databases for which a node is a spare; empty for other nodes."""
+    """Return the variables of role spare: the databases in which this node can replace a node; empty if none."""
     databases = list(by_node.spares(topology).get(node, ()))
     return {"spare_databases": databases} if databases else {}
 

@@ -19,7 +19,7 @@ Rule = dict[str, Any]
 
 
 def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
-    """Return a node's firewall variables. If the firewall is disabled, they make the role remove it."""
+    """Return a node's firewall variables. If `firewall_enabled` is false, the role removes the firewall."""
     topology = cluster.topology
     enabled = topology.firewall.enabled
     resets = reset_rules(cluster, name) if enabled else []
@@ -61,7 +61,7 @@ def port_rule(topology: Topology, protocol: str, port: int, address: str, listen
 
 
 def reset_rules(cluster: Cluster, name: str) -> list[Rule]:
-    """Return the addresses and ports of the other nodes for which this node resets stale connections."""
+    """Return the servers on other nodes that get a TCP reset from this node if they use a stale connection."""
     by_node = cluster.listeners_by_node()
     service_paths = {listener.path for listener in by_node.get(name, ()) if listener.needs_resets}
     others = (listener for node in by_node if service_paths and node != name for listener in by_node[node])

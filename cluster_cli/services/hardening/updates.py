@@ -19,7 +19,8 @@ from cluster_cli.topology.problems import Problem
 
 MINUTES_PER_DAY = 24 * 60
 MIN_SLOT_MINUTES = 15  # enough to fetch the package index, install a few packages and reboot
-# In a group of this size or more, several nodes may update at once, because the default window has only 16 slots.
+# The default window has room for only 16 slots. So in a group with at least this many nodes, several nodes are
+# allowed to update at the same time.
 LARGE_GROUP_SIZE = 17
 UPDATE_FRACTION = 0.75  # the fraction of a slot that is for the updates; the rest is for the reboot
 
@@ -58,8 +59,9 @@ class Limit:
 def limits(cluster: Cluster) -> list[Limit]:
     """Return how many nodes may update at once, for each group of nodes that do the same work.
 
-    The limit is normally one node. If the window is too short for that, the limit is a quarter of each group.
-    A group with `one_at_a_time` and fewer than LARGE_GROUP_SIZE nodes always updates one node at a time.
+    The limit is normally one node. If the window is too short for so many slots, the limit is a quarter of each
+    group. However, a group with `one_at_a_time` and fewer than LARGE_GROUP_SIZE nodes always updates one node at a
+    time.
     """
     topology, window = cluster.topology, window_minutes(cluster.topology)
     groups = [(group, frozenset(group.nodes) & topology.nodes.keys()) for group in cluster.members()]
@@ -79,8 +81,8 @@ def must_update_serially(group: Members) -> bool:
 def assign_slots(topology: Topology, group_limits: Sequence[Limit]) -> dict[str, int]:
     """Assign a slot number to each node, starting at 0.
 
-    A node gets the first slot in which none of its groups is at its limit. This is greedy graph colouring, in the
-    order of the topology file.
+    A node gets the first slot that still has room in every group that the node belongs to. This is greedy graph
+    colouring, which visits the nodes in the order of the topology file.
     """
     used: Counter[tuple[int, int]] = Counter()  # number of nodes, by group and slot
     slot_of: dict[str, int] = {}
@@ -118,7 +120,7 @@ def slots(topology: Topology, services: Services) -> dict[str, Slot]:
 
 
 def time_of_day(topology: Topology, offset: int) -> str:
-    """Return the time of day, in the format "HH:MM", at a number of minutes after the start of the window."""
+    """Return the time of day that is `offset` minutes after the start of the window, in the format "HH:MM"."""
     hours, minutes = topology.hardening.updates.start.split(":")
     minute_of_day = (int(hours) * 60 + int(minutes) + offset) % MINUTES_PER_DAY
     return f"{minute_of_day // 60:02}:{minute_of_day % 60:02}"

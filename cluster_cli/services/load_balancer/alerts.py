@@ -61,7 +61,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     yield Alert(
         "ErrorsServed",
         f"100 * sum {BY_BACKEND} ({errors}) / sum {BY_BACKEND} ({responses}) > {limits.error_percent}"
-        f" unless max {BY_BACKEND} ({always_up}) == 0",  # alert BackendEmpty covers a backend without servers
+        f" unless max {BY_BACKEND} ({always_up}) == 0",  # BackendEmpty fires instead if no server is up
         "critical",
         f"<value> % of the responses of {backend} are server errors (5xx)",
         urgent,

@@ -67,7 +67,7 @@ def backends_have_weight(topology: Topology) -> Iterator[Problem]:
 
 
 def verified_servers_have_a_name(topology: Topology) -> Iterator[Problem]:
-    """Report backends with `tls.verify` but no `tls.name`. They would accept any certificate from the CA."""
+    """Report backends with `tls.verify` but no `tls.name`. Without a name, any certificate from the CA passes."""
     for path, _, backend in backends(topology):
         if backend.tls and backend.tls.verify and not backend.tls.name:
             message = "the servers' certificates cannot be verified without a name"

@@ -1,4 +1,4 @@
-"""Declare the load balancers as targets of `cluster drill`."""
+"""Declare the load balancers as targets of `cluster drill`, which injects faults to test failover."""
 
 from collections.abc import Iterator
 
@@ -51,7 +51,7 @@ def first_ca_certificate(name: str, balancer: LoadBalancer) -> str:
 
 
 def force_reason(balancer: LoadBalancer) -> str:
-    """Return why clients would notice a failure for as long as it lasts; empty if another node takes over."""
+    """Return why no other node would take over from a failed node; empty if another node would."""
     if len(balancer.nodes) == 1:
         return "it has only one node"
     return "" if balancer.virtual_ips else "it has no virtual IP that another node could take over"

@@ -18,7 +18,7 @@ from cluster_cli.topology.sources import (
 )
 
 SHARED_TABLES_PORT = 10025  # haproxy nodes share stick tables here, so that all use the same backend server
-PEERS_PORT = 10024  # on a reload, the old haproxy process hands its stick tables to the new one here
+PEERS_PORT = 10024  # on a reload, the old haproxy process sends its stick tables to the new process on this port
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:

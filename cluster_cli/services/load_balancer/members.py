@@ -31,14 +31,15 @@ def balancer_groups(topology: Topology) -> Iterator[Members]:
             balancer.nodes,
             addresses=vips,
             impact={} if needs_no_warning else {node: message.format(node) for node in balancer.nodes},
-            leaves_first=bool(vips),  # otherwise the node would keep virtual IPs that other nodes already use
+            leaves_first=bool(vips),  # a removed node must not keep virtual IPs that other nodes now use
         )
 
 
 def backend_groups(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[Members]:
     """Yield one group for each backend. Its members are nodes, or addresses outside the cluster.
 
-    For a backend with `one_at_a_time`, the service behind it declares how many servers must be healthy.
+    For a backend with `one_at_a_time`, `needed` is 0, because the service behind the backend (such as a database)
+    declares how many servers must be healthy.
     """
     for backend_name, backend in balancer.backends.items():
         yield Members(

@@ -1,8 +1,8 @@
 """Find the backend and the certificate for each host name of a frontend.
 
-The most specific host applies: an exact name, then the longest wildcard, then the routes without a host. Among
-that host's paths, the longest match applies. nginx chooses a single `server` block by the host name, so each block
-must list all paths that apply to its names.
+A request uses the routes of the most specific host that matches: an exact name, then the longest wildcard, then
+the routes without a host. Among that host's paths, the longest match wins. nginx chooses a single `server` block
+by the host name, so each block must list all paths for its names, including the paths of less specific hosts.
 """
 
 from collections.abc import Iterable, Mapping
@@ -18,7 +18,7 @@ def host_entries(frontend: Frontend, certificates: Mapping[str, str]) -> list[di
     """Return the host names with their paths and certificate, the most specific names first.
 
     Names with the same paths and certificate share one entry. `certificates` maps each name to its certificate.
-    It is empty if the engine chooses certificates by itself.
+    That mapping is empty if the engine chooses certificates by itself.
     """
     host_routes = routes_by_host(frontend)
     groups: dict[tuple[int, Paths, str], list[str]] = {}
@@ -61,7 +61,8 @@ def matching_hosts(name: str, candidates: Iterable[str]) -> list[str]:
 def paths_for_host(name: str, host_routes: Mapping[str, Mapping[str, str]]) -> Paths:
     """Return the paths for a host.
 
-    The host inherits each path of a less specific host, unless one of its own paths already covers that path.
+    The host also inherits the paths of less specific hosts. A path is not inherited if it equals or lies below a
+    path that the host already has.
     """
     backend_of: dict[str, str] = {}
     for host in matching_hosts(name, host_routes):

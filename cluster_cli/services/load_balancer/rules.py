@@ -1,4 +1,4 @@
-"""Validate load balancers: every part must be used, and every setting must have an effect."""
+"""Validate load balancers: everything that they define must be used, and every setting must have an effect."""
 
 from collections.abc import Iterator
 
@@ -49,8 +49,9 @@ def load_balancers_have_frontends(topology: Topology) -> Iterator[Problem]:
     """Report load balancers with neither frontends nor `config`. Lines in `config` can define frontends."""
     for name, balancer in topology.load_balancers.items():
         if not balancer.frontends and not balancer.config:
-            # The message names these topology sections on purpose. If one of them is invalid, this problem may be
-            # a side effect, and validation drops problems that name an invalid section (topology/validation.py).
+            # The message names the sections `databases`, `caches` and `shares` on purpose. If one of them is
+            # invalid, the missing frontends might be only a side effect. Validation then hides this problem,
+            # because it drops every problem that names an invalid section (topology/validation.py).
             message = "has no frontends, and no databases, caches or shares use it"
             yield Problem(("load_balancers", name), message, "add `frontends: {web: {bind: 80, backend: web}}`")
 

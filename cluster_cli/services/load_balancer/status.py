@@ -137,7 +137,7 @@ def describe_balancers(answers: QueryResults) -> dict[str, Any]:
 
 
 def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
-    """Yield a problem for each server that is down, or that is drained although the topology says otherwise.
+    """Yield a problem for each server that is down, or that is drained although it should get requests.
 
     For a backend with `one_at_a_time`, servers that are down are a problem only if no server is up.
     """

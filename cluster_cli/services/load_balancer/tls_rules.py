@@ -41,7 +41,7 @@ def redirects_lead_to_tls(topology: Topology) -> Iterator[Problem]:
 
 
 def certificate_files_are_complete(topology: Topology) -> Iterator[Problem]:
-    """Report certificates that set only one of `certificate` and `key`, or that set both and also `acme`."""
+    """Report certificates that set only one of `certificate` and `key`, or that combine these two with `acme`."""
     for path, _, _, certificate in server_certificates(topology):
         files = (certificate.certificate, certificate.key)
         if bool(files[0]) != bool(files[1]):

@@ -18,7 +18,7 @@ from cluster_cli.topology.sources import collapse_sources, statistics_readers
 
 
 def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> dict[str, dict[str, Any]]:
-    """Return the variables of a node's load balancer by role; empty if it has none."""
+    """Return the variables of a node's load balancer by role; empty if the node has no load balancer."""
     entry = balancer_of(topology, name)
     if entry is None:
         return {}
@@ -51,7 +51,7 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
 
 
 def peers_vars(topology: Topology, name: str, balancer: str, address_of: Mapping[str, str]) -> dict[str, Any]:
-    """Return the haproxy peers that must all use the same server; empty if no backend has `one_at_a_time`."""
+    """Return the haproxy nodes that must agree on one backend server; empty if no backend has `one_at_a_time`."""
     if not any(backend.one_at_a_time for backend in topology.load_balancers[balancer].backends.values()):
         return {}
     peers = peer_nodes(topology, balancer)

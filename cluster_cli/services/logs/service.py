@@ -56,9 +56,10 @@ def first_sender(topology: Topology) -> str:
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield the drill targets: the receivers, their shipper, and one sender.
+    """Yield the targets into which `cluster drill` injects faults: the receivers, their shipper, and one sender.
 
-    The drill's test client writes its log messages on that sender's node.
+    The shipper is the program that forwards logs to external endpoints. During a drill, the test client writes its
+    log messages on the node of the chosen sender.
     """
     for receivers in members(topology):
         yield DrillTarget(

@@ -50,7 +50,7 @@ def logs_vars(cluster: Cluster, name: str) -> dict[str, Any]:
 
 
 def endpoint_for_role(access: Access, name: str, endpoint: Endpoint) -> dict[str, Any]:
-    """Return an endpoint in the form that the role expects. It has the name of the secret, not the value."""
+    """Return an endpoint in the form that the role expects, with the name of its secret but not the value."""
     secret_by_scheme = {"basic": endpoint.password, "ApiKey": endpoint.api_key, "Bearer": endpoint.token}
     return {
         "name": name,

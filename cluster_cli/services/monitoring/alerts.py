@@ -34,8 +34,8 @@ GRAFANA_UNIT = "grafana-server"  # this unit has its own, less severe alert, bec
 PROBE_JOB = "frontends"  # the Prometheus job that probes the frontends
 # This aggregation combines the probes of all monitoring nodes into one result.
 MAX_BY_FRONTEND = "max by (balancer, frontend, address, proxy)"
-# The warning and the critical alert fire when less than these fractions of a certificate's lifetime are left.
-# A certificate is normally renewed when a third is left.
+# A certificate alert (warning or critical) fires when the remaining fraction of the lifetime falls below its limit
+# here. A certificate is normally renewed when a third of its lifetime remains.
 WARNING_LIFE_FRACTION, CRITICAL_LIFE_FRACTION = 0.25, 0.08
 
 

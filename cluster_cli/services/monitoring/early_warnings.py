@@ -16,16 +16,17 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
 DAY, HOUR, HALF_HOUR, MINUTE = 86400, 3600, 1800, 60
-# Divide the forecast time by this to get the period in which the trend is measured.
+# The forecast time is how far an alert looks ahead. Divide it by this number to get the period in which the trend
+# is measured.
 TREND_DIVISOR = 4
 # Connections and sessions change faster than disk usage, so their forecast time is divided by this.
 FAST_DIVISOR = 6
-# These are the limits for the two conditions in the module's docstring: the free amount as a percentage of the
-# resource, and as a fraction of its earlier minimum.
+# The limits for the two conditions in the module's docstring. An alert fires only if the free amount is below this
+# percentage of the whole resource, and below this fraction of the lowest earlier free amount.
 MAX_FREE_PERCENT, NEW_LOW_FRACTION = 50, 0.9
 COMPARED_DAYS, MIN_DAYS = 7, 6  # how many previous days are compared, and how many of them must have data
 MAX_ZSCORE = 4  # a value is unusual if it is more than this many standard deviations from the mean
-# If the previous days are nearly equal, this fraction of their mean is used as the standard deviation.
+# If the values of the previous days are nearly equal, this fraction of their mean replaces the standard deviation.
 MIN_STDDEV_FRACTION = 0.1
 MIN_FACTOR = 2  # an unusual value must also differ from the mean by more than this factor
 MIN_REQUEST_RATE = 1  # requests per second; lower rates vary too much to be compared
@@ -131,8 +132,8 @@ def unusual_traffic_rules(topology: Topology, monitoring: Monitoring) -> Iterato
     )
     requests = f"rate(haproxy_backend_http_requests_total[{window}])"
     latency = f"avg_over_time(haproxy_backend_response_time_average_seconds[{window}])"
-    # The label `balancer` is added only if backends of different load balancers have the same name. Otherwise the
-    # series stay as they are, so that they can be compared with their stored history.
+    # A new label would separate a series from its stored history, which the comparison needs. So the label
+    # `balancer` is added only if backends of different load balancers have the same name.
     if has_ambiguous_names(topology):
         requests, latency = add_balancer_label(topology, requests), add_balancer_label(topology, latency)
     backend = backend_phrase(topology)

@@ -34,7 +34,8 @@ SHARED_ALERTS = (
     "LogsNotTaken",
     *BACKUP_ALERTS,
 )
-# A metric can be this many scrape intervals old. That time is added to the limit for delays in log forwarding.
+# A metric can be up to this many scrape intervals old, so the limit for delays in log forwarding is raised by that
+# much time.
 MAX_AGE_INTERVALS = 3
 DATABASE_ALERTS = ("DatabaseNoWriter", "DatabaseTwoWriters", "SiteNotFollowing", "SitesBothWritable")
 
@@ -148,7 +149,10 @@ def backend_rules(name: str, balancer: LoadBalancer) -> Iterator[ProblemRule]:
 
 
 def down_server_exprs(topology: Topology) -> Iterator[str]:
-    """Yield PromQL for servers that get no connections because they are down. Standby servers are left out."""
+    """Yield PromQL for servers that get no connections because they are down.
+
+    In a backend with `one_at_a_time`, the other servers count as standby while one server is up, and are left out.
+    """
     for balancer in topology.load_balancers.values():
         if balanced := [key for key, backend in balancer.backends.items() if not backend.one_at_a_time]:
             yield f"({server_up_expr(balancer, balanced)} == 0)"

@@ -1,4 +1,4 @@
-"""Read the list of recent `cluster` runs that the monitoring nodes store."""
+"""Read the history of recent `cluster` commands ("runs"), which is stored on the monitoring nodes."""
 
 from collections.abc import Mapping
 

@@ -44,7 +44,7 @@ def email_credentials_are_safe(topology: Topology) -> Iterator[Problem]:
 
 
 def every_severity_has_a_receiver(topology: Topology) -> Iterator[Problem]:
-    """If there are receivers, report each severity whose alerts none of them gets."""
+    """Report each alert severity that is sent to no receiver, unless there are no receivers at all."""
     received = [severity for _, receiver in receivers(topology) for severity in receiver.severities]
     for severity in get_args(Severity) if received else ():
         if severity not in received:
@@ -53,7 +53,7 @@ def every_severity_has_a_receiver(topology: Topology) -> Iterator[Problem]:
 
 
 def patience_covers_two_scrapes(topology: Topology) -> Iterator[Problem]:
-    """Report a `patience` that is so short that a single lost packet can cause an alert."""
+    """Report a `patience` (the delay before an alert fires) so short that one lost packet can cause an alert."""
     monitoring = topology.monitoring
     if monitoring and monitoring.patience < 2 * monitoring.interval:
         message = "a single failed scrape would cause an alert"

@@ -39,7 +39,7 @@ def is_monitoring_node(topology: Topology, node: str) -> bool:
 
 
 def tls_vars(prefix: str) -> Vars:
-    """Return the variables for a program's certificate, and for the CA against which it verifies its clients."""
+    """Return the variables for a program's certificate, and for the CA that the program uses to verify clients."""
     return {f"{prefix}_certificate": folder(MONITORING), f"{prefix}_authority": CA_FILE}
 
 
@@ -164,7 +164,7 @@ def alertmanager_vars(topology: Topology, node: str) -> Vars:
 
 
 def receiver_for_role(name: str, receiver: Receiver) -> Vars:
-    """Return a receiver in the form that the role expects. It has the names of secrets, not their values."""
+    """Return a receiver in the form that the role expects, with the names of secrets but not their values."""
     row: Vars = {
         "name": name,
         "severities": list(receiver.severities),

@@ -82,7 +82,7 @@ def addresses_are_in_subnet(topology: Topology) -> Iterator[Problem]:
 def virtual_ips_are_in_subnet(topology: Topology) -> Iterator[Problem]:
     """Report virtual IPs that are a lab's gateway, or that are outside all networks.
 
-    A virtual IP may be outside all networks if it sets `interface`, except for an IPv4 address in a lab.
+    A virtual IP that sets `interface` is allowed outside all networks, unless it is an IPv4 address in a lab.
     """
     subnet = traffic_subnet(topology, "service")
     for path, _, vip in virtual_ips(topology):

@@ -94,7 +94,7 @@ def bond_members_are_valid(topology: Topology) -> Iterator[Problem]:
 
 
 def interface_networks_are_valid(topology: Topology) -> Iterator[Problem]:
-    """Report interfaces whose `network` is already on another interface, or has no address for the node."""
+    """Report interfaces whose `network` is already on another interface, or whose node has no address there."""
     seen: dict[tuple[str, str], str] = {}
     for path, node_name, name, _, interface in all_interfaces(topology):
         if interface.network is None:

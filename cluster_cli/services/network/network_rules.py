@@ -70,7 +70,7 @@ def addresses_are_inside_their_network(topology: Topology) -> Iterator[Problem]:
 
 
 def listed_nodes_are_on_the_network(topology: Topology) -> Iterator[Problem]:
-    """Report nodes that a network lists but that have no address in it, and unlisted nodes that have one."""
+    """Report nodes that are in a network's `nodes` but have no address in that network, and vice versa."""
     for network, section in networks(topology):
         for i, name in enumerate(section.nodes):
             if (

@@ -1,4 +1,4 @@
-"""Build the variables of the role `network`, which list a node's interfaces in the order of their creation."""
+"""Build the variables of the role `network`. A node's interfaces are listed in the order of their creation."""
 
 from ipaddress import IPv4Network
 from typing import Any
@@ -8,7 +8,8 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Node, Topology
 from cluster_cli.topology.networks import NodeInterface, Route
 
-# The network's rollback time is this multiple of the firewall's, because bonds and DHCP take longer to come up.
+# A network change that is not confirmed in time is rolled back. The time limit is the firewall's rollback time
+# multiplied by this factor, because bonds and DHCP take longer to come up.
 ROLLBACK_FACTOR = 2
 CREATION_ORDER = ("physical", "bond", "vlan")
 

@@ -1,4 +1,4 @@
-"""Alerts about shares."""
+"""Alerts about shares, which are GlusterFS volumes. A brick is one node's copy of a volume."""
 
 from collections.abc import Iterator
 

@@ -26,7 +26,8 @@ IDLE_TIMEOUT = "8h"
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield one NFS frontend for each load balancer that serves shares.
 
-    All shares of one load balancer have the same nodes and client networks, so only the first share is used.
+    All shares of one load balancer have the same nodes and client networks, so the frontend is built from the
+    first share.
     """
     first_shares = {share.nfs.through: name for name, share in reversed(topology.shares.items()) if share.nfs}
     for balancer, name in first_shares.items():
@@ -44,7 +45,7 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 
 
 def nfs_backend(share: Share) -> Backend:
-    """Return the backend of a share. One NFS server gets all connections, so that it holds all file locks."""
+    """Return the backend of a share. All connections go to one NFS server, which then holds all file locks."""
     return Backend.model_validate(
         {
             "nodes": share.nodes,

@@ -14,8 +14,8 @@ from cluster_cli.topology.sources import node_sources
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the GlusterFS ports, which are open to the nodes that use shares, and the NFS ports.
 
-    Each brick (a node's replica of a share) listens on any free port in a range. The listeners for that range
-    name no process, because most of the ports are not in use.
+    Each brick (a node's replica of a share) listens on any free port in BRICK_PORTS. No process name is declared
+    for these ports, because most of them are not in use.
     """
     path: FieldPath = ("shares",)
     for node in pool_servers(topology):

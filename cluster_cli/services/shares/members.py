@@ -25,7 +25,7 @@ def members(topology: Topology) -> Iterator[Members]:
 
 
 def is_brick_up(name: str, document: Document, node: str) -> bool:
-    """Return whether a node's brick of the share `name` is up."""
+    """Return whether a node's brick (its GlusterFS copy) of the share `name` is up."""
     return bool(document["shares"][name]["copies"][node])
 
 

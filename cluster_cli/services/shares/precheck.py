@@ -1,4 +1,7 @@
-"""Refuse a run that would hide existing files under a share, or would remove the active site of a share."""
+"""Refuse a run that would mount a share over existing files, or would remove the active site of a share.
+
+If a share has two sites, the active site accepts the writes, and the passive site is a copy of it.
+"""
 
 import json
 

@@ -11,7 +11,7 @@ from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.shares import BRICKS_DIRECTORY, MAX_SHARES, Nfs, Share
 from cluster_cli.topology.site_pairs import share_pairs
 
-BRICK_COUNT = 3  # number of bricks that a share must have, including the arbiter
+BRICK_COUNT = 3  # number of bricks (GlusterFS copies) that a share must have, including the arbiter's
 SYSTEM_DIRECTORIES = (
     "bin",
     "boot",
@@ -140,7 +140,7 @@ def shares_with_common_server(topology: Topology) -> Iterator[tuple[str, Nfs, Nf
 
 
 def servers_have_one_group_of_clients(topology: Topology) -> Iterator[Problem]:
-    """Report shares that another load balancer's clients could mount, because both use the same NFS server."""
+    """Report shares that the clients of another load balancer could mount through a common NFS server."""
     reasons = {
         name: f"{overlap}, so the clients of each share could mount the other one"
         for name, nfs, other, overlap in shares_with_common_server(topology)

@@ -44,7 +44,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield a certificate if the node stores or mounts a share. Both ends of a connection present one."""
+    """Yield a certificate if the node stores or mounts a share. GlusterFS connections use mutual TLS."""
     if node in connected_nodes(topology):
         yield Certificate(CERTIFICATE, usage="both")
 

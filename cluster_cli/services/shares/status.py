@@ -1,4 +1,4 @@
-"""The state of shares: their bricks, the files that are not healed, and the mounts."""
+"""The state of shares: their bricks (each node's copy), the files that differ between bricks, and the mounts."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any

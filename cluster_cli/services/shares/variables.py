@@ -17,7 +17,7 @@ BRICK_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cl
 
 @cached_per_topology
 def pool_servers(topology: Topology) -> tuple[str, ...]:
-    """Return all nodes that have a brick of a share. They form one GlusterFS storage pool."""
+    """Return all nodes that have a brick (a copy of a share). These nodes form one GlusterFS storage pool."""
     return tuple(dict.fromkeys(node for share in topology.shares.values() for node in share.members))
 
 
@@ -78,7 +78,7 @@ def volume_entry(topology: Topology, address_of: Mapping[str, str], name: str, s
 
 
 def common_name(topology: Topology, node: str) -> str:
-    """Return the common name of a node's certificate: its alphabetically first name, cut to 64 characters."""
+    """Return the CN of a node's certificate: the node's alphabetically first host name, cut to 64 characters."""
     return min(host_names(topology, node))[:64]
 
 
@@ -108,7 +108,7 @@ def nfs_ganesha_vars(topology: Topology, node: str) -> dict[str, Any]:
 
 
 def kerberos_vars(topology: Topology, served: Iterable[str]) -> dict[str, Any]:
-    """Return the Kerberos variables of an NFS server. All its shares that use Kerberos have the same keytab."""
+    """Return the Kerberos variables of an NFS server. The server uses one keytab for all shares with Kerberos."""
     protected = {name: kerberos for name in served if (kerberos := topology.shares[name].kerberos)}
     if not protected:
         return {}

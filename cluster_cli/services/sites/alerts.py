@@ -77,7 +77,7 @@ def database_alerts(topology: Topology, urgent: int) -> Iterator[Alert]:
 
 
 def lag_exprs(topology: Topology, pair: Pair) -> Iterator[str]:
-    """Yield one PromQL expression for each site. It has a result if the site's lag exceeds its own `max_lag`."""
+    """Yield one PromQL expression for each site, which matches if the lag exceeds that site's `max_lag`."""
     for site, operator in ((pair.first, "="), (pair.second, "!=")):
         delay = f'cluster_site_delay_seconds{{database="{pair.first}",group{operator}"{pair.first}"}}'
         yield f"min by (database, group) ({delay}) > {max(1, topology.databases[site].max_lag // SECOND)}"

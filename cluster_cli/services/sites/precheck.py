@@ -9,7 +9,7 @@ from cluster_cli.topology.site_pairs import Pair, all_pairs, site_nodes
 def refuse_existing_data(topology: Topology, answers: NodeOutputs, _accepted: ValidSecrets) -> None:
     """Raise ClusterError if a new second site has data.
 
-    The clients of that site would get the first site's data instead of their own.
+    Otherwise, the clients of the second site would get the first site's data instead of the data they had before.
     """
     for pair in all_pairs(topology):
         for node in site_nodes(topology, pair, pair.second):

@@ -75,7 +75,11 @@ def check_shared_settings(topology: Topology) -> Iterator[Problem]:
 
 
 def check_witness(topology: Topology) -> Iterator[Problem]:
-    """Report a witness that would fail together with a site, and a lease without a witness."""
+    """Report a witness that would fail together with a site, and a `lease` without a witness.
+
+    The witness is a node at a third site. `lease` is how long a site continues to accept writes after it loses
+    contact with both the witness and the other site.
+    """
     for pair in all_pairs(topology):
         witness, path = pair.settings.witness, pair.path
         sites = {name: node.site for name, node in topology.nodes.items()}
@@ -92,7 +96,7 @@ def check_witness(topology: Topology) -> Iterator[Problem]:
 
 
 def check_linked_backends(topology: Topology) -> Iterator[Problem]:
-    """Report backends that have different servers, but would share a stick table because of their common name."""
+    """Report backends with the same name but different servers, if haproxy would give them one stick table."""
     linked = (
         linked_balancers(topology, name) for pair in pairs(topology) for name in balancers_of(topology, pair)
     )

@@ -1,6 +1,7 @@
 """The service `sites`, for databases and shares that have a second site (docs/adr/0051).
 
-The active site accepts the writes, and the passive site replicates from it. The two sites are called a pair.
+The active site accepts the writes, and the passive site replicates from it. The two sites are called a pair. A
+pair can have a witness, which is a node at a third site that holds no data of the pair.
 """
 
 from collections.abc import Iterator
@@ -84,7 +85,7 @@ def database_entry(topology: Topology, pair: Pair, node: str) -> dict[str, Any]:
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield each node's port, which is open to the other nodes of its pairs."""
+    """Yield the port on which each node exchanges its state. The port is open to the nodes of the same pairs."""
     for node in dict.fromkeys(node for pair in all_pairs(topology) for node in pair.nodes):
         node_pairs = pairs_on(topology, node)
         sources = node_sources(topology, tuple(other for pair in node_pairs for other in pair.nodes))

@@ -66,16 +66,16 @@ def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[Status
 
 
 def max_lag(topology: Topology, pair: Pair, site: str) -> float:
-    """Return how many seconds a site may be behind the other one."""
+    """Return how many seconds a site is allowed to lag behind the other site."""
     return (share_site_settings(topology, pair) if pair.is_share else topology.databases[site]).max_lag / SECOND
 
 
 def write_problems(name: str, row: Row, *, fenced: bool) -> Iterator[StatusProblem]:
     """Yield a problem unless the active site is the only site that accepts writes.
 
-    Two cases are reported by the status of the database or share instead: a fenced database, and a site that is
-    down although its nodes respond. A site in the second case can be started again without data loss, so no
-    promotion is needed.
+    Two cases are skipped here, because the status of the database or share reports them: a fenced database, and a
+    site that is down although its nodes respond. Such a site can be started again without data loss, so the other
+    site does not have to be promoted.
     """
     active, passive = row["active"], row["passive"]
     if passive in row["writable"] and not row["moving"]:

@@ -1,4 +1,4 @@
-"""The web servers as targets of `cluster drill`."""
+"""The web servers as targets of `cluster drill`, which injects faults to test failover."""
 
 from collections.abc import Iterator
 

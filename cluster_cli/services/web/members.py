@@ -9,7 +9,10 @@ from cluster_cli.topology.web import Web
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the nodes of each group. `needed` is 0, because the backends declare how many must be healthy."""
+    """Yield the nodes of each group.
+
+    `needed` is 0, because the load balancers' backends already declare how many nodes must be healthy.
+    """
     for name, web in topology.web.items():
         message = f"web server {name} on {{}} is interrupted: no load balancer is in front of it"
         client_impact = {node: message.format(node) for node in nodes_without_balancer(topology, web)}

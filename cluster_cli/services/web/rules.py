@@ -7,7 +7,7 @@ from cluster_cli.topology.problems import Problem
 
 
 def one_web_engine_per_node(topology: Topology) -> Iterator[Problem]:
-    """Report nodes with two web server engines, or with nginx as web server and as load balancer."""
+    """Report nodes with two web server engines, or with nginx as both web server and load balancer."""
     engine_by_node = {
         node: (f"load balancer {name}", "nginx balancer")
         for name, balancer in topology.load_balancers.items()

@@ -1,1 +1,1 @@
-"""Replace the data of this node's database with a restored copy, or put the previous data back."""
+"""Replace the data of this node's database with a restored backup, or put the previous data back."""

@@ -21,8 +21,9 @@ class DataDirectory:
         before: The data from before the restore.
         undone: The restored data, after the restore was undone.
 
-    A data directory that is a mount point cannot be renamed. In that case, the three directories are inside it,
-    and files are moved one by one. While files are being moved aside, the target directory has the suffix ".part".
+    A data directory that is a mount point cannot be renamed. In that case, the three directories are inside the
+    data directory, and files are moved one by one. While files are being moved aside, the target directory has the
+    suffix ".part".
     """
 
     def __init__(self, engine: Engine, mounted: bool | None = None) -> None:
@@ -94,7 +95,7 @@ class DataDirectory:
         elif os.path.isdir(self.path):
             os.rename(self.path, folder)
         else:
-            os.mkdir(folder, mode=0o700)  # there was no data; the empty directory lets `undo` restore that state
+            os.mkdir(folder, mode=0o700)  # there was no data; `undo` will put this empty directory back
         self.sync()
 
     def move_into_place(self, folder: str) -> None:
@@ -108,7 +109,7 @@ class DataDirectory:
         self.set_owner()
 
     def move_files(self, folder: str, target: str) -> None:
-        """Move all files from `folder` to `target`. The system schema and then RECEIVED_FILE are moved last."""
+        """Move all files from `folder` to `target`. The last two are the system schema and RECEIVED_FILE."""
         for name in sorted(os.listdir(folder), key=lambda name: (name == RECEIVED_FILE, name == SYSTEM_SCHEMA)):
             os.rename(os.path.join(folder, name), os.path.join(target, name))
         os.rmdir(folder)

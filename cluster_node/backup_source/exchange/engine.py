@@ -32,7 +32,7 @@ class Engine(ABC):
         return ()
 
     def replication_blockers(self) -> Sequence[str]:
-        """Return the files that keep the server from replicating."""
+        """Return the files whose presence prevents the server from replicating."""
         return ()
 
     @abstractmethod
@@ -44,7 +44,7 @@ class Engine(ABC):
 
     @abstractmethod
     def start_as_first(self, *arguments: str) -> Result:
-        """Start the server on the restored data as the first node. It will assign only unused GTIDs."""
+        """Start the server on the restored data as the first node. The server will assign only unused GTIDs."""
 
     @abstractmethod
     def reserve_gtids(self) -> Result:
@@ -52,10 +52,10 @@ class Engine(ABC):
 
     @abstractmethod
     def prepare_to_join(self) -> Result:
-        """Start the restored server without replication, check its position, and remove copied source settings."""
+        """Start the restored server without replication, check its position, and drop old replication settings."""
 
     def has_restored_data(self) -> bool:
-        """Return whether the server still has the restored data, and has not since cloned another node."""
+        """Return whether the server still has the restored data, rather than a later clone of another node."""
         return True
 
     def sql(self, statements: str) -> str:

@@ -1,6 +1,6 @@
 """Replace the data of this node's database, or put the previous data back. `cluster restore` runs these steps.
 
-  look                    report the state of the data, together with the stored note
+  look                    report the state of the data, together with the stored note (see the step `note`)
   note < NOTE             store a note: a JSON record that describes the restore in progress
   room BYTES              fail if there is no room for a restored copy beside the current data
   receive < TAR           unpack a restored copy beside the current data
@@ -11,13 +11,13 @@
                           the data directory empty
   back                    put the previous data back, and move the restored data aside
   begin SEQUENCE DOMAIN   start the server on the restored data as the first node; GTIDs continue after SEQUENCE
-                          (for MySQL: `begin < SET`; the server never assigns the GTIDs in SET)
+                          (for MySQL: `begin < SET`; the server never assigns the GTIDs in the GTID set SET)
   spend < SET             MySQL only: start the server without replication, and mark the GTIDs in SET as used
   seat < POSITION         store the position of the restored copy, so that the server can replicate from there;
                           POSITION has the format {history: [GTID, ...], group, seqno}
   settle < POSITION       MySQL only: start the server on the restored data without replication, check its
                           position, and remove the replication settings that came with the copy
-  join                    start the server, and do not wait for it
+  join                    start the server, and do not wait until it is ready
   forget                  delete all data that was moved aside, and the note
 
 Each step prints its result as JSON. If a step fails, it prints the reason on stderr and exits with code 1.

@@ -35,8 +35,8 @@ class MariaDB(Engine):
         """See the base class.
 
         If its binary logs are missing, the server reads its GTID history from binlog.state (do_binlog_recovery in
-        sql/log.cc). It uses the last GTID of each domain as its position. A Galera node reads its position in
-        the group from grastate.dat.
+        sql/log.cc). The server uses the last GTID of each domain as its position. A Galera node reads its position
+        in the group from grastate.dat.
         """
         files = (
             {"binlog.state": "".join(f"{last_gtid}\n" for last_gtid in position["history"])}
@@ -48,9 +48,9 @@ class MariaDB(Engine):
         return files
 
     def start_as_first(self, *arguments: str) -> Result:
-        """See the base class. The arguments are a sequence number and a domain. GTIDs continue after that number.
+        """See the base class. The arguments are a sequence number and a domain. GTIDs continue after the number.
 
-        A Galera group gets a new id, so nodes with data from the previous group need a full copy to join.
+        A Galera group gets a new id, so nodes with the previous group's data need a full state transfer to join.
         """
         sequence, domain = map(int, arguments)
         is_galera = bool(self.read_option("wsrep_on"))
@@ -93,11 +93,11 @@ class MariaDB(Engine):
         return gtid.last_sequences(self.sql("SELECT @@gtid_binlog_pos")).get(domain, 0)
 
     def reserve_gtids(self) -> Result:
-        """Refuse this step. MariaDB does not need it, because its GTIDs continue after the last one."""
+        """Refuse this step. MariaDB does not need the step, because it continues numbering after its last GTID."""
         raise RefusedError("this step is for MySQL only")
 
     def prepare_to_join(self) -> Result:
-        """Refuse this step. MariaDB reads its position from `position_files` instead."""
+        """Refuse this step. MariaDB instead reads its position from the files that `position_files` returns."""
         raise RefusedError("this step is for MySQL only")
 
     def read_option(self, name: str) -> str:

@@ -1,12 +1,13 @@
 """Start MySQL on restored data.
 
 The first restored server starts read-only and without replication. Before it accepts writes, all GTIDs that the
-old data used, plus a safety margin, are added to gtid_purged. The server therefore assigns no GTID twice, and a
-server that still has the old data gets an error instead of replicating (see "gtid_purged" in MySQL's manual).
+old data used, plus a safety margin, are added to gtid_purged. The restored server therefore assigns no GTID twice.
+Any other server that still has the old data gets an error instead of replicating (see "gtid_purged" in MySQL's
+manual).
 
-A node that is restored to rejoin a running database starts without replication, too. Its position is checked, and
-the replication settings that came with the copy are removed. The node gets a new UUID, because the copy has no
-auto.cnf.
+If a single node is restored and will rejoin a running database, that node also starts without replication. Its
+position is checked, and the replication settings that came with the restored backup (the "copy") are removed. The
+node gets a new UUID, because the copy has no auto.cnf.
 """
 
 import json
@@ -23,8 +24,8 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.replication import NO_REPLICATION_FILE
 
 GROUP_UNIT = "cluster-group-join"  # the unit that joins the group (role group_replication)
-# This Group Replication member action makes each new primary writable. `start_as_first` disables it, so that the
-# restored server stays read-only.
+# This Group Replication member action makes each new primary writable. `start_as_first` disables the action, so
+# that the restored server stays read-only.
 PROMOTION_ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
 # The backup node gave this account all privileges in the restored copy. LIMIT_PRIVILEGES_SQL reduces them to
 # those that BACKUP_PRIVILEGES lists in the module mysql_accounts.
@@ -126,7 +127,7 @@ class MySQL(Engine):
             os.unlink(NO_REPLICATION_FILE)
 
     def limit_backup_account(self) -> None:
-        """Reduce the privileges of the backup account. This leaves super_read_only off."""
+        """Reduce the privileges of the backup account. Afterwards, super_read_only is off."""
         self.sql(f"SET GLOBAL super_read_only = OFF; SET SESSION sql_log_bin = 0; {LIMIT_PRIVILEGES_SQL}")
 
     def check_position(self, position: str) -> None:

@@ -1,4 +1,8 @@
-"""The restore steps on a node that are the same for both engines."""
+"""The steps of a restore on a database node. MariaDB and MySQL share these steps.
+
+The "copy" is the restored backup that the node receives. The "note" is a JSON record that describes the restore in
+progress.
+"""
 
 import json
 import os
@@ -151,7 +155,7 @@ class Steps:
             os.chown(path, owner.pw_uid, owner.pw_gid)
 
     def join(self) -> None:
-        """Start the server, and do not wait for it."""
+        """Start the server, and do not wait until it is ready."""
         self.release()
         service.allow_start(self.unit)
         systemctl("start", "--no-block", self.unit)

@@ -1,7 +1,7 @@
 """Check whether the receiver's certificate has expired.
 
-A sender discards its queue if it receives an expired certificate, but keeps the queue if the port is closed. So
-the receiver must close its port before the certificate expires.
+The receiver must close its port before its certificate expires, or logs are lost. A sending node discards its
+queued logs if the receiver presents an expired certificate, but keeps them if the port is closed.
 """
 
 import math

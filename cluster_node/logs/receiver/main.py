@@ -12,7 +12,7 @@ Arguments:
     LIMIT_MEGABYTES: The size limit for all stored logs, or 0 for no limit. Above the limit, the oldest logs are
         removed. Logs in the last FOLDER are removed only if the other folders have none left.
     METRICS: The file to which metrics for Prometheus are written.
-    FOLDER=DAYS: A directory with logs, and for how many days they are kept.
+    FOLDER=DAYS: A directory with logs, and for how many days its logs are kept.
 """
 
 import signal

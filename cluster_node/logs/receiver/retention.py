@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 DAY = 86400
 ROTATED_SUFFIX_FORMAT = "%Y%m%d%H%M%S"  # the same format as logrotate's `dateformat`
-ROTATION_DIVISOR = 20  # a current file is rotated early when it exceeds this fraction (1/N) of the size limit
+ROTATION_DIVISOR = 20  # a current file is rotated early when it exceeds the size limit divided by this number
 
 
 class StoredFile(NamedTuple):
@@ -81,7 +81,7 @@ class StoredLogs:
             self.size -= file.size
 
     def rotate_large(self, files: list[StoredFile]) -> bool:
-        """Rotate large current files early, so that logs can be removed in small parts.
+        """Rotate large current files early, so that a cleanup can remove a small amount of logs at a time.
 
         Return whether any file was rotated.
         """

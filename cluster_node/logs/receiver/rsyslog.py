@@ -58,7 +58,7 @@ def receive(rsyslog: Rsyslog, stored: StoredLogs, reserved_bytes: int, report: C
         report: A function that is called after each check. Its argument is True if logs are being accepted.
     """
     obstacle, checks, closed_checks = "", 0, 0
-    expires_at = expiry_time(rsyslog.config)  # read once, because a new certificate restarts this program
+    expires_at = expiry_time(rsyslog.config)  # read only once: a new certificate restarts this program
     while not rsyslog.stopping.is_set():
         if checks % CLEANUP_EVERY == 0 and stored.clean_up():
             rsyslog.reopen_files()
@@ -85,7 +85,7 @@ def start_or_stop(rsyslog: Rsyslog, obstacle: str, previous_obstacle: str) -> No
 
     Args:
         obstacle: The reason why logs cannot be accepted, or "" if they can.
-        previous_obstacle: That reason at the previous check.
+        previous_obstacle: The value of `obstacle` at the previous check.
     """
     if obstacle and rsyslog.running:
         rsyslog.stop()

@@ -39,8 +39,8 @@ def parse_refusals(_: Settings, status: int, text: str) -> tuple[int, str]:
     """Return how many records the endpoint will never accept, and why.
 
     Raises NotAcceptedError if the whole request must be sent again. A record with status 400 counts as invalid
-    only if the endpoint accepts other records. Otherwise the cause is the endpoint, for example an index that
-    cannot be created.
+    only if the endpoint accepts other records of the request. If all records fail, the fault is at the endpoint.
+    For example, the endpoint may be unable to create the index.
     """
     if status not in ACCEPTED:
         raise NotAcceptedError(error_text(status, text))

@@ -55,8 +55,8 @@ def authorization(scheme: str, user: str, secret: str) -> dict[str, str]:
 def tls_context(ca_file: str) -> ssl.SSLContext:
     """Return a context that trusts only the private CA in `ca_file`, or the public CAs if `ca_file` is empty.
 
-    Python 3.13 rejects CAs without a key usage extension (RFC 5280 section 4.2.1.3). Private CAs, such as those
-    that Elasticsearch creates, often lack that extension. So strict verification is turned off for private CAs.
+    Strict verification is turned off for private CAs. In strict mode, Python 3.13 rejects a CA that has no key
+    usage extension (RFC 5280 section 4.2.1.3), and private CAs, such as Elasticsearch's, often have none.
     """
     context = ssl.create_default_context(cafile=ca_file or None)
     if ca_file:

@@ -42,9 +42,9 @@ def parse_refusals(settings: Settings, status: int, text: str) -> tuple[int, str
 
     Raises NotAcceptedError if the whole request must be sent again.
 
-    settings["alone"] is true if no other receiver sends the same logs. If it is false, records that Loki
-    rejects as "too far behind" do not count as refused. Each receiver sends its records in time order, so another
-    receiver has already sent those records.
+    If several receivers send the same logs (settings["alone"] is false), records that Loki rejects as "too far
+    behind" do not count as refused. That error means that another receiver has sent newer records. Each receiver
+    sends in time order, so the other receiver has already sent the rejected records too.
     """
     if status in ACCEPTED:
         return 0, ""

@@ -24,7 +24,7 @@ class Progress:
         lost_bytes: The size of the lines that were removed before they were sent.
         error: Why the endpoint currently accepts nothing, or "" if it is healthy.
         since: When that error began.
-        stored: Whether the file already existed when this program started.
+        stored: Whether the file at `path` already existed when this program started.
     """
 
     def __init__(self, path: str) -> None:

@@ -1,4 +1,4 @@
-"""Send stored logs to one endpoint."""
+"""Send stored logs to one endpoint. The logs are read in streams: a stream is a log file and its rotated files."""
 
 import threading
 import time

@@ -1,4 +1,4 @@
-"""List a receiver's log files, grouped by stream."""
+"""List a receiver's log files, grouped by stream. A stream is a log file and its rotated files."""
 
 import os
 import re
@@ -38,7 +38,7 @@ class StoredLogs:
 
 
 def files_by_stem(folder: str) -> dict[str, list[str]]:
-    """Return a directory's logs by stem, oldest first. Ignore a .gz file while its original still exists."""
+    """Return a directory's logs by stem, oldest first. Ignore a .gz file if the uncompressed file exists."""
     by_date: dict[str, dict[str, str]] = {}
     for name in sorted(os.listdir(folder), reverse=True):
         if match := FILE_NAME.fullmatch(name):

@@ -68,7 +68,7 @@ def first_line_digest(path: str) -> str:
 
 
 def complete_lines(text: bytes, limit: int) -> bytes:
-    """Return the complete lines of a text. If a single line fills the whole limit, return it unchanged."""
+    """Return the complete lines of a text. If one unfinished line has `limit` bytes, return that line."""
     return text[: text.rfind(b"\n") + 1] or (text if len(text) == limit else b"")
 
 
@@ -88,7 +88,7 @@ def find_file_index(paths: Sequence[str], position: Position) -> int | None:
 
 
 class Stream:
-    """Reads one stream. Once all lines are read, `last_fingerprint` holds the fingerprint of the newest file."""
+    """Reads one stream. After the last line is read, `last_fingerprint` is the fingerprint of the newest file."""
 
     def __init__(self) -> None:
         self.last_fingerprint: tuple[str, int, int, int] | None = None
@@ -112,7 +112,7 @@ class Stream:
             if not (file_id := first_line_digest(path)):
                 continue
             size, text = self.read_bytes(path, offset, limit)
-            # rsyslog has closed all files but the newest, so they end with a complete line
+            # rsyslog writes only to the newest file, so the older files end with a complete line
             is_finished = path != paths[-1] and len(text) < limit
             consumed = text if is_finished else complete_lines(text, limit)
             before = before if before.first else Position(file_id, offset, size)

@@ -1,4 +1,4 @@
-"""Copy all data with mariabackup, over TLS. The donor keeps serving clients during the copy."""
+"""Copy all data with mariabackup, over TLS. The donor (the sending node) keeps serving clients meanwhile."""
 
 import json
 import os
@@ -92,7 +92,7 @@ def tls_options(settings: Settings, peer: str) -> str:
 
 
 def verify_certificate(settings: Settings) -> None:
-    """Raise RefusedError if this node's certificate is invalid. A failed TLS handshake would not give a reason."""
+    """Raise RefusedError if this node's certificate is invalid. A TLS handshake would fail without a reason."""
     certificate = f"{settings.certificate}/cert.pem"
     try:
         run("openssl", "verify", "-CAfile", settings.authority, "-untrusted", certificate, certificate)
@@ -164,7 +164,7 @@ def copy_stream(source: IO[bytes], target: IO[bytes], expected: int) -> int:
 
 
 def prepare(donor: str) -> None:
-    """Make the received files consistent, and mark the copy as incomplete until it starts to replicate."""
+    """Make the received files consistent. Mark the copy as incomplete until this node starts to replicate."""
     run("mariabackup", "--prepare", f"--target-dir={incoming_folder()}")
     if reason := roll_back(incoming_folder()):
         raise RefusedError(f"the copy cannot be prepared: {reason}")

@@ -1,4 +1,6 @@
-"""Replace the data directory with a received copy. The previous data is kept unless it is disposable.
+"""Replace the data directory with a received copy.
+
+The previous data is kept, unless it contains no user data or is only an incomplete copy.
 
 If the data directory is a mount point, it cannot be renamed. In that case, the previous data and the incoming copy
 each get a folder inside one special subdirectory. The server and mariabackup skip that subdirectory
@@ -53,9 +55,9 @@ def put_in_place() -> str:
 def replace_in_mount_point(disposable: bool, owner: pwd.struct_passwd) -> str:
     """Replace the data inside a mount point. Return the previous data's directory, or "" if it was deleted.
 
-    A server cannot start without the subdirectory `mysql`. That subdirectory is moved out first and moved in last,
-    so that a half-filled data directory never looks complete. The directory for the previous data has the suffix
-    ".part" until all files have been moved into it.
+    A half-filled data directory must never look complete. So the subdirectory `mysql`, which a server needs to
+    start, is moved out first and moved in last. The directory for the previous data has the suffix ".part" until
+    all files have been moved into it.
     """
     partial_dirs = sorted(glob.glob(os.path.join(paths.aside_folder(), "*.part")))
     target = folder_for_previous_data(partial_dirs)

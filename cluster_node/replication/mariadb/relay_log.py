@@ -48,7 +48,7 @@ def saved_files() -> list[str]:
 def save() -> None:
     """Save the relay log as hard links, which survive when the server deletes the original files.
 
-    If a saved relay log already exists, it is kept, because the replica has not yet fetched its changes again.
+    An existing saved relay log is kept, because the replica has not yet received the changes in that log again.
     """
     if os.path.isdir(saved_folder()):
         return

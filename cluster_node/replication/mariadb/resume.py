@@ -2,8 +2,8 @@
 
 A replica that uses GTIDs deletes its relay log when both replication threads start (sql/slave.cc,
 start_slave_threads), and requests the deleted changes again. If the source has failed by then, those changes are
-lost. Yet the source has already confirmed them to its clients, because this replica had received them. A replica
-therefore applies its relay log before it starts replication.
+lost. Yet clients were already told that the changes are committed, because this replica had received them. A
+replica therefore applies its relay log before it starts replication.
 
 A delayed replica must not apply its relay log yet. It keeps a copy of the log until it has received the same
 changes again. If the source does not send those changes, the replica applies the saved log immediately.
@@ -50,7 +50,7 @@ def apply_and_start(server: Server) -> str:
 def receive_again(server: Server, source: ReplicaStatus) -> bool:
     """Save the relay log and start replication. Return whether the replica has received all the source's changes.
 
-    If the source does not respond, return False without doing either.
+    If the source does not respond, change nothing and return False.
     """
     target = source_position(source)
     if target is None:

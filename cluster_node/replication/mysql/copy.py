@@ -1,7 +1,8 @@
 """Copy all data with MySQL's clone plugin, over TLS.
 
-The receiving node starts an empty server, which clones the data and restarts with it (MySQL's manual, "Cloning
-Remote Data"). The previous data is moved away first, so this also works if the data directory is a mount point.
+The receiving node starts an empty server. That server clones the data from the donor (the sending node), and then
+restarts (MySQL's manual, "Cloning Remote Data"). The previous data is moved away first, so the copy also works if
+the data directory is a mount point.
 """
 
 import os
@@ -176,7 +177,7 @@ def monitor_clone(connection_id: int, errors: list[str]) -> None:
 def wait_for_restart(settings: Settings) -> Server:
     """Wait until the server has restarted with the copy, and return a connection.
 
-    `clone` turns super_read_only off. The configuration turns it on again, which shows that the restart is over.
+    The restart is over when super_read_only is on: clone() turned it off, and the configuration turns it on again.
     """
     deadline = time.monotonic() + service.START_SECONDS
     while time.monotonic() < deadline:

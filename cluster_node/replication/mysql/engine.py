@@ -118,7 +118,7 @@ class MySQL(Engine):
         return bool(server.value("SELECT GTID_SUBSET(%s, @@GLOBAL.gtid_executed)", position))
 
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
-        """Return the applied or received GTIDs that `node` lacks. MySQL itself would not report them."""
+        """Return this server's applied or received GTIDs that `node` lacks. MySQL itself does not report them."""
         source = self.replica_status(server)
         own_gtids = ",".join(filter(None, (self.position(server), source.received if source else "")))
         account = settings.user, settings.passwords[0]
@@ -167,7 +167,7 @@ class MySQL(Engine):
         return ""
 
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:  # noqa: ARG002
-        """Start replication, unless the data is a fresh clone that still has its donor's replication settings.
+        """Start replication, unless the data is a fresh clone with the replication settings of the cloned node.
 
         No received change is lost: with relay_log_recovery = OFF, MySQL applies its relay log even if the source
         is unavailable, and then receives later changes. This was tested with `kill -9` while the replica was

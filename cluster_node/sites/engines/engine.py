@@ -49,8 +49,8 @@ class Engine(ABC):
         writable, receiver = self.is_writable(server), self.receiver(server)
         if (membership := self.membership(server, busy=writable or bool(receiver))) is None:
             return NodeState(node, site, term, writable=writable, receiver=receiver)
-        # Read the history after the position. If the position were newer than the history, the node would seem to
-        # have made writes of its own.
+        # Read the position first and the history second. If the position were newer than the history, the node
+        # would seem to have writes that did not come from the other site.
         if not writable:
             self.catch_up(server)
         position = self.position(server)
@@ -74,7 +74,7 @@ class Engine(ABC):
     def close(self, server: Server) -> None:
         """Make the server read-only, and kill application sessions so that clients reconnect to the other site.
 
-        If a running write blocks the change to read-only, the sessions are still killed, so that the next attempt
+        The sessions are killed even if a running write blocks the change to read-only, so that the next attempt
         can succeed.
         """
         try:
@@ -90,7 +90,7 @@ class Engine(ABC):
         server.execute("SET GLOBAL read_only = OFF")
 
     def write_history(self, server: Server, own: NodeState, after: str | None) -> None:
-        """Record in the database that this site is now its writer.
+        """Record in the database that this site now makes the writes (see `History` in state.py).
 
         `after` is the position of the database's last transaction, or None if applications are already writing.
         """

@@ -41,7 +41,7 @@ class Galera(MariaDB):
             server.execute("SET GLOBAL wsrep_gtid_domain_id = %s", self.pair.domain)
 
     def set_server_id(self, server: Server, number: int) -> None:
-        """Change the server id. The group's GTIDs keep the group's own id.
+        """Change the server id. This does not change the server id that the group uses in its GTIDs.
 
         The group must not accept writes during the change. Galera allows the change only while wsrep_gtid_mode is
         off. All three steps are in one statement, so that the change cannot stop half-way.

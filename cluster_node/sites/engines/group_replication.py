@@ -23,14 +23,14 @@ class GroupReplication(MySQL):
     def is_writable(self, server: Server) -> bool:
         """See the base class.
 
-        A joining member turns `read_only` off in order to clone. It cannot commit, so it is not writable.
+        A joining member turns `read_only` off to copy the data, but cannot commit. So it counts as not writable.
         """
         if not super().is_writable(server):
             return False
         return not any(row["own"] and row["state"] == RECOVERING for row in server.rows(MEMBERS_QUERY))
 
     def membership(self, server: Server, *, busy: bool) -> Membership | None:
-        """See the base class. A new primary gets `may_write` once it has applied the old primary's commits."""
+        """See the base class. A new primary gets `may_write` after it has applied the old primary's commits."""
         rows = server.rows(MEMBERS_QUERY)
         group = [Member(bool(row["own"]), row["state"], row["role"]) for row in rows]
         if own_state(group) != ONLINE or not in_working_group(group):

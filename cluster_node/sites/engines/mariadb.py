@@ -21,7 +21,7 @@ class MariaDB(Engine):
     kill = "KILL HARD"
 
     def position(self, server: Server) -> str:
-        """See the base class. gtid_slave_pos is included, as a fresh copy's binary log may lack the position."""
+        """See the base class. Read gtid_slave_pos too, because a fresh copy's binary log can lack the position."""
         row = server.rows("SELECT @@gtid_slave_pos, @@gtid_binlog_pos")[0]
         return gtid.in_domain(gtid.merge(*row.values()), self.pair.domain)
 
@@ -38,8 +38,8 @@ class MariaDB(Engine):
     def start_receiving(self, server: Server, source: str, after: str) -> None:
         """See the base class. The source's local transactions are skipped, because they use other GTID domains.
 
-        The server first gets a random server id, because MariaDB silently skips changes that carry its own id. The
-        other site's changes can carry this node's id, because with Galera all nodes of both sites share one id.
+        The server first gets a random server id, so that it skips none of the other site's changes. MariaDB
+        silently skips changes that carry the replica's server id, and with Galera both sites use the same id.
         """
         if gtid.in_domain(server.value("SELECT @@gtid_slave_pos"), self.pair.domain) != after:
             server.execute("SET GLOBAL gtid_slave_pos = %s", after)

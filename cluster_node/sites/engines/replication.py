@@ -19,7 +19,8 @@ from cluster_node.sites.state import NodeState
 class Replication(Engine):
     """In this mode, only the primary can accept writes or replicate from the other site.
 
-    `cluster` appoints a primary by enabling semi-synchronous replication on it. A restart undoes that.
+    `cluster` makes a server the primary by enabling semi-synchronous replication on it. After a restart, the
+    server is no longer the primary.
     """
 
     primary_prefix: ClassVar[str]  # prefix of the variable names for a semi-synchronous primary
@@ -63,8 +64,8 @@ class Replication(Engine):
     def start_receiving(self, server: Server, source: str, after: str) -> None:
         """See the base class.
 
-        This node must not acknowledge the other site's writes. A failover at that site compares only that site's
-        replicas, so it would lose a write that only this node has received.
+        This node must not acknowledge the other site's writes. Otherwise a failover at the other site could lose a
+        write that only this node has received, because the failover compares only that site's replicas.
         """
         with prevent_resignation() as allowed:
             if allowed:
@@ -81,7 +82,7 @@ class MariaDBReplication(Replication, MariaDB):
         return mariadb_replica.replica_status(server)
 
     def prepare(self, server: Server, own: NodeState) -> None:
-        """Restore the server id once replication from the other site has ended (see `MariaDB.start_receiving`)."""
+        """Restore the server id when replication from the other site has ended (see `MariaDB.start_receiving`)."""
         if not own.receiver and not own.writable:
             self.set_server_id(server, int(IPv4Address(self.pair.addresses[own.node])))
 

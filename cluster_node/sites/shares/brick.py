@@ -46,9 +46,9 @@ class Brick:
         return gate.is_read_only_by_default(self.name)
 
     def mark(self) -> Mark | None:
-        """Return the mark that says where the files come from. It can be outdated while the brick heals."""
+        """Return the mark, which records the site that wrote the files. It can be outdated during a heal."""
         return read_mark(self.folder)
 
     def saved(self) -> tuple[str, ...]:
-        """Return the names of the directories with saved files."""
+        """Return the names of the directories in which a copy has saved the files that it replaced."""
         return tuple(sorted(path.name for path in Path(self.folder, SAVED_FOLDER).glob("*")))

@@ -1,4 +1,8 @@
-"""Make this node's brick match the record. One node per site, the leader, also copies or marks the files."""
+"""Make this node's brick writable or read-only, according to the record that names the active site.
+
+One node per site, the leader, also copies the other site's files or writes the mark. The mark is an attribute of
+the share that records which site wrote the files (cluster_node/glusterfs/marks.py).
+"""
 
 import time
 from dataclasses import replace
@@ -36,7 +40,7 @@ class ShareController(BaseController):
         try:
             own = self.act(record)
         except OSError as error:
-            # The brick may still be writable. Report term -1, so that no node counts it as closed.
+            # The brick may still be writable. Report term -1, so that no node counts it as read-only.
             self.worker.want(None)
             own = NodeState(self.pair.node, self.pair.site, -1, problem=str(error))
         return replace(own, confirmed=self.is_confirmed(record))
@@ -100,7 +104,7 @@ class ShareController(BaseController):
         return Job(record, source), ""
 
     def take_over(self, states: States, record: Record) -> Step:
-        """Return the job for the final copy from the other site. Once that copy is done, finish the switch."""
+        """Return the job for the final copy from the other site. When that copy is done, finish the switch."""
         pair = self.pair
         own_mark, other_mark = site_mark(states, pair.site), site_mark(states, pair.other_site)
         if not is_site_read_only(pair.nodes_at(pair.other_site), states, record):

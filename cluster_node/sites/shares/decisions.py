@@ -30,7 +30,7 @@ def is_site_read_only(nodes: Sequence[str], states: States, record: Record) -> b
 
 
 def may_have_own_files(own: Mark | None, source: Mark) -> bool:
-    """Return whether a site might have files that the source never got. If so, a copy must save replaced files."""
+    """Return whether a site might have files that the source never got. If so, rsync must back up old files."""
     if own is None or own.saving or own.line != source.line:
         return True
     return own.site != source.site and own.term != source.inherits

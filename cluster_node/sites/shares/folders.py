@@ -4,7 +4,7 @@ The paths are relative to the share's top directory.
 """
 
 SERVICE_FOLDER = ".cluster-site"
-LOCK_FILE = "lock"  # a file in SERVICE_FOLDER; a node locks it while it changes the files or the mark
+LOCK_FILE = "lock"  # a file in SERVICE_FOLDER; a node locks it while it changes the share
 PARTIAL_FOLDER = f"{SERVICE_FOLDER}/partial"  # files that are still arriving
-# SAVED_FOLDER gets a new subdirectory each time a copy saves this site's files before replacing them.
+# Each rsync run that backs up this site's files before replacing them gets a new subdirectory of SAVED_FOLDER.
 SAVED_FOLDER = f"{SERVICE_FOLDER}/saved"

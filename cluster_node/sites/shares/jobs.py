@@ -1,4 +1,7 @@
-"""Run the jobs of a site's leader: copy the other site's files, or mark the files as written by this site."""
+"""Run the jobs of a site's leader: copy the other site's files, or mark the files as written by this site.
+
+The mark is an attribute of the share that records which site wrote the files (cluster_node/glusterfs/marks.py).
+"""
 
 import fcntl
 import http.client
@@ -119,7 +122,7 @@ def copy_files(
         code, messages = run_rsync(options, connection, descriptors, is_wanted)
     if code not in ((0,) if job.record.moving else (0, EXIT_VANISHED)):
         raise RefusedError(f"rsync from {job.source} failed: {messages or f'exit code {code}'}")
-    # If a file vanished at the source, rsync left this site's version in place, so the next copy must save it.
+    # If a file vanished at the source, rsync left this site's version in place, so the next run must back it up.
     return decisions.mark_after_copy(source, job.record, started_at, saving=must_save and code == EXIT_VANISHED)
 
 

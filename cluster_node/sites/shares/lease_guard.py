@@ -1,4 +1,7 @@
-"""Make a brick read-only when its lease expires, even if cluster-sites.service has stopped or hangs."""
+"""Make a brick read-only when its lease expires, even if cluster-sites.service has stopped or hangs.
+
+The lease is the time for which a site can accept writes without contact with the witness or the other site.
+"""
 
 import time
 
@@ -10,7 +13,7 @@ PERIOD = 0.5
 
 
 def run() -> None:
-    """Check the leases until the service is stopped. Reread the settings each time, as Ansible can change them."""
+    """Check the leases until the service is stopped. Reread the settings each time: Ansible can change them."""
     while True:
         for pair in read_all_pairs().values():
             if isinstance(pair, SharePair) and pair.site and gate.has_expired(pair.site):

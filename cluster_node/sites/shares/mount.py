@@ -10,8 +10,8 @@ from contextlib import contextmanager
 from cluster_node.base.waiting import wait_for_start
 from cluster_node.sites.settings import SharePair
 
-# GlusterFS treats a client with a negative process ID as one of its own programs, and lets it write to a read-only
-# volume. The IDs from -1 to about -15 are reserved.
+# This option lets a client write to a read-only volume, because GlusterFS treats a client with a negative process
+# ID as an internal program. The IDs from -1 to about -15 are reserved.
 PRIVILEGED_OPTION = "--client-pid=-99"
 MOUNT_SECONDS = 20.0
 

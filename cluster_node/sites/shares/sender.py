@@ -37,7 +37,10 @@ timeout = {IDLE_SECONDS}
 
 
 class Sender:
-    """Responds to GET /PAIR/files with this site's mark. After that, the connection carries the rsync protocol."""
+    """Responds to GET /PAIR/files with the mark, which records the site that wrote the files.
+
+    After the response, the connection carries the rsync protocol.
+    """
 
     def __init__(self, pair: SharePair) -> None:
         self.pair, self.mount = pair, Mount(pair)

@@ -1,4 +1,4 @@
-"""Run a share's jobs in a thread, because a job can take hours and the lease must be checked meanwhile."""
+"""Run a share's jobs in a thread. A job can take hours, and the service must keep checking the site meanwhile."""
 
 import threading
 from dataclasses import dataclass
@@ -53,7 +53,8 @@ class Worker:
     def error(self, job: Job) -> str:
         """Return why the last job failed, if that job had the same term as `job`.
 
-        Return "" once the next attempt has outlasted the lock and reply timeouts, as it must be making progress.
+        Return "" if the current attempt has already run for longer than the lock and reply timeouts together. Such
+        an attempt must be making progress.
         """
         last, started_at = self.last, self.started_at
         is_running = (

@@ -1,7 +1,7 @@
 ---
-# A node writes log lines while the endpoints fail: they stop, then Elasticsearch refuses the password and Loki shows an
-# untrusted certificate. The log shippers are killed, too. In the end, each endpoint must have every line once, although
-# both receivers send each line.
+# A node writes log lines while the endpoints (mocks of Elasticsearch and Loki) fail. First they stop. Then Elasticsearch
+# refuses the password, and Loki presents an untrusted certificate. The log shippers are killed, too. Both log receivers
+# forward each line to the endpoints, but in the end, each endpoint must have every line exactly once.
 - name: Stop the endpoints, and write log lines
   ansible.builtin.shell:
     executable: /bin/bash

@@ -1,11 +1,11 @@
 ---
-# Two machines with two additional interfaces. On node b, ifupdown manages both.
+# Two machines, each with two additional interfaces. On node b, ifupdown manages both of these interfaces.
 # Containers might not support bonds or VLANs, so tests/audit/test_network_vm.py tests them in a virtual machine.
 name: m-network
 network: {subnet: 10.89.109.0/24}
 networks:
   storage: {subnet: 10.89.110.0/24}
-ssh: {user: admin, key: key} # create.yml links it
+ssh: {user: admin, key: key} # create.yml creates `key` as a link to the lab's SSH key
 
 nodes:
   a:

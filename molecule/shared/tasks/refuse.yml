@@ -1,6 +1,6 @@
 ---
 # Applies the role with wrong variables, which the caller sets. The role must fail and change nothing. drift_words is a
-# pattern that the error must match. The default matches the error of a failed configuration check.
+# pattern that the error must match. The default pattern matches the error of a failed configuration check.
 - name: Record the files and the service
   ansible.builtin.shell:
     cmd: |

@@ -11,7 +11,7 @@
 - name: Apply the role
   ansible.builtin.include_role:
     name: "{{ drift_role }}"
-    rolespec_validate: false # the step converge has checked these variables
+    rolespec_validate: false # molecule's `converge` step has checked these variables
 
 - name: Record the files, and check the service
   ansible.builtin.shell:

@@ -1,6 +1,6 @@
 ---
-# Applies the role with other settings, which the caller sets, and checks them with drift_works. The service must restart
-# if drift_restarted is true, and must not restart otherwise.
+# Applies the role with settings that the caller has changed. The shell command drift_works then checks that the settings
+# are in effect. The service must restart if drift_restarted is true, and must not restart otherwise.
 - name: Record the service
   ansible.builtin.shell:
     cmd: |

@@ -16,5 +16,5 @@ drift_show_service: >-
 # Shell command that requests the URL given as its argument, and fails if the request fails. Nodes have no curl.
 drift_get: python3 -c 'import sys, urllib.request; urllib.request.urlopen(sys.argv[1], timeout=3)'
 
-# Whether this is the first node of the play. Some tests break it differently from the other nodes.
+# Whether this is the first node of the play. Some tests break the first node in a different way than the other nodes.
 drift_on_first: "{{ inventory_hostname == ansible_play_hosts_all | first }}"

@@ -3,8 +3,8 @@
   cluster.core.service_config:
     service: "{{ __alertmanager_service }}"
     config: ["{{ __alertmanager_config }}"]
-    # For clients, Alertmanager rereads its certificate at each request. For connections to its peers, it reads the certificate
-    # only at startup. So a new certificate needs a restart only if there are peers.
+    # A new certificate needs a restart only if there are peers. For connections to its peers, Alertmanager reads the certificate
+    # only at startup. For clients, it rereads the certificate at each request.
     restart_config: >-
       {{ [__alertmanager_arguments, __alertmanager_sandbox, __alertmanager_web_config]
          + ([__alertmanager_gossip_config, alertmanager_certificate, alertmanager_authority] if alertmanager_peers else []) }}

@@ -41,4 +41,4 @@ argument_specs:
         description: Days for which a collector keeps records.
       audit_spool_size:
         type: str
-        description: Maximum size of each disk queue, such as 256m. A queue holds the records for one collector while it is unreachable.
+        description: Maximum size of each disk queue, such as 256m. A queue holds the records for one unreachable collector.

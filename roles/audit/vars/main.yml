@@ -1,7 +1,7 @@
 ---
 __audit_packages: [logrotate, rsyslog, rsyslog-relp]
 
-# In a container, the role skips auditd, because the kernel refuses its requests (see audit_netlink_ok() in kernel/audit.c).
+# In a container, the role skips auditd, because the kernel refuses auditd's requests (see audit_netlink_ok() in kernel/audit.c).
 __audit_in_container: >-
   {{ ansible_facts['virtualization_role'] == 'guest'
      and ansible_facts['virtualization_type']

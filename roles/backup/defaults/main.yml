@@ -1,5 +1,5 @@
 ---
-# The database engine: mariadb or mysql. A node cannot have both, since their packages conflict.
+# The database engine: mariadb or mysql. A node cannot have both, because their packages conflict.
 backup_engine: mariadb
 backup_node: "{{ inventory_hostname }}"
 # Name of the cluster. restic records it as the host name of each snapshot.
@@ -12,7 +12,7 @@ backup_s3: {}
 backup_secret: backup_repository.node
 # restic's compression mode: off, auto or max.
 backup_compression: auto
-# Port on which database nodes provide copies (role backup_source).
+# Port on which database nodes provide backups of their data (role backup_source).
 backup_port: 9201
 # Port on which nodes provide files (role backup_files).
 backup_sets_port: 9202

@@ -51,7 +51,7 @@ argument_specs:
         description: restic's compression mode.
       backup_port:
         type: int
-        description: Port on which database nodes provide copies (role backup_source).
+        description: Port on which database nodes provide backups of their data (role backup_source).
       backup_sets_port:
         type: int
         description: Port on which nodes provide files (role backup_files).
@@ -66,7 +66,7 @@ argument_specs:
         description: Speed limit for copying a database from a node, or 0 for no limit.
       backup_jitter_seconds:
         type: int
-        description: Maximum random delay before scheduled copies and restore tests start.
+        description: Maximum random delay before scheduled backups and restore tests start.
       backup_keep:
         type: dict
         description: How long backups are kept.
@@ -74,15 +74,15 @@ argument_specs:
           daily:
             type: int
             required: true
-            description: Number of daily copies to keep. The last full copy of each day is kept.
+            description: Number of daily backups to keep. The last full backup of each day is kept.
           weekly:
             type: int
             required: true
-            description: Number of weekly copies to keep. The last full copy of each week is kept.
+            description: Number of weekly backups to keep. The last full backup of each week is kept.
           monthly:
             type: int
             required: true
-            description: Number of monthly copies to keep. The last full copy of each month is kept.
+            description: Number of monthly backups to keep. The last full backup of each month is kept.
           binlogs_seconds:
             type: int
             required: true
@@ -127,11 +127,11 @@ argument_specs:
           full:
             type: str
             required: true
-            description: Schedule of full copies, as a systemd calendar event.
+            description: Schedule of full backups, as a systemd calendar event.
           incremental:
             type: str
             required: true
-            description: Schedule of incremental copies.
+            description: Schedule of incremental backups.
           binlogs_seconds:
             type: int
             required: true
@@ -170,7 +170,7 @@ argument_specs:
           fetched:
             type: str
             required: true
-            description: Schedule of copies, as a systemd calendar event.
+            description: Schedule of backups, as a systemd calendar event.
           program:
             type: str
             description: Program that tests the service's snapshots. Omit it if the set consists of plain files.

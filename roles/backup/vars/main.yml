@@ -26,7 +26,7 @@ __backup_settings: /etc/cluster/backup.json
 __backup_key: /etc/cluster/backup.key
 __backup_s3_credentials: /etc/cluster/backup-s3.ini
 __backup_s3_ca_file: /etc/cluster/backup-s3.pem
-# The directory for restores and, unless the repository is in a bucket, the repository's directory.
+# The repository's directory (unless the repository is in a bucket), and the directory for restores.
 __backup_directories: "{{ ([] if backup_s3 else [backup_store]) + [__backup_home] }}"
 __backup_program: /usr/local/lib/cluster/backup
 __backup_unit_dir: /etc/systemd/system

@@ -9,6 +9,6 @@
       - "{{ backup_files_certificate }}"
       - "{{ backup_files_authority }}"
     reload: false
-    canary: true # nodes may restart in parallel, because the backup node retries an interrupted copy
+    canary: true # nodes may restart in parallel, because the backup node retries an interrupted backup
     healthy: timeout 1 bash -c '</dev/tcp/{{ backup_files_address }}/{{ backup_files_port }}'
     timeout: 60

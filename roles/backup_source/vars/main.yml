@@ -3,7 +3,7 @@ __backup_source_packages:
   mariadb: [mariadb-backup, python3-pymysql]
   mysql: [python3-pymysql]
 
-# MySQL stages copies in this directory, because its AppArmor profile allows it to write there.
+# MySQL writes each backup to this directory before it is sent. The server's AppArmor profile allows writes there.
 __backup_source_staging_dirs:
   mariadb: []
   mysql: [/var/lib/mysql-files]

@@ -16,4 +16,4 @@ argument_specs:
       distance_moving_addresses:
         type: list
         elements: str
-        description: Virtual IPs that can move between sites. The node that holds such an IP delays its packets to other sites.
+        description: Virtual IPs that can move between sites. Packets from such an IP to other sites are delayed by the sender.

@@ -4,7 +4,8 @@
     files: "{{ __etcd_files + lookup('cluster.core.program', 'etcd.main', path=__etcd_program) }}"
   vars:
     __etcd_files:
-      # This file comes first, because its validation stops the task if the node runs an etcd that this role did not set up.
+      # The task must stop if the node runs an etcd that this role did not set up. This file comes first, because its
+      # `validate` command makes that check.
       - path: "{{ __etcd_drop_ins }}/50-cluster.conf"
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"
         validate: "{{ __etcd_refuse_unmanaged_server }}"

@@ -18,7 +18,7 @@ galera_schemas: []
 galera_accounts: []
 # Name of the secret that holds the replication password for standbys and for the other site. Empty if there are neither.
 galera_follower_secret: ''
-# Name of this site, if the database spans two sites. If it is set, a new server is read-only until the role `sites` makes it writable.
+# Name of this site, if the database spans two sites. With a site name, a new server is read-only until the role `sites` makes it writable.
 galera_site: ''
 # Nodes that are permanently lost. Only `cluster recover --without` sets this, for one run.
 galera_lost: []

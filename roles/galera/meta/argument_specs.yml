@@ -64,14 +64,16 @@ argument_specs:
             description: The account's privileges on its schemas.
       galera_follower_secret:
         type: str
-        description: Name of the secret that holds the replication password for standbys and for the other site. Empty if there are neither.
+        description: >-
+          Name of the secret with the password that standby replicas and the other site use to replicate. Empty if the database has
+          neither.
       galera_site:
         type: str
         description: Name of this site, if the database spans two sites. If it is set, a new server starts read-only (see role C(sites)).
       galera_lost:
         type: list
         elements: str
-        description: Nodes that are permanently lost. Only `cluster recover --without` sets this, for one run.
+        description: Nodes that are permanently lost. Only `cluster recover --without` sets this variable, and only for that run.
       galera_watcher:
         type: str
         description: System account that may monitor the server through its Unix socket. Empty if there is no such account.
@@ -80,7 +82,7 @@ argument_specs:
         description: Additional server variables.
       galera_my_cnf:
         type: str
-        description: Additional lines for the server's section of the configuration. galera_settings overrides them.
+        description: Additional lines for the server's section of the configuration. galera_settings overrides these lines.
       galera_time_zone:
         type: str
         description: Server time zone, such as Europe/Athens. Empty for the node's time zone.

@@ -12,9 +12,10 @@
     name: "{{ galera_name }}"
     members: "{{ galera_nodes }}"
     lost_nodes: "{{ galera_lost }}"
-    domain: "{{ omit if galera_site else galera_domain_id }}" # with two sites, all nodes share one server ID and need no correction
+    domain: "{{ omit if galera_site else galera_domain_id }}" # with two sites, nodes share a server ID, so GTIDs need no correction
 
-# Correct all running nodes before any node restarts. Otherwise, the restarted node could keep its own sequence numbers.
+# After all nodes have crashed, they can log writes in GTID domain 0. Correct all running nodes before any node restarts. Otherwise,
+# the restarted node could keep sequence numbers that differ from the group's.
 # With two sites, this task is skipped, because cluster-sites.service sets the domain.
 - name: Switch the node back to the group's GTID domain
   ansible.builtin.command: timeout 120 python3 -I {{ __galera_numbering_program }} {{ galera_domain_id }}

@@ -23,7 +23,7 @@ __galera_unused_site_files:
 # With socket activation, any client connection would start the server, so these units are masked.
 __galera_sockets: [mariadb.socket, mariadb-extra.socket]
 
-# Succeeds if wsrep_local_state is 4 (Synced). A donor is not synced while it sends a copy.
+# Succeeds if wsrep_local_state is 4 (Synced). A node is not synced while it sends its data to a joining node.
 __galera_healthy: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_local_state'" | grep -qw 4
 
@@ -31,8 +31,8 @@ __galera_healthy: >-
 __galera_has_other_members: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qvw 1
 
-# Succeeds if clients are using the node. It prints 2 if the node commits a client's write during a one-second sample, and 1
-# otherwise. The node with the highest number is restarted last.
+# Decides the restart order. The command succeeds if clients are using the node. It prints 2 if the node commits a client's write
+# during a one-second sample, and 1 otherwise. The node that prints the highest value is restarted last.
 __galera_in_use: >-
   mariadb --no-defaults --skip-ssl -BNe "
   SELECT COUNT(*) FROM information_schema.processlist WHERE user IN
@@ -42,8 +42,8 @@ __galera_in_use: >-
 
 __galera_commits: SHOW STATUS LIKE 'wsrep_local_commits'
 
-# After peer_timeout, members relay messages around a stalled link. After suspect_timeout, they split the group. So
-# suspect_timeout must be longer than peer_timeout. The role `garbd` has the same timeouts.
+# After peer_timeout, members relay messages around a stalled link. After suspect_timeout, they split the group. To give
+# relaying a chance, suspect_timeout must be longer than peer_timeout. The role `garbd` has the same timeouts.
 __galera_provider_options:
   - gmcast.listen_addr=ssl://{{ galera_address }}:4567
   - ist.recv_addr={{ galera_address }}:4568
@@ -59,7 +59,8 @@ __galera_provider_options:
   - evs.inactive_timeout=PT5S
   - evs.install_timeout=PT4S
 
-# Patterns of files in the data directory that a node keeps when it receives a full copy (option cpat of wsrep_sst_mariabackup).
+# Patterns of files in the data directory that survive a full state transfer from another node (option cpat of
+# wsrep_sst_mariabackup).
 __galera_kept_files:
   - '.*\.pem$'
   - '.*galera\.cache$'

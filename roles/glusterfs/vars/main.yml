@@ -20,7 +20,7 @@ __glusterfs_options:
   network.ping-timeout: '5'
   # Files can be changed only while a majority of the bricks is available.
   cluster.quorum-type: auto
-  # Seconds between scans for files that need healing. This matters if GlusterFS did not notice that a brick is back.
+  # Seconds between scans for files that need healing. The scans matter if GlusterFS did not notice that a brick is back.
   cluster.heal-timeout: '60'
   server.ssl: 'on'
   client.ssl: 'on'
@@ -35,7 +35,8 @@ __glusterfs_two_site_options:
   # With flush-behind, closing a file succeeds before its data has reached the bricks. That data would be lost when a site stops
   # accepting writes.
   performance.flush-behind: 'off'
-  # Bricks do not become writable at the same instant. With this option on, a file could be created on the first brick alone.
+  # Bricks do not become writable at the same instant. If this option were on, a file could be created only on the brick that
+  # becomes writable first.
   cluster.optimistic-change-log: 'off'
 __glusterfs_one_site_options: {features.read-only: 'off', performance.flush-behind: 'on', cluster.optimistic-change-log: 'on'}
 

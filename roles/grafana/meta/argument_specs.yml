@@ -49,7 +49,7 @@ argument_specs:
         options:
           name:
             type: str
-            description: Name of the repository. It is also used in the names of its files below /etc/apt.
+            description: Name of the repository. The name also appears in the names of the repository's files below /etc/apt.
           uri:
             type: str
             description: URL of the repository.
@@ -72,4 +72,4 @@ argument_specs:
             description: Name patterns of the packages that may be installed from the repository. An empty list allows all.
           priority:
             type: int
-            description: APT pin priority of those packages.
+            description: APT pin priority of the packages that `packages` matches.

@@ -85,7 +85,7 @@ argument_specs:
         description: Additional server variables.
       group_replication_my_cnf:
         type: str
-        description: Additional lines for the server's section of the configuration. group_replication_settings overrides them.
+        description: Additional lines for the server's section of the configuration. group_replication_settings takes precedence.
       group_replication_time_zone:
         type: str
         description: Server time zone, such as Europe/Athens. Empty for the node's time zone.

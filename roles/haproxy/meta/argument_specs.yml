@@ -86,7 +86,7 @@ argument_specs:
               certificates:
                 type: list
                 elements: str
-                description: Directories of additional certificates. The host name that a client requests decides which one is used.
+                description: Directories of additional certificates. haproxy picks the certificate by the requested host name.
               minimum:
                 type: str
                 required: true
@@ -121,7 +121,7 @@ argument_specs:
               name:
                 type: str
                 required: true
-                description: Name that the servers' certificates must have. It is also sent as SNI. Empty if there is none.
+                description: Name that the servers' certificates must have. It is also sent as SNI. Empty for no name.
               verify:
                 type: bool
                 required: true
@@ -281,7 +281,7 @@ argument_specs:
       haproxy_peers:
         type: list
         elements: dict
-        description: All load balancers. For each backend with one_at_a_time, they agree on which server gets the connections.
+        description: All load balancers. They agree on which server gets the connections of each backend with one_at_a_time.
         options:
           name:
             type: str

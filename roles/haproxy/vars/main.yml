@@ -3,7 +3,7 @@ __haproxy_packages: [ca-certificates, haproxy, socat]
 
 __haproxy_config: "{{ lookup('cluster.core.template', 'haproxy.cfg.j2') }}"
 
-# Identifies this configuration. The running process returns it at /healthz, so the role notices a failed reload.
+# A hash of this configuration. The running haproxy returns the hash at /healthz, so the role notices a failed reload.
 __haproxy_config_hash: "{{ (__haproxy_config ~ __haproxy_scripts.values() | join) | hash('sha256') | truncate(12, true, '') }}"
 
 # The backends with one_at_a_time, and the Lua scripts that they need. __haproxy_scripts maps each script's path to its text.
@@ -74,8 +74,8 @@ __haproxy_stats_binds: >-
   {{ [haproxy_stats['address']] if haproxy_stats['address'] in ['*', '0.0.0.0', '127.0.0.1']
      else [haproxy_stats['address'], '127.0.0.1'] }}
 
-# Connections that are allowed beyond haproxy_maxconn. The frontends together can use half of this reserve; the other half is left
-# for health checks and monitoring.
+# Connections that are allowed beyond haproxy_maxconn. The frontends together can use half of this reserve; the other half is
+# reserved for health checks and monitoring.
 __haproxy_reserved_connections: 100
 
 # Open files that haproxy needs: two for each connection, and some for the process itself.
@@ -91,8 +91,9 @@ __haproxy_healthy: >-
   printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && timeout 2 grep -q "^ok {{ __haproxy_config_hash }}" <&3' ||
   { echo "no process with the new configuration answers on port {{ haproxy_stats['port'] }}" >&2; exit 1; }
 
-# Prints the state of each server that may get connections. The check status INI means that the server has not been checked yet
-# (haproxy's management guide, "show stat"). The command tries the master socket first, because "@1" there is always the newest worker.
+# Prints the state of each server that is not drained or in maintenance. The check status INI means that the server has not been
+# checked yet (haproxy's management guide, "show stat"). The command tries the master socket first, because on that socket "@1"
+# always addresses the newest worker.
 __haproxy_server_states: >-
   { echo "@1 show stat -1 4 -1" | socat - /run/haproxy-master.sock | grep , ||
   echo "show stat -1 4 -1" | socat - /run/haproxy/admin.sock; } | awk -F, '$2 && !/^#/ && $18 !~ /^(MAINT|DRAIN)/

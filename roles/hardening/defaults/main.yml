@@ -9,7 +9,7 @@ hardening_admin_user: admin
 
 # Time window for security updates.
 #   start: The time of day, in the node's time zone.
-#   minutes: The length of the window. When it ends, the node finishes the current package and stops.
+#   minutes: The length of the window. When the window ends, the node finishes the current package and stops updating.
 #   reboot: Whether the node reboots if an update requires it.
 hardening_updates:
   enabled: true
@@ -17,8 +17,9 @@ hardening_updates:
   minutes: 60
   reboot: false
 
-# Kernel settings. An asterisk stands for all network interfaces. Files in /etc/sysctl.d whose names sort later override these
-# settings, for example the file with the topology's system.sysctl. A setting that a node cannot change is written only as a comment.
+# Kernel settings. An asterisk stands for all network interfaces. A file in /etc/sysctl.d overrides these settings if its name sorts
+# after this role's file. One such file holds the topology's system.sysctl. A setting that a node cannot change is written only as a
+# comment.
 hardening_sysctl:
   # Ignore redirects and source routes, which could divert packets to an attacker.
   net.ipv4.conf.*.accept_redirects: 0
@@ -63,7 +64,7 @@ hardening_sysctl:
   fs.protected_hardlinks: 1
   fs.protected_regular: 2
 
-# Kernel modules to block. Not even a new device or a new socket can load them.
+# Kernel modules to block. The kernel does not load them even if a new device or a new socket needs them.
 hardening_modules:
   # Protocols that no service of the cluster uses. Any account could exploit vulnerabilities in them.
   - dccp

@@ -24,7 +24,7 @@ argument_specs:
           minutes:
             type: int
             required: true
-            description: Length of the window in minutes. When it ends, the node finishes the current package and stops.
+            description: Length of the window in minutes. At its end, the node finishes the current package and stops updating.
           reboot:
             type: bool
             required: true

@@ -24,7 +24,7 @@ __hardening_request:
     # Only the owner and the group can read the home directory of a new account.
     HOME_MODE: "0750"
     UMASK: "027"
-    # Hash passwords with yescrypt, which makes guessing expensive. The rounds apply to programs that only support SHA-512.
+    # Hash passwords with yescrypt, which makes guessing expensive. SHA_CRYPT_* is for programs that support only SHA-512.
     ENCRYPT_METHOD: YESCRYPT
     YESCRYPT_COST_FACTOR: "5"
     SHA_CRYPT_MIN_ROUNDS: "65536"

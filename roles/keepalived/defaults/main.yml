@@ -32,8 +32,8 @@ keepalived_servers_url: ''
 # The corresponding URLs of the other nodes.
 keepalived_servers_peers: []
 
-# Seconds after which a node without a healthy backend server gives its addresses to a node that has one. This must be long enough
-# for all nodes to notice that servers have failed.
+# Seconds after which a node without a healthy backend server gives its addresses to a node that has a healthy server. The time
+# must be long enough for all nodes to notice that servers have failed.
 keepalived_servers_patience: 4
 
 # Targets that cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. If empty, that service is not installed.

@@ -81,7 +81,7 @@ argument_specs:
         description: The URLs that correspond to keepalived_servers_url on the other nodes.
       keepalived_servers_patience:
         type: int
-        description: Seconds after which a node without a healthy backend server gives its addresses to a node that has one.
+        description: Seconds after which a node without a healthy backend server gives its addresses to a node with a healthy server.
       keepalived_watch:
         type: dict
         description: >-

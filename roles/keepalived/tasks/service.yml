@@ -10,8 +10,8 @@
     canary: true
   when: keepalived_watch | length > 0
 
-# With preemption, keep the addresses until the last task hands them over. Without preemption, hand them over at once, because the
-# restart below would move them abruptly.
+# Addresses must move only after open requests have finished. With preemption, this node keeps its addresses until the last task in
+# this file hands them over. Without preemption, hand them over now, because the restart below would move them abruptly.
 - name: Prepare to hand over addresses
   ansible.builtin.command:
     argv: "{{ [__keepalived_library ~ '/hand-over', 'keep' if keepalived_preempt else 'move'] + __keepalived_instances_to_move }}"
@@ -25,7 +25,7 @@
     config: "{{ ['/etc/keepalived/keepalived.conf', __keepalived_drop_in] + __keepalived_service_drop_ins }}"
     restart_config: "{{ __keepalived_restart_config }}"
     restart_existing: false
-    start_last: true # otherwise a new node would claim the virtual IPs before their holder knows the new node as a peer
+    start_last: true # otherwise a new node would claim the virtual IPs before their current holder lists it as a peer
     check: "{{ __keepalived_check }}"
     healthy: "{{ __keepalived_healthy }}"
     helpers: ["{{ __keepalived_library }}"]

@@ -4,7 +4,8 @@ __keepalived_user: keepalived_script
 __keepalived_library: /usr/local/lib/keepalived
 __keepalived_config: /etc/keepalived/keepalived.conf
 
-# Directory of the track files. It is not /run itself, because keepalived watches the whole directory of a track file.
+# Directory of the files that keepalived tracks (track_file). It is not /run itself, because keepalived watches the whole directory
+# of each such file.
 __keepalived_track_files: /run/keepalived-follow
 __keepalived_states: /run/keepalived-states
 
@@ -58,7 +59,7 @@ __keepalived_healthy: >-
   { echo "VRRP instance $i is in state $(cat "$i" 2>/dev/null || echo unknown)" >&2; exit 1; }; done
 
 # An instance starts in state BACKUP. If it receives no advertisement, it claims the address after at most four intervals. So the
-# address has a holder as soon as the instance has left BACKUP, or has been in BACKUP for longer than four intervals.
+# address has a holder as soon as the instance is no longer in BACKUP, or has been in BACKUP for longer than four intervals.
 __keepalived_election_seconds: "{{ (4 * keepalived_advert_ms + 300) / 1000 }}"
 __keepalived_await_election: >-
   for _ in $(seq {{ (__keepalived_election_seconds * 10) | int }}); do
@@ -87,7 +88,7 @@ __keepalived_helper_files: >-
   {%- endif -%}
   {{ files }}
 
-# The instances whose address this node must hand over, if it is the current holder. The list is empty if the advertisement
+# The instances whose address this node must hand over if it holds that address. The list is empty if the advertisement
 # interval exceeds 1 s, because new connections would have to wait too long.
 __keepalived_instances_to_move: >-
   {%- set names = [] -%}

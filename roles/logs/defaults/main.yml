@@ -15,12 +15,12 @@ logs_port: 2514
 # Directory with cert.pem and key.pem of this node, and the CA certificate that other nodes' certificates are checked against.
 logs_certificate: /etc/cluster/certificates/logs
 logs_authority: /etc/cluster/certificates/ca.pem
-# Days for which a receiver keeps logs, and security logs (logins, sudo, auditd and installed packages).
+# Days for which a receiver keeps ordinary logs, and days for security logs (logins, sudo, auditd and installed packages).
 logs_keep_days: 30
 logs_keep_security_days: 180
 # Maximum size of all stored logs, in MiB; 0 for no limit. The oldest logs are removed first, and security logs last.
 logs_keep_megabytes: 0
-# Free space in MiB below which a receiver accepts no logs. On a small disk, the limit is a tenth of the disk.
+# Free space in MiB below which a receiver accepts no logs. The threshold is capped at a tenth of the disk.
 logs_reserve_megabytes: 256
 # Endpoints to which a receiver forwards all logs, for example
 # [{name: search, kind: elasticsearch, url: "https://192.0.2.9:9200"}].

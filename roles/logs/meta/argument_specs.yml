@@ -66,7 +66,7 @@ argument_specs:
       logs_reserve_megabytes:
         type: int
         description: >-
-          Free space in MiB below which a receiver accepts no logs. On a small disk, the limit is a tenth of the disk.
+          Free space in MiB below which a receiver accepts no logs. The threshold is capped at a tenth of the disk.
       logs_ship:
         type: list
         elements: dict

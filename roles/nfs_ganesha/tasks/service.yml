@@ -3,7 +3,7 @@
   cluster.core.service_config:
     service: "{{ __nfs_ganesha_unit }}"
     restart_config: "{{ __nfs_ganesha_read_at_start }}"
-    helpers: ["{{ __nfs_ganesha_keytab }}", "{{ __nfs_ganesha_idmap }}"] # their previous versions must be restored or deleted too
+    helpers: ["{{ __nfs_ganesha_keytab }}", "{{ __nfs_ganesha_idmap }}"] # a rollback restores or deletes these files too
     reload: false
     healthy: timeout 1 bash -c '</dev/tcp/{{ nfs_ganesha_address }}/2049'
     # The server that clients use is restarted last.

@@ -196,7 +196,7 @@ argument_specs:
           timeout_server_ms:
             type: int
             required: true
-            description: Milliseconds that a server may take to begin its response.
+            description: Time limit in milliseconds for a server to begin its response.
           timeout_stream_ms:
             type: int
             description: Idle timeout in milliseconds for WebSockets, event streams, gRPC calls and TCP connections.

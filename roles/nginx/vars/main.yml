@@ -3,7 +3,7 @@ __nginx_packages: [ca-certificates, nginx-light, libnginx-mod-stream]
 
 __nginx_config: "{{ lookup('cluster.core.template', 'nginx.conf.j2') }}"
 
-# Identifies this configuration. The running process returns it at /healthz, so that the role can detect a failed reload.
+# A checksum of this configuration. nginx returns the checksum at /healthz, so that the role can detect a failed reload.
 __nginx_mark: "{{ __nginx_config | hash('sha256') | truncate(12, true, '') }}"
 
 # Whether nginx has the directive `http2`. From 1.25.1 on, the older parameter `listen ... http2` causes a warning.

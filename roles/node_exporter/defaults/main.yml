@@ -1,7 +1,7 @@
 ---
 node_exporter_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 node_exporter_port: 9100
-# Directory with the node's certificate and key, and the CA certificate. The role `certificates` creates both.
+# The directory with the node's certificate and key, and the file with the CA certificate. The role `certificates` creates both.
 node_exporter_certificate: /etc/cluster/certificates/monitoring
 node_exporter_authority: /etc/cluster/certificates/ca.pem
 # Seconds between two checks of the node's services.

@@ -4,7 +4,7 @@
     service: cluster-metrics
     restart_config: ["{{ __node_exporter_program_unit }}", "{{ __node_exporter_program }}", "{{ __node_exporter_settings }}"]
     reload: false
-    canary: true # nodes may restart in parallel, because no client traffic passes through the program
+    canary: true # the program serves no clients, so it restarts on one node first, then on all others in parallel
     healthy: test -s {{ __node_exporter_metrics_folder }}/cluster.prom
     timeout: 30
 

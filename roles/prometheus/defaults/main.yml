@@ -1,7 +1,7 @@
 ---
 prometheus_address: "{{ ansible_facts['default_ipv4']['address'] }}"
 prometheus_port: 9090
-# Directory with the certificate and key for connections with clients and targets, and the CA certificate.
+# The directory with the certificate and key for connections with clients and targets, and the file with the CA certificate.
 prometheus_certificate: /etc/cluster/certificates/monitoring
 prometheus_authority: /etc/cluster/certificates/ca.pem
 # Name of the cluster. It is added to all alerts as a label.

@@ -24,7 +24,7 @@ __redis_sentinel_port: 26379
 # The Sentinels replace a primary that does not respond for this long. The replicas disconnect from that primary earlier
 # (cluster_node/redis/replica_guard.py).
 __redis_down_after_ms: 3000
-# If the Sentinels do not agree on a leader, they try again after twice this time.
+# If the Sentinels do not agree on which of them performs a failover, they try again after twice this time.
 __redis_failover_timeout_ms: 5000
 # A primary that has lost its replicas refuses writes after this time. The time must not exceed __redis_down_after_ms.
 __redis_max_lag_seconds: 3

@@ -14,7 +14,7 @@ replication_followers: []
 replication_server_id: 1
 # MariaDB's GTID domain.
 replication_domain_id: 1
-# Directory with the node's certificate and key, and the CA certificate. The role `certificates` creates both.
+# The directory with the node's certificate and key, and the file with the CA certificate. The role `certificates` creates both.
 replication_certificate: /etc/cluster/certificates/database
 replication_authority: /etc/cluster/certificates/ca.pem
 # Name of the secret with the password for replication.
@@ -24,7 +24,7 @@ replication_delay: 0
 replication_schemas: []
 # Accounts of applications. meta/argument_specs.yml describes their fields.
 replication_accounts: []
-# System account that may monitor the server over its socket. Empty for none.
+# System account that is allowed to monitor the server over its socket. Empty for none.
 replication_watcher: ''
 replication_settings: {}
 # Additional lines for the server's section of the configuration.

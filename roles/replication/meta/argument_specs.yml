@@ -82,7 +82,7 @@ argument_specs:
             description: The account's privileges on its schemas.
       replication_watcher:
         type: str
-        description: System account that may monitor the server over its socket. Empty for none.
+        description: System account that is allowed to monitor the server over its socket. Empty for none.
       replication_settings:
         type: dict
         description: Additional server variables.

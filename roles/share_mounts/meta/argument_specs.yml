@@ -20,4 +20,4 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Addresses of the GlusterFS nodes that hold a copy of the share.
+            description: Addresses of the GlusterFS nodes that store a brick of the share.

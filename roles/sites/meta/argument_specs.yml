@@ -74,7 +74,7 @@ argument_specs:
       sites_shares:
         type: list
         elements: dict
-        description: The shares for which this node holds a copy or is the witness.
+        description: The shares for which this node stores a GlusterFS brick or is the witness.
         options:
           name:
             type: str

@@ -1,6 +1,6 @@
 ---
-# This directory can contain writes that were saved from a former active site. It is not a StateDirectory=
-# of the unit, because `cluster down` deletes state directories.
+# This directory must survive `cluster down`, because it can contain files with the unreplicated writes of a former active site.
+# So it is not a StateDirectory= of the unit: `cluster down` deletes state directories.
 - name: Create the directory that records which site is active
   ansible.builtin.file:
     path: "{{ __sites_home }}"

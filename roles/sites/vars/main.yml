@@ -1,5 +1,5 @@
 ---
-# Whether this node has a copy of a share with two sites.
+# Whether this node stores a GlusterFS brick of a share with two sites.
 __sites_copies_files: >-
   {{ sites_shares | map(attribute='nodes') | flatten | selectattr('name', 'eq', sites_node) | selectattr('site') | list | length > 0 }}
 __sites_packages:

@@ -1,7 +1,7 @@
 ---
 # Server ID, unique among all replicas of the same database.
 standby_server_id: 1
-# Port on which database nodes serve copies of their data, and their status (role backup_source).
+# Port on which database nodes report their state and serve copies of their data (role backup_source).
 standby_source_port: 9201
 # Directory with the certificate and key that identify this node.
 standby_certificate: /etc/cluster/certificates/backup
@@ -9,5 +9,5 @@ standby_certificate: /etc/cluster/certificates/backup
 standby_authority: /etc/cluster/certificates/ca.pem
 # Percentage of the node's memory for each InnoDB buffer pool. Containers get 64 MB, because they cannot see their memory limit.
 standby_memory_percent: 20
-# This node keeps a delayed copy of each of these databases. meta/argument_specs.yml describes their fields.
+# This node runs a delayed replica of each of these databases. meta/argument_specs.yml describes their fields.
 standby_databases: []

@@ -6,7 +6,7 @@ zookeeper_node: "{{ inventory_hostname }}"
 # All members of the ensemble, for example [{name: n1, address: 10.0.0.11}].
 zookeeper_members:
   - {name: "{{ inventory_hostname }}", address: "{{ ansible_facts['default_ipv4']['address'] }}"}
-# Directory with this node's certificate and key (combined.pem), and the CA certificate.
+# The directory with this node's certificate and key (combined.pem), and the file with the CA certificate.
 zookeeper_certificate: /etc/cluster/certificates/zookeeper
 zookeeper_authority: /etc/cluster/certificates/ca.pem
 # Memory of the server, in MiB. All data must fit into half of it.

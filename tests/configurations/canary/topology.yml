@@ -1,4 +1,4 @@
-# A new version of a service gets one of six requests. Both versions run on one machine.
+# A new version of a service gets one in six requests. Both versions run on one machine.
 # Source: AndreyVMarkelov/spring-canary-examples, etc/haproxy/haproxy.cfg
 name: configurations
 provider: podman

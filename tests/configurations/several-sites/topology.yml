@@ -1,4 +1,5 @@
-# Sites of several owners on one port, each with its certificate, and two servers of an application on one machine.
+# Sites of several owners share one port, and each site has its own certificate. One application runs two servers on the
+# same machine.
 # Source: jordifierro/server-setup, haproxy/haproxy.cfg
 name: configurations
 provider: podman

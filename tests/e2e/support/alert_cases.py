@@ -1,4 +1,4 @@
-"""Cases for all alert rules, for `promtool test rules`: series that fire an alert, and series that do not."""
+"""Test cases for `promtool test rules`. Each alert rule has series that fire the alert, and series that do not."""
 
 import json
 import re
@@ -20,7 +20,7 @@ TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # has the a
 SHARE_SITES = CHECKOUT / "tests/golden/inventories/share-sites.yml"
 MONITORING_NODE = "mon1"
 STEP = 15  # seconds between two values of a series
-MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for`
+MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for` duration
 LONG, HOURS = 1200, 4000  # seconds; cases that are longer than these use a larger evaluation interval
 DAY, WEEK = 86400, 7 * 86400
 Rules = list[dict[str, Any]]
@@ -36,7 +36,7 @@ class Case:
         silent_series: Series that must not make it fire.
         labels: Labels that the alert has in addition to those of the rule.
         summary_value: The text that replaces `<value>` or `<duration>` in the summary.
-        seconds: The time at which the rule must fire. By default, this is soon after its `for`.
+        seconds: The time at which the rule must fire. By default, this is soon after the rule's `for` duration.
         step: Seconds between two values of a series.
     """
 
@@ -55,7 +55,7 @@ def constant(value: float) -> str:
 
 
 def counter(increment: float) -> str:
-    """Return a counter that grows by this amount with each value."""
+    """Return a counter that grows by `increment` with each sample."""
     return f"0+{increment:g}x{{n}}"
 
 
@@ -145,7 +145,10 @@ def missing_backup_case(alert: str, kind: str, name: str = "orders") -> Case:
 
 
 def exhaustion_cases(name: str, used: str, limit: str, labels: Mapping[str, str]) -> Iterator[Case]:
-    """Yield cases in which a limit of 100 connections is reached within 4 hours, each with a counterexample."""
+    """Yield cases in which a limit of 100 connections is reached within 4 hours.
+
+    Each case also has a series that must not fire the alert.
+    """
     next_day, hour = 79_200 + 3300, 4200
     for firing_values, silent_values, seconds in (
         ("20+0.2x{n}", constant(76), hour),
@@ -173,7 +176,7 @@ CASES: tuple[Case, ...] = (
     Case(
         "DiskFilling",
         disk(size=100, free=15, avail=15),
-        disk(size=100, free=25, avail=19),  # without root's reserve, df shows 80 %
+        disk(size=100, free=25, avail=19),  # df shows 80 %, because it excludes the space reserved for root
         DISK,
         "85",
     ),
@@ -722,8 +725,8 @@ def unit_test(case: Case, alert_rules: Rules, *, fires: bool) -> dict[str, Any]:
 def write(folder: Path) -> None:
     """Write the rules and their tests for `promtool test rules tests-*.yml`. JSON is valid YAML.
 
-    Each group has its own files, and long cases have larger steps, because promtool evaluates all rules of a file
-    every time.
+    promtool evaluates all rules of a file at every step. To save time, each rule group has its own files, and long
+    cases use larger steps.
     """
     alert_rules = all_rules()
     for group in json.loads(json.dumps(all_groups())):

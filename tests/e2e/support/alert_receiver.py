@@ -22,8 +22,8 @@ SUBJECT_LABELS = (
     "database",
     "cache",
     "share",
-)  # the first that is set names the subject
-ALERT_TIMEOUT = 60  # seconds; an alert needs about five, but the machine may be busy
+)  # the first of these labels that an alert has identifies what the alert is about
+ALERT_TIMEOUT = 60  # seconds; an alert arrives after about five seconds, but the machine may be busy
 
 
 @dataclass
@@ -45,7 +45,7 @@ class Receiver:
             self.summaries.append(alert["annotations"]["summary"])
 
     def wait_for_status(self, alerts: set[tuple[str, str]], status: str, seconds: float) -> float:
-        """Wait until all `alerts` alerts have `status`, and return the seconds waited. Raises AssertionError."""
+        """Wait until all `alerts` have `status`, and return the seconds waited. Raises AssertionError."""
 
         def pending() -> set[tuple[str, str]]:
             return {alert for alert in alerts if self.state.get(alert) != status}
@@ -84,7 +84,7 @@ class Receiver:
 
 @contextmanager
 def alerting_lab(receiver: Receiver, folder: Path, text: str) -> Iterator[Stack]:
-    """Run a lab that sends its alerts to a receiver, with a token from its secrets."""
+    """Run a lab that sends its alerts to a receiver, with a token from the lab's secrets."""
     name = re.findall(r"^name: (\S+)", text, re.MULTILINE)[0]
     Secrets.open(lab_folder(folder) / "secrets.yml", name).ensure("hook_token", lambda: TOKEN)
     with running_lab(folder, text.replace("PORT", str(receiver.port))) as stack:

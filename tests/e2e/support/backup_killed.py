@@ -1,4 +1,4 @@
-"""Restores into the running database that are killed, and then repeated or undone with --undo."""
+"""Checks that kill a restore into the running database, and then repeat the restore or undo it with --undo."""
 
 from cluster_node.drill.verdict import OK
 

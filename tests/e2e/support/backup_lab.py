@@ -98,7 +98,7 @@ class Backups:
         return [backup["id"] for backup in self.all() if not kinds or backup["kind"] in kinds]
 
     def query_scratch(self, sql: str) -> str:
-        """Run SQL on the scratch server, which has the restored data, and return the output."""
+        """Run SQL on the temporary server that `restore --to scratch` started, and return the output."""
         client = f"{self.client} -BN --socket={SOCKET}"
         return self.stack.on(self.node, f"echo {shlex.quote(sql)} | {client}")
 
@@ -113,7 +113,7 @@ class Backups:
         wait_for("a scheduled run to fetch the binary logs", lambda: self.last_fetch() > timestamp, seconds)
 
     def last_fetch(self) -> float:
-        """Return the Unix time of the last successful fetch of binary logs, even if it found nothing new."""
+        """Return the Unix time of the last successful fetch of binary logs, even of a fetch with no new logs."""
         return float((self.state().get("binlogs", {}).get("good") or {}).get("at", 0))
 
     @contextmanager
@@ -143,7 +143,7 @@ class Backups:
 
     @contextmanager
     def rate_limited(self, megabytes: int) -> Iterator[None]:
-        """Limit the read rate as `megabytes_per_second` does, and remove the limit at the end."""
+        """Limit the read rate with the setting `megabytes_per_second`, and remove the limit at the end."""
         settings = "/etc/cluster/backup.json"
         current = json.loads(self.stack.on(self.node, f"cp -p {settings} /root/unbounded && cat {settings}"))
         text = shlex.quote(json.dumps(current | {"megabytes_per_second": megabytes}))
@@ -177,7 +177,7 @@ class Backups:
 
     @contextmanager
     def damaged(self, command: str) -> Iterator[None]:
-        """Damage the repository with a command, and restore it at the end."""
+        """Damage the repository with a command, and restore the repository at the end."""
         with self.timers_stopped():
             self.stack.on(
                 self.node, f"cp -a {self.store} {self.store}.good; cp -a /etc/cluster/backup.key /root/key"

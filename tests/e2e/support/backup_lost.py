@@ -1,4 +1,7 @@
-"""Recovery from a backup repository and the recovery sheet, after all nodes and the control machine were lost."""
+"""Recovery after all nodes and the control machine were lost.
+
+The recovery uses a backup repository and the recovery sheet, which lists the repository's keys.
+"""
 
 import time
 from dataclasses import replace
@@ -16,7 +19,7 @@ ROWS, TIMEOUT = 200, 240
 
 
 def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Recover a lost cluster with `cluster up --restore-from`, which is killed once, and check all rows.
+    """Recover a lost cluster with `cluster up --restore-from`, and check all rows. The first attempt is killed.
 
     Running the command again must not change the data. New backups must work with the same keys.
     """

@@ -1,4 +1,7 @@
-"""Restores to random points in time while rows are inserted, changed and deleted."""
+"""Checks of restores to random points in time, in a table whose rows are inserted, changed and deleted.
+
+The ledger is a group of test clients that insert unique rows and record which writes were acknowledged.
+"""
 
 import random
 import threading
@@ -59,7 +62,7 @@ def random_changes(shop: Shop, table: str) -> Iterator[None]:
 
 
 def check_random_restores(shop: Shop, backups: Backups, count: int) -> None:
-    """Restore to `count` GTID positions and to a third as many timestamps, and compare all rows.
+    """Restore to `count` GTID positions and to about `count / 3` timestamps, and compare all rows.
 
     Three backups are made: before the first position, after a third of the positions, and after two thirds.
     """
@@ -98,7 +101,7 @@ def check_position_restore(backups: Backups, position: str, rows: set[int]) -> f
 
 
 def check_timestamp_restore(backups: Backups, ledger: Ledger, timestamp: int) -> None:
-    """Restore to a Unix time, and check that no older row is missing and no newer row exists."""
+    """Restore to a Unix time, and check that all rows from before it exist, and none from after it."""
     text = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(timestamp))
     backups.cli("restore", backups.database, "--to", "scratch", "--at", text)
     restored_ids = set(

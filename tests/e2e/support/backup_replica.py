@@ -42,7 +42,7 @@ def replica_matches_primary(shop: Shop, table: str) -> bool:
 
 
 def check_refusal_without_binlogs(shop: Shop, backups: Backups) -> None:
-    """Check that a restore is refused if the primary no longer has the binary logs after the last backup."""
+    """Check that a restore is refused if the primary has purged the binary logs that follow the last backup."""
     backups.wait_for_binlogs(time.time())
     with backups.sources_stopped(shop.nodes):
         shop.execute("CREATE TABLE purged (id INT PRIMARY KEY)")
@@ -52,4 +52,4 @@ def check_refusal_without_binlogs(shop: Shop, backups: Backups) -> None:
     assert "cluster rejoin db2 --clone" in result.err
     assert backups.stack.status()["databases"]["main"]["restore"] is None
     backups.stack.settle(TIMEOUT)
-    backups.wait_for_binlogs(time.time())  # from the replica, which has all binary logs
+    backups.wait_for_binlogs(time.time())  # they now come from the replica, which has all binary logs

@@ -12,7 +12,7 @@ PAUSE = 0.2
 
 
 class Batch:
-    """Writes large transactions until the end of the block. After a failure, it reconnects."""
+    """Writes large transactions until the end of the `with` block, and reconnects after a failure."""
 
     def __init__(self, connect: Callable[[], pymysql.Connection]) -> None:
         self._connect, self._stopped = connect, threading.Event()

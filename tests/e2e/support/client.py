@@ -1,4 +1,4 @@
-"""Single requests to web servers, and the web clients of `cluster drill` for tests that change the cluster."""
+"""Web clients for tests: single requests, and continuous load from the clients of `cluster drill`."""
 
 import asyncio
 import http.client

@@ -96,7 +96,7 @@ def call_at_stage(stage: str, args: Sequence[str | Path], action: Callable[[], o
 
 
 def _read_until(process: "subprocess.Popen[str]", stage: str) -> str:
-    """Read the output until a stage starts, and return it."""
+    """Read the output until a stage starts, and return that output."""
     assert process.stderr
     output: list[str] = []
     while f"s  {stage}  " not in "".join(output[-1:]):

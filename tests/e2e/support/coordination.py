@@ -1,4 +1,4 @@
-"""A coordination service of a lab, with writers that test whether it loses writes."""
+"""A coordination service (etcd or ZooKeeper) of a lab, with writers that test whether the service loses writes."""
 
 import itertools
 import json
@@ -71,7 +71,10 @@ class Service:
 def write_during_fault(
     services: Sequence[Service], fault: Callable[[], object], pause: float = PAUSE
 ) -> list[Verdict]:
-    """Cause a fault, keep writing until the cluster has recovered, and return each service's verdict."""
+    """Cause a fault, keep writing until the cluster has recovered, and return each service's verdict.
+
+    A verdict is the result of comparing the acknowledged writes with the keys on each member.
+    """
     prefix, stack = f"/shop/{next(PREFIXES)}/", services[0].stack
     with ThreadPoolExecutor(len(services)) as pool:
         futures = [

@@ -1,6 +1,6 @@
 """An etcd or ZooKeeper client that runs on a node. It writes with many threads, or reads one member's keys.
 
-    write   print a line for each write: ok, unknown or refused; its number; and the monotonic time
+    write   print a line for each write: its result (ok, unknown or refused), its number, and the monotonic time
     read    print a line for each key: number, writer, sequence
 
 The arguments are the verb and the settings as JSON: addresses, certificate (a directory), account, prefix,
@@ -22,12 +22,12 @@ from typing import Any
 
 WRITERS, ATTEMPTS = 16, 6
 RESPONSE_SECONDS, LOGIN_SECONDS = 1.0, 10.0  # a login gets more time, because checking a password is slow
-SPAN = 10**12  # as in verdict.py
+SPAN = 10**12  # size of each writer's range of key numbers, as in verdict.py
 AUTHORITY = "/etc/cluster/certificates/ca.pem"
 
 
 class Etcd:
-    """An etcd client with one login, which all members accept."""
+    """An etcd client. It logs in once, and uses the resulting token with all members."""
 
     errors = (OSError, ValueError, http.client.HTTPException)
 

@@ -1,4 +1,4 @@
-"""Sends the queries of all dashboards to a running Prometheus. Most of them must return data."""
+"""Sends the queries of all dashboards to a running Prometheus. Most queries must return data."""
 
 import base64
 import json
@@ -110,7 +110,7 @@ def all_queries(topology: Topology) -> Iterator[tuple[str, str, bool]]:
 
 
 def dashboard_queries(dashboard: Dashboard, topology: Topology) -> Iterator[tuple[str, str, bool]]:
-    """Yield the queries of one dashboard. The result may be empty if the cluster lacks the service of a panel."""
+    """Yield the queries of one dashboard. An empty result is accepted if the cluster lacks the panel's service."""
     available = optional_parts(topology)
     for panel in dashboard.panels():
         missing = {need for need in (dashboard.required_part, panel.required_part) if need} - available

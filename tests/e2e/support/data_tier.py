@@ -26,7 +26,7 @@ from .peek import NodeExecutor
 
 SEED = int(os.environ.get("CLUSTER_SEED", "1"))
 WRITERS = 16
-PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)  # seconds between a writer's rows; rows around a fault
+PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)  # seconds between writes; rows before and after a fault
 SETTLE_SECONDS = 180
 SAMPLER_TABLE = "shop.sampler"  # the table for the writes that show whether a node accepts writes
 TABLE_NUMBERS = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
@@ -43,8 +43,8 @@ class Mode:
         name: Name of the mode in the test output.
         database: Name of the database in the topology.
         unit: The systemd unit of the server.
-        client: The command line of its SQL client.
-        position_query: A query whose result is equal on all nodes once writes have stopped.
+        client: The command line of the SQL client.
+        position_query: A query whose result is equal on all nodes after writes have stopped.
         auto_failover: Whether another node takes over automatically.
         auto_recovery: Whether nodes that lost their majority form a group again automatically.
         gap_seconds: Upper limit for the median interruption of writes.
@@ -120,7 +120,7 @@ class Database:
 
     Attributes:
         address: The virtual IP of its load balancers.
-        folder: The directory for the records of its ledgers.
+        folder: The directory in which the test clients record their writes.
     """
 
     stack: Stack
@@ -130,7 +130,7 @@ class Database:
 
     def __post_init__(self) -> None:
         """Read the addresses, the password and the certificate authority."""
-        workspace = self.stack.workspace  # load it only once, because that takes a second of processor time
+        workspace = self.stack.workspace  # load it only once, because loading takes a second of processor time
         self.peek = NodeExecutor(self.stack.lab)
         self.addresses = {node: workspace.inventory.host(node).address for node in self.nodes}
         self.live = LiveDatabase(self.mode.database, workspace.topology.databases[self.mode.database], workspace)
@@ -256,6 +256,8 @@ class Database:
         self, description: str, fault: Callable[[Ledger], object], *, lagging: bool = False
     ) -> Verdict:
         """Cause a fault while the ledger writes, wait for all nodes, and return the verdict.
+
+        The verdict is the result of comparing the acknowledged writes with the rows on each node.
 
         Args:
             lagging: Whether large transactions run at the same time, so that nodes lag.

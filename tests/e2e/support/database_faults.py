@@ -1,6 +1,7 @@
 """Faults of databases while clients write. Each fault cleans up after itself, and works in all modes.
 
-The writer is the database node that accepts writes.
+The writer is the database node that accepts writes. The ledger is the group of test clients, which record their
+acknowledged writes. A mode is the way in which a database replicates, such as Galera.
 """
 
 import random
@@ -22,7 +23,7 @@ RESUME_SECONDS = 60  # time limit for writes to resume
 AT_ONCE, RANDOM_ORDER = "at once", "in an order drawn from the seed"
 WRITER_ORDERS = ("the writer first", "the writer last")
 ORDERS = (AT_ONCE, *WRITER_ORDERS, RANDOM_ORDER)
-START_INTERVAL = 8  # between the starts of two nodes
+START_INTERVAL = 8  # seconds between the starts of two nodes
 # Moves the data to a small tmpfs by copying, because the directory may be a mount point. lost+found imitates ext4.
 MOVE = (
     "systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.big; "
@@ -47,7 +48,7 @@ def database_fault(database: Database, fault: str, node: str) -> AbstractContext
 
 
 def wait_for_writes(database: Database, ledger: Ledger) -> None:
-    """Wait until new writes are acknowledged. In modes without elections, run `cluster failover` first.
+    """Wait until new writes are acknowledged. Without automatic failover, run `cluster failover` first.
 
     The failover is repeated until the cluster notices that the primary has failed.
     """
@@ -74,7 +75,7 @@ def wait_for_recovery(database: Database, node: str) -> float:
 def try_rejoin(database: Database, node: str) -> bool:
     """Run `cluster rejoin` for a node that a failover has stopped, and return whether it replicates.
 
-    The command is needed even if the node accepts reads, because a former primary also accepts them.
+    The command is needed even if the node accepts reads, because a former primary accepts reads too.
     """
     result = cluster("rejoin", node, "--yes", "-C", database.stack.folder, timeout=600)
     return result.code == 0 or "already" in result.err
@@ -101,7 +102,10 @@ def node_killed(database: Database, recovery_times: list[float]) -> Fault:
 
 
 def server_killed(database: Database) -> Fault:
-    """Kill the writer's server. systemd restarts it, and `up` enables writes in modes without election."""
+    """Kill the writer's server, which systemd then restarts.
+
+    Without automatic failover, also run `cluster up` to enable writes again.
+    """
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -150,7 +154,7 @@ def writer_fault(database: Database, name: str) -> Fault:
 
 
 def writer_disconnected(database: Database) -> Fault:
-    """Disconnect the writer for a while. Unlike in a drill, the control machine cannot reach it either."""
+    """Disconnect the writer for a while. Unlike `cluster drill`, also cut it off from the control machine."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -168,7 +172,7 @@ def writer_disconnected(database: Database) -> Fault:
 def two_writers_killed(database: Database) -> Fault:
     """Kill the writer, and then the node that took over.
 
-    In modes with elections, the first node is still down when the second is killed.
+    With automatic failover, the first node is still down when the second is killed.
     """
 
     def fault(ledger: Ledger) -> None:

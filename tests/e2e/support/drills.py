@@ -1,4 +1,4 @@
-"""Helpers that run `cluster drill`, and check that a killed drill leaves nothing on the nodes."""
+"""Helpers that run drills (fault injection tests), and check that a killed drill leaves nothing on the nodes."""
 
 import os
 import signal
@@ -36,7 +36,7 @@ CLIENT_LEFTOVERS = (
 
 
 def targets(topology: str) -> list[str]:
-    """Return the services of a topology that have drills that run without --force."""
+    """Return each service of a topology for which at least one drill runs without --force."""
     return list(
         dict.fromkeys(
             entry.target.name for entry in catalogue.list_drills(parse(topology)) if entry.runs_by_default
@@ -63,7 +63,10 @@ def assert_drills_passed(result: Done) -> None:
 
 
 def run_forced_drill(stack: Stack, name: str, *allowed: str, options: Sequence[str] = ()) -> dict[str, Any]:
-    """Force a drill, and return its result. It may fail only for an outage, or a reason with an `allowed` text."""
+    """Run a drill with --force, and return its result.
+
+    The drill is allowed to fail only because of an outage, or for a reason that contains an `allowed` text.
+    """
     stack.settle()
     [row] = drill(stack, name, "--force", *options).json["drills"]
     assert row["moments"]["healthy"] is not None, row["reasons"]
@@ -87,11 +90,14 @@ def check_primary_replaced(stack: Stack) -> None:
 def kill_drill(
     stack: Stack, name: str, since: str, delay: float, *options: str, signum: int = signal.SIGKILL
 ) -> None:
-    """Kill a drill `delay` seconds after its "start", its "fault" or a message, and wait for the undo."""
+    """Kill a drill `delay` seconds after the event `since`, and wait until the nodes have cleaned up.
+
+    `since` is "start", "fault", or a text that the drill prints.
+    """
     nodes, databases = stack.workspace.topology.nodes, stack.workspace.topology.databases.values()
     process = start("drill", name, "-C", stack.folder, "--plain", *options)
     assert process.stderr
-    lines = (line for line in process.stderr if name in line)  # lines say "a node" until one is chosen
+    lines = (line for line in process.stderr if name in line)  # they say "a node" until the target is chosen
     reached = {"start": lambda _: True, "fault": lambda line: "a node" not in line}
     assert any(map(reached.get(since, lambda line: since in line), lines)), f"{name} exited before its {since}"
     time.sleep(delay)

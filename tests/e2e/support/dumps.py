@@ -1,4 +1,7 @@
-"""Checks that dumps made under load are consistent and complete, and give every node the same rows when loaded."""
+"""Checks of SQL dumps that are made while clients write.
+
+A dump must be consistent and complete. After it is imported, every node must have the same rows.
+"""
 
 import gzip
 import os

@@ -12,7 +12,8 @@ from .data_tier import WRITERS
 MOUNT = "/srv/uploads"
 CLIENTS = {"east": "east2", "west": "west2"}
 RUNS = count()
-# Each thread writes one file after another, with its name as its content. The ledger is on the node's own disk.
+# Each thread writes one file after another. A file's content is its own name. The result of each write is logged
+# to `ledger`, a file on the node's local disk.
 PROGRAM = """
 import itertools, os, random, sys, threading, time
 folder, site, ledger = sys.argv[1], sys.argv[2], open(sys.argv[3], "a", buffering=1)

@@ -48,9 +48,9 @@ def compare(sites: TwoSites) -> dict[str, float]:
 
 
 def measure_ratio(sites: TwoSites, primary: str, receiver: str, name: str) -> float:
-    """Print and return the median ratio of many rounds.
+    """Print and return the ratio of the write rates with and without replication, as the median of many rounds.
 
-    Each round measures with replication on, off, off and on, which cancels a drift in the machine's speed.
+    Each round measures with replication on, off, off and on. This order cancels a drift in the machine's speed.
     """
     rounds = []
     start_fetching(sites, receiver)
@@ -111,7 +111,7 @@ def without_applying(sites: TwoSites, receiver: str) -> Iterator[None]:
         sites.stack.on(node, "systemctl stop cluster-sites")
     try:
         sites.sql(receiver, replication_statement(sites, "STOP"))
-        if sites.engine == "mariadb":  # it discards its relay log if both threads stop, so only delay the changes
+        if sites.engine == "mariadb":  # stopping both threads discards the relay log, so delay the changes instead
             sites.sql(receiver, "CHANGE MASTER 'site' TO MASTER_DELAY = 3600; START SLAVE 'site'")
         yield
     finally:

@@ -1,4 +1,4 @@
-"""Cases for all problems on the status page, for `promtool test rules`: series with and without the problem."""
+"""Test cases for `promtool test rules`. Each problem on the status page has series with and without it."""
 
 import json
 from collections.abc import Mapping

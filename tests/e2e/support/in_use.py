@@ -1,7 +1,7 @@
 """Machines with stock packages and handwritten configurations, for `cluster adopt`.
 
-Each command runs as root on a machine. Its placeholders are replaced first: NODE1, NODE2 and so on by the
-addresses of the machines in their order, APP by the address of app1, and SHARED by the virtual IP.
+Each command runs as root on a machine. First, the placeholders in the command are replaced: NODE1, NODE2 and so on
+by the addresses of the machines in their order, APP by the address of app1, and SHARED by the virtual IP.
 """
 
 from collections.abc import Mapping

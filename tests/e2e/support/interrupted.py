@@ -1,4 +1,4 @@
-"""Switchovers and failovers that are killed with all their processes, and their repair by an operator."""
+"""Kill a switchover or failover with all its processes, and then repair the database as an operator would."""
 
 import random
 from collections.abc import Callable
@@ -19,7 +19,7 @@ DURATIONS = {"switchover": 2.4, "failover": 4.2}  # seconds from the first chang
 def kill_delay(database: Database, verb: str, point: int) -> float:
     """Return when to kill the command, in seconds after its first change.
 
-    The command's duration is divided into POINTS intervals. `point` selects one, and the time in it is random.
+    The command's duration is divided into POINTS intervals. The result is a random time in interval `point`.
     """
     fraction = random.Random(f"{SEED} {database.mode.name} {verb} {point}").random()
     return DURATIONS[verb] * (point + fraction) / POINTS
@@ -37,7 +37,7 @@ def kill_command(database: Database, verb: str, after: float) -> str:
 
 
 def repeat_command(database: Database, verb: str) -> Done:
-    """Repeat the command. If it is refused, it must name the next step."""
+    """Repeat the command. If the command fails, its error must name the next step."""
     result = cluster(*command_args(database, verb), timeout=600)
     assert result.code == 0 or "next:" in result.err, result
     return result

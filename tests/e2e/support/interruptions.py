@@ -1,4 +1,4 @@
-"""Random moments at which an upgrade is interrupted, spread over all its nodes."""
+"""Random moments at which to interrupt an upgrade. The moments are spread over the upgrades of all nodes."""
 
 import random
 import signal
@@ -43,7 +43,7 @@ class Interruptions:
     def __call__(self, line: str) -> signal.Signals | None:
         """Return the signal to send now, if any.
 
-        Once the last node is done, the signal is due at once, so that the upgrade cannot end with unused moments.
+        After the last node is done, the signal is due at once, so that the upgrade cannot end with unused moments.
         """
         if line.endswith("  is healthy\n"):
             self.upgraded.add(line.split()[1])

@@ -1,4 +1,4 @@
-"""Settings that make `make test` cheaper. `make drill` runs the same tests without them."""
+"""Settings that make `make test` cheaper. `make drill` runs the same tests without these settings."""
 
 import os
 import re

@@ -78,7 +78,7 @@ class ObjectStore:
             self._run_while_stopped(f"rm -rf {DISK}/{pattern}; mv /srv/node/aside/* {DISK}; rmdir /srv/node/aside")
 
     def _run_while_stopped(self, command: str) -> None:
-        """Run a command while all services are stopped, which also clears their caches."""
+        """Run a command while all services are stopped. Stopping the services also clears their caches."""
         self.stack.on(NODE, f"systemctl stop {SWIFT}; {command}; systemctl start {SWIFT}\n{WAIT_UNTIL_READY}", 120)
 
 

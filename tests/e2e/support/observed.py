@@ -72,7 +72,10 @@ def next_line(lines: "queue.Queue[str | None]") -> str | None:
 
 @contextmanager
 def running_clients(database: Database) -> Iterator[Clients]:
-    """Run the clients. At the end, check that no request failed, no write is lost, and no gap was too long."""
+    """Run the clients. At the end, check that no request failed and no write is lost.
+
+    Also check that writes never paused for MAX_GAP seconds or more.
+    """
     database.settle()
     with Load(database.address, clients=8, pause=0.2) as load, database.ledger(pause=0.5) as (ledger, table):
         yield Clients(database, load, ledger)

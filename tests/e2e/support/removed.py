@@ -19,7 +19,7 @@ def search_command(addresses: Iterable[str]) -> str:
 
 @contextmanager
 def leaving_no_trace(stack: Stack) -> Iterator[None]:
-    """Check that no file in /etc and no firewall rule has the address of a node removed in the `with` block."""
+    """After the block has removed nodes, check that their addresses are gone from /etc and the firewall rules."""
     before = addresses(stack)
     yield
     removed = before - addresses(stack)

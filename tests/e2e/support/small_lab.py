@@ -1,4 +1,4 @@
-"""The three-node lab that is shared by the tests of operators, logs and the firewall."""
+"""A three-node lab. The tests of operator access, of logs and of the firewall all use it."""
 
 import subprocess
 from pathlib import Path
@@ -36,7 +36,7 @@ logs: {{nodes: [lb1, lb2], queue: 64m}}
 
 
 def create_keys(folder: Path) -> Path:
-    """Create a key pair for each operator, one for a stranger, and one for a certificate that expires soon.
+    """Create SSH key pairs: one per operator, one for a stranger, and one for a short-lived certificate.
 
     Return the directory.
     """

@@ -1,7 +1,8 @@
-"""Snapshots of a machine, to compare before `up` and after `down`.
+"""Snapshots of a machine, to compare its state before `up` with its state after `down`.
 
-A snapshot maps names to states: packages, files with owner, mode and digest, units, accounts, groups and the rules
-of nftables. To use it by hand, on machines of tests/e2e/support/machines.py:
+A snapshot maps the name of each item to its state. The items are packages, files (with owner, mode and digest),
+units, accounts, groups and nftables rules. To use this module by hand, on machines that
+tests/e2e/support/machines.py created:
 
     python -m tests.e2e.support.snapshot take NAME-MACHINE > before.json
     python -m tests.e2e.support.snapshot compare before.json after.json
@@ -16,7 +17,7 @@ from cluster_cli.lab.engine import Engine
 
 Snapshot = Mapping[str, str]
 
-# The snapshot omits logs, caches, state of systemd and the package manager, and files left by sudo and Ansible.
+# The snapshot omits logs, caches, state of systemd and the package manager, and leftovers of sudo and Ansible.
 PROGRAM = r"""
 import hashlib, json, os, pwd, grp, stat, subprocess
 

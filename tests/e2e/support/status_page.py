@@ -1,4 +1,4 @@
-"""The status page as a browser receives it, with the certificate of `cluster certs browser`."""
+"""Fetch the status page like a browser, with the client certificate that `cluster certs browser` creates."""
 
 import ssl
 import time

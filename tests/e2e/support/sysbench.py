@@ -51,7 +51,7 @@ class Bench:
     """A run of sysbench.
 
     Attributes:
-        tps_by_second: The number of transactions in each second since `start_time`. It is filled by `wait`.
+        tps_by_second: The number of transactions in each second since `start_time`. `wait` fills it in.
         start_time: The Unix time of the first result.
     """
 

@@ -1,8 +1,8 @@
 """Throughput, latency and processor time of a load balancer, compared with a minimal configuration.
 
 The only feature of the minimal configuration is X-Forwarded-For, because every application needs that header.
-Both processes run on the same node with the same servers. Each round measures them in the order A-B-B-A, so that
-other work on the machine affects both.
+The real and the minimal load balancer run on the same node, and use the same backend servers. Each round measures
+them in the order real, minimal, minimal, real, so that other work on the machine affects both.
 """
 
 import re
@@ -49,7 +49,7 @@ MINIMAL = {
 }
 
 
-# Arguments: pairs of a unit and its port. Prints the output of wrk and the used processor time for each.
+# Arguments: pairs of a unit and its port. For each pair, prints wrk's output and the unit's processor time.
 ROUND = f"""
 ticks() {{
     files=$(grep -l "/$1.service" /proc/[0-9]*/cgroup | sed 's/cgroup$/stat/')

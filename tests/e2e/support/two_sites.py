@@ -1,4 +1,7 @@
-"""A lab with a database at two sites, and clients that write to it."""
+"""A lab with a database at two sites, and clients that write to the database.
+
+The clients record the outcome of each insert in a "ledger" (cluster_node/drill/ledger.py).
+"""
 
 import random
 import re
@@ -17,8 +20,8 @@ from .data_tier import DRILL, SEED, TABLE_NUMBERS, WRITERS
 ROWS = 100 if DRILL else 20  # wait for this many rows to be sure that clients are writing
 DATABASE_NAMES = {"east": "main", "west": "main-west"}  # the database at each site
 OTHER_SITE = {"east": "west", "west": "east"}
-# Seconds between the rows of a writer. The pause lets the other site keep up, where one thread applies the rows of
-# all writers. It is longer in `make test`, because another lab shares the processors.
+# Seconds between the rows of a writer. The replicating site needs this pause to keep up, because a single thread
+# there applies the rows of all writers. The pause is longer in `make test`, where another lab shares the CPUs.
 PAUSE = 0.2 if DRILL else 1.5
 MYSQL_PAUSE = 0.6  # six MySQL servers on two cores cannot apply rows any faster
 
@@ -127,7 +130,7 @@ class TwoSites:
         wait_for(f"the nodes of {site} to report", all_reported, 120, every=1)
 
     def saved_rows(self, site: str, table: str) -> tuple[str, list[int]]:
-        """Return the saved writes of a site as SQL, and the ids of the rows that they insert into a table."""
+        """Return the SQL that `site rejoin` saved for a site, and the row ids that it inserts into `table`."""
         text = self.run("site", "writes", site, "--sql").out
         return text, [
             int(row_id)

@@ -1,4 +1,4 @@
-"""Tests of the audit trail: every collector receives all records, and only from nodes of the cluster."""
+"""Tests of the audit trail: every collector receives all records, and accepts only the cluster's nodes."""
 
 import secrets
 

@@ -62,7 +62,7 @@ def test_database_nodes_answer_the_backup_node(node, observed):
 
 
 def test_last_restore_test_succeeded(observed):
-    """Only restore tests are checked. Failed backups are repeated soon, and `cluster status` reports them."""
+    """Failed backups are ignored here, because they are retried soon and `cluster status` reports them."""
     state = json.loads(observed["list"].stdout)["databases"]
     failed = {name: kinds["proof"]["bad"] for name, kinds in state.items() if kinds.get("proof", {}).get("bad")}
     assert failed == {}

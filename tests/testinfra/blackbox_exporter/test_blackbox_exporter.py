@@ -1,4 +1,4 @@
-"""Tests of the blackbox exporter, with which the local Prometheus probes the frontends like a client."""
+"""Tests of the blackbox exporter. The Prometheus on the same node uses it to probe the frontends like a client."""
 
 import json
 import socket
@@ -73,7 +73,7 @@ def test_requests_from_other_machines_are_refused(asked):
 def test_clients_get_answers_from_all_frontends(node, observed, applications):
     """Frontends of the user's applications are ignored, because the applications might not be installed yet.
 
-    The tests of the load balancers report such frontends.
+    If such a frontend does not answer, the tests of the load balancers report it.
     """
     assert observed["seen"].rc == 0, observed["seen"].stderr[-1000:]
     ignored = {

@@ -84,7 +84,7 @@ def test_combined_files_contain_the_chain_and_the_key(observed):
 
 @pytest.fixture
 def served(node):
-    """Return the certificate that each frontend sends to a client that checks chain and name."""
+    """Return the certificate that each frontend sends. The client verifies the chain and the name."""
     if "MOLECULE_SCENARIO_NAME" in os.environ and os.environ["MOLECULE_SCENARIO_NAME"] == "certificates":
         pytest.skip("no service runs in this scenario")
     certificates = {}

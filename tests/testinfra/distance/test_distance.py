@@ -8,7 +8,7 @@ import units
 
 UNIT = "cluster-distance"
 MAX_PINGED = 8  # the highest number of addresses that a node pings
-ROUNDING = 0.99  # ping prints three digits
+ROUNDING = 0.99  # allows for rounding, because ping prints only three digits
 
 
 def ping_command(node):

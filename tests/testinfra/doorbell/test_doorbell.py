@@ -1,6 +1,6 @@
 """Tests of the "doorbell", the health endpoint at which load balancers check a database node.
 
-It returns 200 on /write if the node accepts writes, and on /read if it accepts reads.
+The endpoint returns 200 on /write if the node accepts writes, and 200 on /read if the node accepts reads.
 """
 
 import http.client

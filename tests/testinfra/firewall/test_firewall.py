@@ -12,7 +12,7 @@ import units
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.addresses import LOOPBACK
 
-UNUSED_PORT = 9  # discard (RFC 863); no service of the cluster uses it, so only a firewall prevents a reply
+UNUSED_PORT = 9  # discard (RFC 863); no service uses it, so a node without a firewall refuses the connection
 CONNECT_TIMEOUT = 1.0
 LIST_RULES = "nft -s -t list table inet cluster"
 UNITS = {"sshd": "ssh", "chronyd": "chrony"}  # units whose name differs from that of the process
@@ -44,7 +44,7 @@ ASK = {"unused port": probe_unused_port}
 
 
 def normalize(listing):
-    """Remove the parts of an nft listing that depend on the version: braces around one range, and set counts."""
+    """Remove what differs between nft versions from a listing: braces around a single range, and set sizes."""
     return re.sub(r"\t# count \d+$", "", re.sub(r"\{ ([0-9./-]+) \}", r"\1", listing), flags=re.MULTILINE)
 
 

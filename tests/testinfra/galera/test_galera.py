@@ -50,7 +50,7 @@ def test_all_nodes_hold_the_same_data(inventory, observed_on):
 
 
 def test_writes_get_gtids_that_backups_follow(node, observed):
-    """With two sites, cluster-sites.service sets the GTID domain before a site accepts writes."""
+    """Two-site databases are exempt: cluster-sites.service sets their GTID domain before a site accepts writes."""
     assert node.vars.get("galera_site") or not observed["gtid"].stdout.startswith("0-")
 
 

@@ -17,11 +17,11 @@ cat <&3 | tail -n 1
 grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 """
 
-# With these results, the health check reached the node, so the fault is in the application (haproxy's management
-# guide, section 9.1, check_status).
+# These results mean that the health check reached the node, so the fault is in the application (haproxy's
+# management guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
-# Verification itself can delay the health checks of a busy node. So this command waits briefly while a server is
-# down after a slow response, or has just passed a check again.
+# Prints the state of the servers. On a busy node, the verification itself can make a health check time out. So the
+# command retries briefly while a server is marked as down and its last check either timed out or succeeded.
 SHOW_SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
   rows=$(echo 'show stat' | socat - /run/haproxy/admin.sock)
   printf '%s\n' "$rows" | grep -Eq ',DOWN[^,]*,.*,(\* )?L7(TOUT|OK),' || break
@@ -56,9 +56,10 @@ def test_running_process_has_the_configuration_on_disk(observed):
 
 
 def test_every_server_is_up(node, observed, shut, applications, inventory, record_property):
-    """A down server fails the test, unless it is one of the user's applications on a reachable or external host.
+    """A server that is down fails the test, with one exception for the user's applications.
 
-    Such a server is only reported as a note, because the application might not be installed yet.
+    An application might not be installed yet. So if its host is reachable or outside the cluster, the server is
+    only reported as a note.
     """
     nodes = {address for host in inventory.hosts for address in (host.address, *host.addresses.values())}
     rows = list(csv.DictReader(io.StringIO(observed["servers"].stdout.removeprefix("# "))))

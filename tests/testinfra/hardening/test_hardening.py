@@ -14,7 +14,7 @@ from cluster_cli.services.hardening.updates import limits
 
 DAY = 86400
 SYSCTL_FILE = "/etc/sysctl.d/80-cluster-hardening.conf"
-# Prints the keys in sysctl files that are read after the cluster's file, and so override it.
+# Prints the keys that other sysctl files override. Only files that are read after the cluster's file can do that.
 LIST_OVERRIDES = f"""
 import pathlib, re
 for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
@@ -23,7 +23,7 @@ for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
             print(*re.findall(r"^-?([a-z][^=]*[^ =]) *=", path.read_text(), re.MULTILINE), sep="\\n")
 """
 # Prints the settings of automatic updates, their next start in local time, and the limit of core dumps.
-# While updates run, the timer has no next start, so the minute in which they started is used.
+# While updates are running, the timer has no next start, so the minute in which the updates started is used.
 READ_SYSTEMD = """
 import json, time
 from cluster_cli.nodes.systemd import BUS, OBJECT, call_methods, properties, property_call

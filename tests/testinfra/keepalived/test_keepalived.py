@@ -1,4 +1,4 @@
-"""Tests of virtual IPs: each has exactly one holder, which serves clients."""
+"""Tests of virtual IPs: each is assigned to exactly one node, and that node serves clients."""
 
 import time
 
@@ -62,7 +62,7 @@ def test_scripts_do_not_run_as_root(observed):
 
 
 def virtual_addresses(inventory):
-    """Return the nodes that may hold each virtual address. The addresses have a prefix length."""
+    """Return the nodes that are configured for each virtual address. The addresses include a prefix length."""
     candidates = {}
     for node in inventory.group("keepalived"):
         for instance in node.vars["keepalived_instances"]:

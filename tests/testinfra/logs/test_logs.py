@@ -26,7 +26,7 @@ while True:
     time.sleep(0.5)
 print(json.dumps({name: row["error"] or "it is too slow" for name, row in results.items() if name in late}))
 """
-TIMEOUT = 45  # long, because after the first `cluster up` the nodes also send all logs since boot
+TIMEOUT = 45  # long, because after the first `cluster up` the nodes also send their older logs, back to boot
 
 COLLECT = {
     "service": units.state("cluster-log-sender"),
@@ -40,7 +40,7 @@ COLLECT = {
     ),
     "logged": f"logger -p daemon.info -t cluster-verify {MARKER}; "
     f"logger -p authpriv.notice -t cluster-verify {MARKER}",
-    # a receiver waits for the logs of all nodes, in both streams
+    # a receiver waits until every node's marker is in both LOGS_DIR and SECURITY_DIR
     "received": f"""test -e {RECEIVER_CONFIG} || exit 0
         all=$(($(grep -c 'fromhost-ip ==' {RECEIVER_CONFIG}) * 2))
         for try in $(seq {TIMEOUT * 2}); do

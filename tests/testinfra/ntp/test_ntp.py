@@ -7,9 +7,9 @@ import units
 MAX_OFFSET = 0.1  # seconds
 NORMAL, LOCAL_CLOCK_ID = "Normal", "7F7F0101"
 
-# Counts the other time servers that do not follow this one or have not replied. Stratum 10 is a local clock.
-# `sources` can show stratum 0 for a server that follows this one, because chrony ignores that server's samples.
-# So the command also runs `ntpdata`, which shows the stratum from the server's last reply.
+# Counts the peers (the other time servers) that do not follow this node, or that have not replied. A local clock
+# has stratum 10. `sources` can show stratum 0 for a peer that follows this node, because chrony ignores that
+# peer's samples. So the command also runs `ntpdata`, which shows the stratum from the peer's last reply.
 COUNT_RIVAL_SERVERS = """chronyc -c -n sources | awk -F, '$1 == "=" && $4 <= 10 {print $3}' |
     xargs -rn1 chronyc -n ntpdata | awk '$1 == "Stratum" && $3 <= 10' | wc -l"""
 

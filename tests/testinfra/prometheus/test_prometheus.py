@@ -35,7 +35,7 @@ COLLECT = {
     "memory": "grep VmRSS /proc/$(systemctl show -P MainPID prometheus)/status",
 }
 MAX_MEGABYTES = 300
-LONGEST_AWAITED_INTERVAL = 15  # seconds; with a longer interval, the polling can end before a target is scraped
+LONGEST_AWAITED_INTERVAL = 15  # seconds; with a longer scrape interval, POLL_API can end before the first scrape
 
 
 def request_without_certificate(node):

@@ -17,7 +17,8 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.caches import CHECK_ACCOUNT, cache_account
 
 KEY = f"cluster-verify:{secrets.token_hex(8)}"
-# Writes a key on the primary, waits for a replica, and reads it on this node. Then it connects without a password.
+# Writes a key on the primary, waits for the replicas, and reads the key on this node. Then tries to connect
+# without a password.
 CLIENT = """
 import json, sys
 sys.path.insert(0, "/usr/local/lib/cluster/redis")

@@ -10,12 +10,12 @@ UNITS = {"mariadb": "mariadb", "mysql": "mysql"}
 
 
 def by_engine(mariadb, mysql):
-    """Return a function of the node that returns the command for its database engine."""
+    """Return a function that takes a node and returns the command for that node's database engine."""
     return lambda node: {"mariadb": mariadb, "mysql": mysql}[node.vars["replication_engine"]]
 
 
 def unit_state(node):
-    """Return the question for the state of the database server."""
+    """Return the COLLECT entry that reads the state of the database server's systemd unit."""
     unit = UNITS[node.vars["replication_engine"]]
     return units.state(unit)
 

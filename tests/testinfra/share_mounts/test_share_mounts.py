@@ -38,7 +38,7 @@ def test_a_written_file_can_be_read_on_all_nodes(inventory, pytestconfig):
 
 
 def active_site(inventory, pair):
-    """Return the name of the share that accepts writes, out of a two-site pair."""
+    """Return the name of the share that accepts writes. `pair` has one share at each of two sites."""
     reports = {
         node: collect(inventory.host(node), {"report": report_command(pair)})["report"] for node in pair.nodes
     }

@@ -52,7 +52,7 @@ def test_only_the_active_site_accepts_writes(rows, fences):
 
 
 def test_the_other_site_follows(rows, pytestconfig, record_property):
-    """Copying a large share takes longer than a run, so a copy in progress is only reported as a note."""
+    """A share that is still being copied is only reported, because copying can take longer than `cluster up`."""
     for pair, row in rows.items():
         limit = max_lag(pytestconfig.cluster_workspace.topology, pair, row["passive"])
         for problem in replication_problems(row, limit):
@@ -78,6 +78,6 @@ def test_password_is_readable_by_root_only(observed):
 
 
 def test_service_is_sandboxed(node, observed):
-    """To copy the files of a share, the service must mount it, and access the files of all users."""
+    """The limit is higher on nodes that copy a share, where the service must mount it and access all its files."""
     members = {member["name"] for pair in node.vars["sites_shares"] for member in pair["nodes"] if member["site"]}
     sandbox.check_exposure(observed["sandbox"], 4.5 if node.name in members else 2.4)

@@ -1,4 +1,4 @@
-"""Tests of a spare node, which runs no database server."""
+"""Tests of a spare node, which is kept ready to replace a database node. Until then, it runs no server."""
 
 UNITS = "mariadb mysql cluster-doorbell cluster-backup-source cluster-room"
 COLLECT = {

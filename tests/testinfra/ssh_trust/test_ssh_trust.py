@@ -14,7 +14,7 @@ LOG_IN = (
 
 
 def neighbour(node):
-    """Return the next node in the list. Each node thus opens and accepts one connection."""
+    """Return the node after `node` in the list, so that each node opens one connection and accepts one."""
     patterns = node.vars["ssh_trust_host_patterns"]  # for each node: its names, then its address
     address = node.vars["ssh_trust_source_addresses"][0]
     return patterns[(patterns.index(address) + 1) % len(patterns)]

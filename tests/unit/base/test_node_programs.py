@@ -1,4 +1,4 @@
-"""A program is installed with all modules that it imports, and no others."""
+"""A program for the nodes is installed with all modules that it imports, and with no other modules."""
 
 import subprocess
 import sys

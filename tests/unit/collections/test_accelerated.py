@@ -1,4 +1,4 @@
-"""The strategy `accelerated` gives the same results as Ansible's own. The test runs Ansible three times."""
+"""The strategy `accelerated` gives the same results as Ansible's `linear`. The test runs Ansible three times."""
 
 import json
 import os
@@ -30,7 +30,7 @@ PLAY = r"""
         in_yaml: '{{ "a\tb" }}'
         in_file: "{{ lookup('cluster.core.template', 'tab.j2') }}"
 """
-# The module `node_facts` provides these.
+# The facts that the module `node_facts` provides.
 GATHERED = {"default_ipv4", "distribution_major_version", "hostname", "virtualization_role", "virtualization_type"}
 
 
@@ -48,7 +48,10 @@ def run_playbook(folder, strategy_name, forks=5):
 
 
 def test_results_match_the_linear_strategy(tmp_path):
-    """The same template text must be compiled twice, because YAML and files treat backslashes differently."""
+    """Backslashes mean different things in YAML and in a template file.
+
+    So the strategy must compile the same template text separately for each.
+    """
     assert strategy()["ANSIBLE_STRATEGY"] == "cluster.core.accelerated", "this ansible-core is not in TESTED"
     (tmp_path / "play.yml").write_text(PLAY)
     (tmp_path / "tab.j2").write_text(r'{{ "a\tb" }}')

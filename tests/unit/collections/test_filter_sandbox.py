@@ -1,4 +1,4 @@
-"""The common restrictions of systemd units. If their text changes, the next upgrade restarts most services."""
+"""The restrictions that systemd units share. Their text must stay stable: a change restarts most services."""
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.filter.sandbox import sandbox
 

@@ -107,7 +107,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 
 def test_rules_on_disk_are_restored_if_the_unit_does_not_start(files: Path) -> None:
-    """The timer restores only the loaded rules. The next boot would load the new ones from disk."""
+    """The rollback timer restores only the rules in the kernel, so the next boot would load the new file."""
     (files / "RULES").write_text("old")
     with pytest.raises(RefusedError, match=r"systemctl start .* failed: reason"):
         firewall.persist(Node("systemctl start"))

@@ -1,4 +1,4 @@
-"""The primary that new nodes of a cache follow."""
+"""Choosing the primary from which the new nodes of a cache replicate."""
 
 import pytest
 

@@ -91,7 +91,7 @@ def test_a_node_with_its_own_databases_does_not_join() -> None:
 
 
 def test_data_of_an_old_group_is_set_aside() -> None:
-    """In contrast, a node that is merely behind keeps its data."""
+    """The data of db2 is replaced. db3 is merely behind its group, so db3 keeps its data."""
     lost = NodeState(running=False, data="the data of a database", joined=True)
     lagging = NodeState(running=False, group=GROUP, seqno=3, data="the data of a database", joined=True)
     states = {"db1": RUNNING, "db2": lost, "db3": lagging}

@@ -1,4 +1,7 @@
-"""The shell function that replaces a Galera donor's fixed sleep. Tests on real nodes cover the full script."""
+"""A shell function replaces the fixed `sleep` in the script with which a Galera donor sends its data.
+
+Tests on real nodes cover the full script.
+"""
 
 import subprocess
 

@@ -1,4 +1,4 @@
-"""The order in which nodes change. Nodes with more traffic wait for those with less."""
+"""The order in which nodes apply a change. A node waits for the nodes that have less traffic."""
 
 import threading
 from collections.abc import Callable

@@ -1,4 +1,4 @@
-"""Connections that a node opened before it had a firewall are detected, so that the firewall keeps them open."""
+"""A new firewall must not break the connections that the node has already opened, so these are detected."""
 
 from ansible_collections.cluster.core.plugins.module_utils.open_connections import parse_outgoing
 

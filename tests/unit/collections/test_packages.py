@@ -1,4 +1,4 @@
-"""The module that installs packages records exactly those that it added, and keeps the user's policy-rc.d."""
+"""The module `packages` records exactly the packages that it added, and keeps the user's policy-rc.d."""
 
 from collections import defaultdict
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The recovery account of a MySQL group. A node outside the group creates it without binary logging."""
+"""The recovery account of a MySQL group. A node outside the group creates the account without binary logging."""
 
 from types import SimpleNamespace
 

@@ -291,6 +291,6 @@ def test_the_node_with_existing_databases_becomes_the_primary() -> None:
 
 
 def test_existing_databases_are_never_replaced() -> None:
-    """The plan is refused if two nodes have existing databases, or if one does and the cluster has data too."""
+    """The plan is refused if one node has existing databases and another node has any data."""
     assert "db2 and db3 have databases" in make_plan({"db1": BLANK, "db2": IN_USE, "db3": IN_USE}, MEMBERS).refused
     assert "db3 has databases" in make_plan({"db1": primary(), "db2": replica(), "db3": IN_USE}, MEMBERS).refused

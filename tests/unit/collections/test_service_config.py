@@ -124,7 +124,7 @@ def test_a_failure_blocks_the_change_only_on_other_nodes_of_the_same_play(
 def test_a_new_node_starts_only_after_the_other_nodes_changed_successfully(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, verdict: str, expected: list[str]
 ) -> None:
-    """A new keepalived gets no advertisements from the holder of an address until the holder is reloaded."""
+    """A new keepalived gets no VRRP advertisements until the node that has the virtual IP is reloaded."""
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.setattr(ActionBase, "run", lambda *_: {})
     holder = NodeMessages("keepalived-", {"inventory_hostname": "lb1"})

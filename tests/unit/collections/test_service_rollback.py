@@ -1,4 +1,4 @@
-"""A service that is not healthy with a new configuration gets its previous one back."""
+"""If a service is not healthy with a new configuration, the previous configuration is restored."""
 
 from pathlib import Path
 from typing import Any
@@ -18,7 +18,7 @@ class Failed(Exception):  # noqa: N818
 
 
 class Node:
-    """A node with one service. It is healthy if the configuration that it has read contains `good`."""
+    """A node with one service. The service is healthy if its loaded configuration contains `good`."""
 
     def __init__(self, folder: Path, healthy: str = "health") -> None:
         self.config, self.calls = folder / "etc/web.conf", list[str]()
@@ -49,7 +49,7 @@ class Node:
         raise Failed(msg)
 
     def change(self, text: str) -> str:
-        """Write a configuration and apply it as the two modules do. Return the error, or "" on success."""
+        """Write and apply a configuration, like `managed_files` and `service_config`. Return the error, or ""."""
         previous_files.back_up([str(self.config)])
         self.config.write_text(text)
         try:

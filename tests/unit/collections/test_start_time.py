@@ -1,4 +1,4 @@
-"""A server is outdated if its files were written during its start, because it has read the previous versions."""
+"""A server is outdated if its files changed while it was starting, because it had already read the old files."""
 
 import time
 from collections.abc import Callable
@@ -13,7 +13,7 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_uti
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import service_config
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules.group_replication import Node
 
-RECOVERY = 300  # seconds between the beginning and the end of the start
+RECOVERY = 300  # how many seconds the server takes to start
 
 
 def settings_are_unknown(module: Any) -> bool:

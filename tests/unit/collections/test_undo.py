@@ -1,4 +1,7 @@
-"""The initial state of a node, and its restoration by `cluster down`."""
+"""The initial state of a node, and its restoration by `cluster down`.
+
+The "ledger" is a file on the node that lists the changes that `cluster` has made.
+"""
 
 from pathlib import Path
 from types import SimpleNamespace
@@ -73,7 +76,7 @@ def test_units_that_ran_before_are_restored() -> None:
 
 
 def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
-    """An old keepalived would claim the virtual IP, even after a reboot. System services like chrony restart."""
+    """An old keepalived would claim the virtual IP, even after a reboot. System services like chrony do start."""
     changes = CHANGES | {"created": [], "services": ["keepalived", "chrony"]}
     initial = {"active": ["keepalived.service", "chrony.service"], "enabled": {"keepalived.service": "enabled"}}
     systemd = Systemd()
@@ -85,7 +88,10 @@ def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
 
 
 def test_units_are_restored_without_a_recorded_state() -> None:
-    """Older versions recorded only the services that they started, so the other units were already running."""
+    """Older versions of `cluster` recorded only the services that they started.
+
+    Any other unit therefore counts as having run before the installation.
+    """
     systemd = Systemd()
     tracked = units.Units(systemd, CHANGES, None, [])
     assert tracked.restore(tracked.changed)[0] == ["haproxy.service"]

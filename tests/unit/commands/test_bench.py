@@ -33,7 +33,7 @@ databases: {main: {nodes: [db1, db2, db3], through: edge}}
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Store a topology. Its lab is down, so no test sends any load."""
+    """Write a topology file. The lab is reported as down, so no test sends any load."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setattr(consent, "is_down", lambda _: True)
     (tmp_path / "topology.yml").write_text(TOPOLOGY)

@@ -26,7 +26,7 @@ def test_names_of_nodes_are_offered(tmp_path: Path, words: tuple[str, ...]) -> N
 
 
 def test_names_of_databases_are_offered(tmp_path: Path) -> None:
-    """Databases are completed for a command that takes one."""
+    """Database names are completed if the command takes a database as its argument."""
     assert completions(tmp_path, "switchover", "-C", str(tmp_path), "") == ["main"]
 
 

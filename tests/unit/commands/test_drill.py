@@ -23,7 +23,7 @@ databases: {main: {nodes: [a, b, c]}}
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Store a topology. Its lab is down, so no drill starts."""
+    """Write a topology file. The lab is reported as down, so no drill starts."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setattr(consent, "is_down", lambda _: True)
     (tmp_path / "topology.yml").write_text(TOPOLOGY)

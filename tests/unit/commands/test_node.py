@@ -1,4 +1,4 @@
-"""`cluster node` changes the topology file, and applies it in the right order."""
+"""`cluster node` changes the topology file, and applies the changes in the right order."""
 
 import json
 from pathlib import Path
@@ -211,7 +211,7 @@ def test_the_node_with_the_only_tested_backups_cannot_be_removed(
 
 
 def test_nodes_leave_a_cache_one_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The service `locks` cannot have four nodes, so both nodes leave it together."""
+    """c4 and c5 leave the cache one at a time, but leave `locks` together, because `locks` cannot have 4 nodes."""
     applied = []
 
     def apply(*_: object, only: tuple[str, ...] = (), **__: object) -> Outcome:

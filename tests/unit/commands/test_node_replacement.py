@@ -95,7 +95,7 @@ def host_key_of(folder: Path) -> str | None:
 def test_a_reinstalled_machine_gets_its_new_host_key_at_once(
     tmp_path: Path, turns: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Otherwise, SSH would reject the new key. Repeating the command works although the key is now known."""
+    """Otherwise, SSH would reject the new key. The command can be repeated although the key is now stored."""
     monkeypatch.setattr(contact, "offered_key", lambda _: NEW_KEY)
     assert run_replace(tmp_path, "web1", "-y", text=WITH_KEY).exit_code == 0
     assert host_key_of(tmp_path) == NEW_KEY

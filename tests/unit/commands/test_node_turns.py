@@ -1,4 +1,4 @@
-"""Nodes change one after the other. The first failure stops the sequence and, if possible, rolls the node back."""
+"""Nodes are changed one at a time. The first failure stops the work. If possible, that node is rolled back."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -149,7 +149,7 @@ def test_an_interruption_is_not_a_failure(
 def test_a_failed_node_gets_no_requests_while_others_change(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The record of the failed node is kept even if another node then cannot be changed."""
+    """The failed node stays recorded as unfinished, even if the change of another node is refused later."""
     workspace = Workspace.open(cluster.options.cluster)
     progress.mark_started(workspace, "web1")
     change_nodes([cluster.turn("web2")], cluster.options, Timeline())
@@ -203,7 +203,7 @@ def test_an_interrupted_run_stops_the_whole_command(cluster: Cluster, monkeypatc
 
 
 def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The command is interrupted while web1 is undrained and web2 is drained."""
+    """The command is interrupted during the step that puts web1 back into service and drains web2."""
 
     def direct(workspace: Workspace, options: Options) -> None:
         if workspace.topology.nodes["web2"].drained:

@@ -1,4 +1,4 @@
-"""The cluster is given as an argument or with -C, and both must agree.
+"""The cluster is given as an argument or with -C. If both are given, they must name the same cluster.
 
 The options of a subcommand override the options of its group.
 """

@@ -1,4 +1,4 @@
-"""The commands that promote a whole location, and that show saved writes."""
+"""`cluster site promote` for all services at a site, and `cluster site writes`, which shows saved writes."""
 
 import json
 from pathlib import Path

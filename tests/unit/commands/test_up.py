@@ -26,7 +26,7 @@ TOPOLOGY = "name: shop\nprovider: podman\nnodes: {a: {}}\n"
 def test_options_give_consent_in_advance(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, words: list[str], removes: bool, replaces: bool
 ) -> None:
-    """-y confirms both prompts. --remove-nodes and --replace-services each confirm one."""
+    """-y confirms both prompts. --remove-nodes and --replace-services each confirm only their own prompt."""
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
     consents: list[bool] = []
 

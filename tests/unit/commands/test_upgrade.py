@@ -151,7 +151,7 @@ def test_an_interrupted_release_upgrade_is_completed_first(
 def test_needed_reboots_are_reported_even_if_another_node_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """web1 has no more updates, so a repeated command would skip it and never mention its reboot."""
+    """After its upgrade, web1 has no updates. A second run would skip web1, and never mention the reboot."""
 
     def fail(turns: list[NodeChange], *_: object) -> None:
         turns[0].action(Workspace.open(tmp_path))
@@ -187,7 +187,7 @@ def test_the_last_node_is_undrained_after_an_interruption(tmp_path: Path, monkey
 def test_the_wait_for_a_running_installation_uses_the_long_install_timeout(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A machine continues to install a new release after an interruption, for many minutes."""
+    """After the command is interrupted, a machine can keep installing a new release for many minutes."""
     (tmp_path / "topology.yml").write_text(MACHINES)
     progress.mark_started(Workspace.open(tmp_path), "web1")
     queried: list[tuple[str, float]] = []

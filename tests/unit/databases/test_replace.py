@@ -1,4 +1,4 @@
-"""A spare replaces a node only if that is safe, and replaced nodes are ignored."""
+"""A spare node replaces a database node only if that is safe. Replaced nodes are ignored afterwards."""
 
 import json
 from dataclasses import dataclass, field
@@ -122,7 +122,7 @@ def test_the_first_reachable_spare_replaces_a_dead_node() -> None:
 
 
 def test_a_node_is_replaced_while_writes_wait_for_it() -> None:
-    """The node was the only one that acknowledged writes."""
+    """The failed node was the only replica that acknowledged writes."""
     waiting = reply_of(read_only=False, master=True, clients=1, stalled=3, stalled_seconds=3600)
     assert replace.make_plan(live(waiting, DOWN, DOWN), "db2", None).details == {"spare": "free1"}
     alone = reply_of(read_only=False, master=True, clients=0)

@@ -10,7 +10,7 @@ from tests.paths import ROOT
 
 @pytest.mark.parametrize("defect", DEFECTS, ids=lambda defect: defect.promise)
 def test_a_defect_can_be_planted_and_caught(defect: Defect) -> None:
-    """The text that the defect replaces occurs exactly once, and `make test` runs the test that must fail."""
+    """The code to replace occurs exactly once, and `make test` includes the test that must catch the defect."""
     assert (ROOT / defect.file).read_text().count(defect.old) == 1
     assert defect.old != defect.new
     assert defect.test in set().union(*map(list_test_functions, group_files(defect.group)))

@@ -255,7 +255,7 @@ def test_every_decision_is_in_the_index() -> None:
 
 
 def test_every_mentioned_adr_exists() -> None:
-    """This includes code, roles and scripts, which mention ADRs as plain text rather than as links."""
+    """The search also covers code, roles and scripts, which mention decision records (ADRs) without links."""
     existing = {path.name[:4] for path in (DOCS / "adr").glob("0*.md")}
     for folder in ("cluster_cli", "docs", "playbooks", "roles", "scripts"):
         for path in (ROOT / folder).rglob("*"):

@@ -179,7 +179,7 @@ def test_fields_of_topologies_exist(page: Path) -> None:
 
 
 def invalid_fields(snippet: dict[str, Any]) -> list[str]:
-    """Return the fields of a topology snippet that are unknown or have a value outside their choices."""
+    """Return the fields of a topology snippet that are unknown, or whose value is not an allowed choice."""
     try:
         Topology.model_validate(snippet)
     except ValidationError as error:

@@ -43,7 +43,7 @@ END = re.compile(rf"up of tutorial: done in {TIME}, ")
 
 
 def topology_text(*, fix_references: bool) -> str:
-    """Return the tutorial's topology without three of its nodes.
+    """Return the tutorial's topology after the reader has deleted the nodes web3, ops1 and ops2.
 
     Args:
         fix_references: Whether the references to these nodes are removed, too.
@@ -60,7 +60,7 @@ def topology_text(*, fix_references: bool) -> str:
 
 @pytest.fixture(autouse=True)
 def any_width(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Remove limits on the width of lines, which test runners may set."""
+    """Unset COLUMNS, because a test runner might have set it to limit the line width."""
     monkeypatch.delenv("COLUMNS", raising=False)
 
 
@@ -80,7 +80,7 @@ def sample(text: str) -> str:
 
 
 def seconds(minutes: str | None, rest: str) -> float:
-    """Return the seconds of a displayed time."""
+    """Convert a displayed duration to seconds."""
     return 60 * int(minutes or 0) + float(rest)
 
 
@@ -88,7 +88,7 @@ def seconds(minutes: str | None, rest: str) -> float:
 def test_validate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], mended: bool, text: str
 ) -> None:
-    """The edits that the tutorial asks for cause the messages that it shows, including their line numbers."""
+    """After the tutorial's edits, `cluster validate` prints the documented messages and line numbers."""
     (folder := tmp_path / "tutorial").mkdir()
     (folder / "topology.yml").write_text(topology_text(fix_references=mended))
     monkeypatch.chdir(tmp_path)
@@ -196,7 +196,7 @@ def test_init(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Ca
 
 
 def test_verify(capsys: pytest.CaptureFixture[str]) -> None:
-    """Checks, their names and their summary match the checks of the role `web`."""
+    """The sample's check names and summary match the real checks of the role `web`."""
     documented = sample("node  checks")
     tests = re.findall(r"^def test_(\w+)", (CHECKS / "web/test_web.py").read_text(), re.MULTILINE)
     names = [name.replace("_", " ") for name in tests]

@@ -1,6 +1,7 @@
-"""The test writers of a drill (the ledger), and the comparison of their records with the rows (the verdict).
+"""Tests for how a drill (a failure test) finds out whether a database lost writes.
 
-The verdict detects injected faults, and the writers never report an unknown outcome as certain.
+Writers insert rows and record each outcome in a "ledger". The "verdict" compares these records with the rows in
+the database. The verdict must detect injected faults. The writers must never report an unknown outcome as certain.
 """
 
 import threading
@@ -26,7 +27,7 @@ def row_id(writer: int, sequence: int) -> int:
 
 
 def acknowledged_records(writers: int = 2, rows: int = 5) -> list[Record]:
-    """Return acknowledged rows, one every 0.1 s over all writers."""
+    """Return records of acknowledged rows. The writers take turns, and the records are 0.1 s apart."""
     pairs = [(writer, sequence) for sequence in range(1, rows + 1) for writer in range(writers)]
     return [Record("ok", row_id(*pair), index / 10) for index, pair in enumerate(pairs)]
 
@@ -309,7 +310,7 @@ LedgerFactory = Callable[..., Ledger]
 
 @pytest.fixture
 def make_ledger(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> LedgerFactory:
-    """Return a factory of ledgers that get the given connections in turn. Further connections are refused."""
+    """Return a ledger factory. Each connection attempt gets the next given server, or fails if none remains."""
 
     def factory(*servers: Server, **options: Any) -> Ledger:
         waiting = list(servers)

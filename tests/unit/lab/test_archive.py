@@ -7,7 +7,7 @@ from cluster_cli.lab.archive import tar_archive
 
 
 def test_an_archive_has_files_and_links_but_no_directories() -> None:
-    """An entry for a directory would change the mode of the node's directory."""
+    """An entry for a directory would change the mode of the existing directory on the node."""
     text = tar_archive({"/var/lib/rules": "drop\n"}, {"/etc/link": "/var/lib/rules"})
     with tarfile.open(fileobj=io.BytesIO(text.encode())) as tar:
         file, link = tar.getmembers()

@@ -24,7 +24,7 @@ NO_TABLE = "table inet cluster_cut\ndelete table inet cluster_cut\n"
 
 
 class FakeLab:
-    """A lab whose nodes store firewall rules. Only running nodes load them."""
+    """A lab whose nodes store firewall rules. Only running nodes load the rules."""
 
     def __init__(self, error: str = "", **states: str) -> None:
         self.error, self.node_states = error, dict.fromkeys(TOPOLOGY.nodes, "running") | states

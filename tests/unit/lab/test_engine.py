@@ -127,7 +127,7 @@ def test_the_error_of_a_failed_inspect_is_its_output(monkeypatch):
 
 
 def test_a_container_without_processes_is_dead(monkeypatch):
-    """This happens after a machine was restored from a snapshot, as the engine missed the processes' exit."""
+    """After the host is restored from a snapshot, the engine does not know that the processes have exited."""
     exited = subprocess.Popen(["true"])
     exited.wait()
     pids = {"live": os.getpid(), "ghost": exited.pid}

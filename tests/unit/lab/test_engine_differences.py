@@ -1,4 +1,4 @@
-"""The flags of a node for each engine and cgroup layout."""
+"""The command-line flags for a lab node's container, for each container engine and cgroup layout."""
 
 import pytest
 

@@ -35,7 +35,7 @@ def node(name="n1", address="10.89.9.11"):
         (container(state="paused"), Step.UNPAUSE),
         (container(state="exited"), Step.START),
         (container(state="created"), Step.START),
-        (container(state="exited", image="i:0"), Step.START),  # it may have data
+        (container(state="exited", image="i:0"), Step.START),  # the container might hold data
         (container(state="exited", networks=()), Step.RECREATE),
         (container(state=DEAD), Step.RECREATE),
     ],

@@ -1,4 +1,4 @@
-"""Build a minimal status document for any topology. It shows which nodes of each service are healthy."""
+"""Build a minimal status document for any topology. The document shows which nodes of each service are healthy."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -12,7 +12,7 @@ def first_healthy(nodes: Sequence[str], down: Sequence[str]) -> str | None:
 
 
 def status_document(topology: Topology, *down: str) -> dict[str, Any]:
-    """Return the status while these nodes are down. The first node of each service is its primary."""
+    """Return the status while the nodes in `down` are down. Each service's first healthy node is its primary."""
     document: dict[str, Any] = {
         "nodes": {
             node: {"reachable": node not in down, "units": {} if node in down else {"server": "active"}}

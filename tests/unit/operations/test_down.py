@@ -1,4 +1,4 @@
-"""Services that ran before the cluster was set up are restarted only if all nodes are removed."""
+"""`cluster down` restarts the services that predate the cluster only if it removes all nodes."""
 
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""How a change, a failure or the removal of a node affects each kind of service."""
+"""Tests for how each kind of service is affected when a node is changed, fails or is removed."""
 
 from types import SimpleNamespace
 from typing import Any, cast

@@ -16,7 +16,7 @@ CACHES = parse((ROOT / "tests/golden/inventories/caches.yml").read_text())
 
 
 def refusal_message(monkeypatch: pytest.MonkeyPatch, node: str, *, removing: bool, **database: Any) -> str:
-    """Return the error and its hint for this node, given the state of database `main`, or "" if there is none."""
+    """Return the error and hint that refuse `node`, or "". `database` sets the state of the database `main`."""
     document = {"databases": {"main": {"primary": None, "writable": True} | database}, "caches": {}}
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: document)
     try:

@@ -21,7 +21,7 @@ WORKSPACE = cast("Any", SimpleNamespace())
 def test_nothing_is_removed_without_consent(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], agreed: bool, removed: list[str]
 ) -> None:
-    """A run without a terminal removes nodes only with --remove-nodes. Otherwise, it suggests this flag."""
+    """A run without a terminal removes nodes only with --remove-nodes. Without the flag, the run suggests it."""
     monkeypatch.setattr(asking, "removed_nodes", lambda _: ["web3"])
     assert asking.nodes_to_remove(WORKSPACE, Path("shop"), agreed=agreed, may_ask=True) == removed
     assert ("cluster up shop --remove-nodes" in capsys.readouterr().err) is not agreed

@@ -1,4 +1,4 @@
-"""An edit of the topology file is written only if the result is valid and nothing else changes."""
+"""An edit of the topology file is written only if the result is valid and no other node is affected."""
 
 from pathlib import Path
 
@@ -38,7 +38,7 @@ def remove_node(folder: Path, text: str, node: str) -> TopologyChange:
 
 
 def test_nodes_of_a_lab_keep_their_automatic_addresses(tmp_path: Path) -> None:
-    """Otherwise, the lab would assign the address of the removed node to the next one."""
+    """The addresses are written to the file, so that the next node does not get the removed node's address."""
     changed = remove_node(tmp_path, LAB, "a")
     assert changed.diff.splitlines()[2:] == [
         "@@ -5,3 +5,2 @@",

@@ -1,6 +1,7 @@
 """Tests for how `up` handles failures.
 
-A failure in a non-blocking stage (STAGES_THAT_MAY_FAIL) fails the run, but does not stop the other stages.
+A run consists of stages, each of which runs one playbook. A failure in a non-blocking stage (STAGES_THAT_MAY_FAIL)
+fails the run, but does not stop the other stages.
 """
 
 from dataclasses import replace
@@ -23,7 +24,7 @@ def failed_stage(stage: str) -> ConvergeResult:
 
 
 def test_non_blocking_stages_are_last() -> None:
-    """Ansible skips nodes with failures, so later stages would be incomplete there."""
+    """Ansible skips a node after a failure, so any stage after a failed stage would not run on that node."""
     names = [stage.name for stage in STAGES]
     assert set(names[-len(STAGES_THAT_MAY_FAIL) :]) == STAGES_THAT_MAY_FAIL
 

@@ -38,8 +38,8 @@ def fleet(count: int, step: int = 1, per_shop: int = 100) -> str:
     """Return the text of a topology of `count` nodes.
 
     Args:
-        step: The distance between the addresses of two nodes.
-        per_shop: The number of nodes per shop. Half of them are web servers.
+        step: The difference between the addresses of two consecutive nodes.
+        per_shop: The number of nodes per shop. Half of these nodes are web servers.
     """
     web = {
         shop: [f"web{shop}-{number}" for number in range(per_shop // 2)]

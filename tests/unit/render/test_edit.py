@@ -1,4 +1,4 @@
-"""Changes to a topology file keep all other text."""
+"""An edit of a topology file leaves all unrelated text unchanged."""
 
 import difflib
 from pathlib import Path

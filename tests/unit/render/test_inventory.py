@@ -1,4 +1,4 @@
-"""These tests compare the variables that are rendered for the roles with literal values."""
+"""These tests render the variables for the Ansible roles, and compare them with literal values."""
 
 import pytest
 
@@ -185,7 +185,7 @@ def allowed_services(text: str, node: str) -> set[str]:
 def test_a_node_may_keep_a_service_unless_it_was_removed_from_its_section() -> None:
     """Old services keep running after a section is removed or an engine changes.
 
-    Otherwise, they would stop on all nodes.
+    Without this rule, such an edit would stop the old service on all nodes.
     """
     web = "web: {shop: {nodes: [web1]}}\n"
     assert allowed_services(LAB + NODES + EDGE + web, "lb1") == {"keepalived", "haproxy", "nginx"}

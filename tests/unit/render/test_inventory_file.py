@@ -1,4 +1,4 @@
-"""Ansible gives the rendered variables to roles, although the inventory stores them in another form."""
+"""The inventory stores variables in a compact form, but Ansible roles still get the values that were rendered."""
 
 import json
 from pathlib import Path
@@ -28,7 +28,7 @@ def read(path: Path) -> InventoryManager:
 
 @pytest.mark.parametrize("source", ["inventory.json", "topology.yml"])
 def test_roles_get_the_variables_that_were_rendered(tmp_path: Path, source: str) -> None:
-    """This includes long lists that the inventory stores once, as a variable or as part of one."""
+    """The test covers long lists, which the inventory stores only once. Such a list can be part of a variable."""
     (tmp_path / "topology.yml").write_text(fleet(120, step=3))
     inventory = Workspace.open(tmp_path).render()
     (tmp_path / "inventory.json").write_text(format_inventory(inventory))
@@ -46,7 +46,7 @@ def test_roles_get_the_variables_that_were_rendered(tmp_path: Path, source: str)
 
 
 def test_common_values_are_stored_once() -> None:
-    """Scalars are shared if value and type are equal. Lists and maps are shared only if they are one object."""
+    """Hosts share a scalar if its value and type are equal, but a list or map only if it is the same object."""
     shared = ["a"]
     first_vars = {"zone": "UTC", "one": 1, "same": shared, "equal": ["b"], "none": None}
     hosts = [

@@ -1,4 +1,4 @@
-"""The user's playbooks run at their configured position among the stages."""
+"""The user's playbooks run at their configured position among the stages (the steps of `cluster up`)."""
 
 from pathlib import Path
 

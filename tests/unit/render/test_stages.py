@@ -1,4 +1,4 @@
-"""The playbooks match the list of stages."""
+"""The playbooks match the list of stages. A stage is a step of `cluster up` that runs one playbook."""
 
 import pytest
 import yaml
@@ -32,7 +32,7 @@ def test_only_stages_with_nodes_are_run() -> None:
 
 
 def test_a_stage_that_no_node_needs_is_refused() -> None:
-    """`--only ntp` without `time:` fails before any connection to a node, and names the other stages."""
+    """If the topology has no `time:`, `--only ntp` fails before it connects, and lists the available stages."""
     with pytest.raises(ClusterError) as raised:
         selected_stages({"base", "web"}, ("ntp",))
     assert raised.value.code == Exit.USAGE

@@ -1,4 +1,4 @@
-"""No process of a run remains on the control machine, however the run ends."""
+"""No process of a run remains on the control machine, no matter how the run ends."""
 
 import os
 import signal
@@ -33,7 +33,7 @@ def wait_until(condition: Callable[[], object]) -> bool:
 
 
 class ProcessTree:
-    """A parent, its supervisor, and a program with workers."""
+    """A parent process that starts a supervisor, which runs a program with workers."""
 
     def __init__(self, state: Path) -> None:
         self.pid_file = state / "pid"

@@ -1,4 +1,4 @@
-"""The user's playbooks run in separate Ansible processes, at their position among the stages."""
+"""The user's playbooks run in separate Ansible processes, in order with the built-in playbooks (stages)."""
 
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,4 +1,4 @@
-"""The output of Ansible is stored without secrets. It is written to disk only for debugging."""
+"""The output of Ansible is stored without secrets. The output is written to disk only for debugging."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""An Ansible run is stopped by signals, or after its lock is lost."""
+"""An Ansible run stops if it receives a signal or loses its lock."""
 
 import os
 import signal
@@ -69,7 +69,7 @@ def test_sigterm_outside_ansible_interrupts_as_ctrl_c_does() -> None:
 
 
 def test_ansible_stops_when_the_lease_has_expired(tmp_path: Path) -> None:
-    """A lost or expired lease stops the run before the next task."""
+    """If the lease (the run's time-limited lock) is lost or has expired, the run stops before the next task."""
     now, lease = time.clock_gettime(time.CLOCK_BOOTTIME), tmp_path / "lease"
     for until, ended in ((now + SECONDS, False), (now - 1, True), (0, True)):
         lease.write_text(str(until))

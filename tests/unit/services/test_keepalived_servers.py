@@ -23,7 +23,7 @@ SERVES, EMPTY, SILENT = 200, 503, 0  # HTTP status of a load balancer; 0 is no r
         ("MASTER", EMPTY, [EMPTY, SERVES], True, False),
         ("MASTER", EMPTY, [EMPTY, SILENT], True, True),
         ("MASTER", EMPTY, [SILENT], False, True),  # this node was cut off, so another node has the address too
-        ("BACKUP", SILENT, [SERVES], True, True),  # another check detects this
+        ("BACKUP", SILENT, [SERVES], True, True),  # another check detects a silent load balancer
     ],
 )
 def test_a_node_without_a_working_server_yields_the_virtual_ip(

@@ -1,4 +1,4 @@
-"""Some services can start only once the node has its address. After a power failure, that can be slow."""
+"""Some services cannot start until the node has its address, which can take a long time after a power failure."""
 
 import re
 from pathlib import Path
@@ -21,7 +21,7 @@ ROLES = [role for role in sorted((ROOT / "roles").iterdir()) if count_units_with
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
 def test_units_that_need_an_address_keep_restarting_until_the_node_has_it(role: Path) -> None:
-    """The settings may be in a drop-in of their own, so they are counted per role."""
+    """The restart settings are counted per role instead of per unit, because they can be in a separate drop-in."""
     text = "".join(path.read_text() for path in role.glob("templates/*.j2"))
     for setting in RESTART_FOREVER:
         assert text.count(setting) >= count_units_with_address(role), setting

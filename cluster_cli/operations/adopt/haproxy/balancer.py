@@ -103,7 +103,7 @@ def global_fields(
 def convert_all_frontends(
     proxies: Sequence[Section], context: FrontendContext, notes: list[ReviewNote]
 ) -> tuple[dict[str, Any], list[Section], list[Section]]:
-    """Return the frontends, the sections that must be copied, and the sections that are omitted."""
+    """Return the frontends, the sections that must be copied to `config`, and the sections that are omitted."""
     converted: dict[str, Any] = {}
     copied, omitted = list[Section](), list[Section]()
     for section in (proxy for proxy in proxies if proxy.kind != "backend"):
@@ -132,7 +132,7 @@ def find_https_frontend(converted: Mapping[str, Any]) -> str:
 def remove_unused_backends(
     settings: dict[str, Any], names: Mapping[str, str], proxies: Sequence[Section], notes: list[ReviewNote]
 ) -> list[Section]:
-    """Remove the backends that are not used by any frontend or copied haproxy line. Return their sections."""
+    """Remove the backends that no frontend and no line in `config` refers to. Return their sections."""
     used = used_backends(settings["frontends"], strip_sources(settings.get("config", "")))
     for name in [name for name in settings["backends"] if name not in used]:
         del settings["backends"][name]
@@ -168,7 +168,7 @@ def uses_tls(copied: Sequence[Section]) -> bool:
 def ports_to_open(
     copied: Sequence[Section], frontends: Mapping[str, Any], notes: list[ReviewNote]
 ) -> dict[int, SourceLine]:
-    """Return the ports of copied sections, which the firewall must open in addition to the frontends' ports."""
+    """Return the additional ports that the firewall must open for the sections that are copied to `config`."""
     frontend_ports = {strip_sources(item["bind"]) for item in frontends.values()}
     external_binds = [bind for item in copied for bind in parse_binds(item) if not is_local(bind.address)]
     notes += [

@@ -1,4 +1,4 @@
-"""Copy the haproxy sections that a topology cannot express to its `config` field."""
+"""Copy haproxy sections to the load balancer's `config` field if no other topology field can express them."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
@@ -48,7 +48,7 @@ def copy_sections(
 
 
 def without_statistics(section: Section, lines: Iterable[Line]) -> list[Line]:
-    """Return the lines of a proxy except those of its statistics page, which can have a password."""
+    """Return the lines of a proxy section without its `stats` lines, which can contain a password."""
     return [line for line in lines if section.kind not in PROXY_KINDS or line.words[0] != "stats"]
 
 

@@ -53,7 +53,7 @@ def is_covered(line: Line) -> bool:
     text = " ".join(line.words)
     if line.words[0] == "errorfile":
         return line.words[-1].startswith(PACKAGED_ERROR_PAGES)
-    # A longer list, such as the package's default, is covered if it includes these ciphers.
+    # A longer cipher list, such as the haproxy package's default, is covered if it includes those in CIPHERS.
     if line.words[0] in CIPHERS:
         return all(name in line.words[1].split(":") for name in CIPHERS[line.words[0]])
     if line.words[0] == "ssl-default-bind-options":

@@ -21,7 +21,7 @@ from cluster_cli.operations.adopt.names import replace_names
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, Sourced
 
 HTTPS_PORT = 443
-# These rules can handle a request before it is redirected, so a section that has them gets no `redirect` field.
+# These rules can act on a request before the redirect to HTTPS, so a section with them gets no `redirect` field.
 EARLY_RULES = ("http-request", "redirect", "tcp-request", "use_backend")
 # These conditions match every request without TLS.
 PLAIN_HTTP_CONDITIONS = ((), ("if", "!{", "ssl_fc", "}"), ("unless", "{", "ssl_fc", "}"))
@@ -35,7 +35,7 @@ class FrontendContext:
         backends: The topology name for each original backend name.
         frontends: The topology name for each original frontend name.
         addresses: The addresses of the machine.
-        https_frontend: The name of the HTTPS frontend that others can redirect to, or "" if there is none.
+        https_frontend: The name of the HTTPS frontend that redirects can point to, or "" if there is none.
         client_timeout: The client timeout of the whole load balancer.
     """
 
@@ -73,7 +73,7 @@ def convert_frontends(
 
 
 def tracks_clients(section: Section) -> bool:
-    """Return whether a rule of a section counts clients in a stick table."""
+    """Return whether a section has a rule that tracks clients in a stick table."""
     return any(word.startswith("track-sc") for line in section.lines for word in line.words)
 
 

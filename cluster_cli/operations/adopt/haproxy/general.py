@@ -51,8 +51,8 @@ def convert_global(
 ) -> tuple[dict[str, Sourced], list[Sourced]]:
     """Convert the `global` sections. Return the topology fields, and text blocks with the lines to copy.
 
-    `copy_tls_defaults` is true if TLS is used only in copied sections. In that case the cluster sets no TLS
-    defaults, so the `ssl-default-*` lines are copied too.
+    `copy_tls_defaults` is true if TLS is used only in sections that are copied to `config`. In that case the
+    cluster sets no TLS defaults, so the `ssl-default-*` lines are copied too.
     """
     fields, blocks = {}, []
     for section in (original.copy() for original in sections if original.kind == "global"):

@@ -15,7 +15,7 @@ def extract_routes(section: Section, names: Mapping[str, str]) -> list[dict[str,
     """Return the routes of a frontend, and remove their lines from the section.
 
     haproxy applies the first matching `use_backend` rule, but a topology applies the most specific route. So
-    either all rules become routes, or all of them remain configuration lines.
+    a mix of rules and routes is avoided: either all rules become routes, or all remain configuration lines.
     """
     rules = [line for line in section.lines if line.words[0] == "use_backend"]
     acls = {line.words[1]: acl_hosts(line) for line in section.lines if line.words[0] == "acl"}

@@ -70,7 +70,7 @@ class Section:
         return any(line.starts_with(*words) for line in self.lines)
 
     def pop_all(self, *words: str) -> list[Line]:
-        """Remove and return the lines that begin with these words. If there are none, return inherited matches."""
+        """Remove and return the lines that begin with `words`. If there are none, search `inherited` instead."""
         matches = [line for line in self.lines if line.starts_with(*words)]
         self.lines = [line for line in self.lines if not line.starts_with(*words)]
         return matches or [line for line in self.inherited if line.starts_with(*words)]

@@ -69,8 +69,8 @@ def unconverted_notes(
 ) -> list[ReviewNote]:
     """Return review notes for the directives that would otherwise be lost silently.
 
-    Such a directive is not in the topology, and the cluster does not make the same setting anyway. No existing
-    review note mentions the directive or its `server` block.
+    A directive would be lost if three conditions hold: it is not in the topology, it does not match a setting that
+    the cluster applies anyway, and no existing review note mentions the directive or its `server` block.
     """
     noted = {note.source for note in notes}
     noted_blocks = [block for block in walk_directives(main) if block.name == "server" and block.source in noted]
@@ -113,7 +113,7 @@ def forwards_to_other_machines(lines: Sequence[Directive], addresses: Addresses)
 
 
 def is_this_machine(host: str, addresses: Addresses) -> bool:
-    """Return whether an upstream host is this machine: a loopback address, its own address, or a Unix socket."""
+    """Return whether an upstream host is this machine: loopback, one of its addresses, or a Unix socket."""
     return is_local(host) or host in ("", "unix") or addresses.nodes.get(host) == addresses.node
 
 

@@ -42,7 +42,7 @@ STATIC_FILE_DIRECTIVES = (
 )  # no effect if requests are forwarded
 MODULES_DIR = "/etc/nginx/modules-enabled/"
 # The topology's `max_connections` is 4000 by default. nginx counts each connection twice: once on the client side
-# and once on the upstream side. So a `worker_connections` up to this value is covered.
+# and once on the upstream side. So `worker_connections` is covered if it is at most twice that default.
 MAX_COVERED_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
 LOGGING_ADVICE = (

@@ -138,8 +138,9 @@ def location_backends(server: Directive, backends: Backends) -> dict[str, Source
 def is_rule(line: Directive) -> bool:
     """Return whether a directive can refuse or change requests.
 
+    A `location` that has such a directive can become a route only if its path ends with a slash. The reason:
     `location /app` also matches /app.php, but a route for /app does not. Requests for /app.php would bypass the
-    directive. So a `location` that has such a directive can become a route only if its path ends with a slash.
+    directive.
     """
     return not (line.name.startswith("proxy_") or line.name in ("add_header", *LOGS, *STATIC_FILE_DIRECTIVES))
 

@@ -32,8 +32,8 @@ SET_PER_BACKEND = frozenset(  # not copied: the cluster sets them for each backe
     ]
 )
 SET_PER_BACKEND_ADVICE = "the cluster sets this directive; see the backend's `server_timeout` and `retries`"
-# nginx ignores these directives in a `server` block if a location has a directive of the same name. The locations
-# that the cluster generates have such directives, so the ones in the `server` block are moved to the backends.
+# These directives are moved from the `server` block to the backends. Otherwise nginx would ignore them, because
+# they would be overridden by directives of the same name in the locations that the cluster generates.
 MOVED_TO_BACKEND = ("add_header", "error_page")
 
 

@@ -1,7 +1,7 @@
-"""Find copied nginx directives that write outside the sandbox (roles/nginx/templates/sandbox.conf.j2).
+"""Find the directives in the new topology that make nginx write outside its systemd sandbox.
 
-When the cluster takes over nginx, it only reloads the service, and the sandbox applies from the next start. So
-such a directive works at first, but fails after a restart.
+Such a directive works at first, but fails after a restart. The reason: `cluster` only reloads nginx when it takes
+the service over, and the sandbox (roles/nginx/templates/sandbox.conf.j2) applies only from nginx's next start.
 """
 
 import posixpath

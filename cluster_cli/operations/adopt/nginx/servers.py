@@ -7,8 +7,9 @@ from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote
 
-# These directives of the `http` block are moved into each `server` block. Either the cluster sets them in its own
-# `http` block, or they must not apply to the `server` blocks that the cluster generates.
+# These directives are moved from the `http` block into each `server` block, for one of two reasons. Some are
+# already set in the `http` block that the cluster generates. The others must not apply to the `server` blocks that
+# the cluster generates.
 INHERITED = frozenset(
     [
         *("client_max_body_size", "client_body_timeout", "client_header_timeout", "send_timeout", "add_header"),
@@ -56,7 +57,7 @@ def http_servers(http: Sequence[Directive], addresses: Addresses, notes: list[Re
 
 
 def node_specific_listens(server: Directive, addresses: Addresses) -> Iterator[ReviewNote]:
-    """Yield a review note for each `listen` line whose address the load balancer's other nodes do not have."""
+    """Yield a review note for each `listen` line with an address that the load balancer's other nodes lack."""
     for listen in parse_listens(server):
         try:
             addresses.field(listen.address, listen.line.source, [])

@@ -72,7 +72,7 @@ def haproxy_files() -> "dict[str, str]":
 
 
 def health_check_statuses(configuration: "dict[str, str]") -> "dict[str, int]":
-    """Return for each backend the HTTP status with which a healthy server responded to its last health check.
+    """Return the HTTP status of each backend's last health check. Only healthy servers are considered.
 
     See haproxy's management guide, "show stat".
     """

@@ -3,7 +3,7 @@
 This program changes nothing. Its output has these keys:
 
 version   The server's version. It is empty if no server runs, or if root cannot log in over the socket.
-sources   The host names or addresses of the servers from which it replicates.
+sources   The host names or addresses of the servers from which this server replicates.
 cluster   The UUID of its Galera cluster or the name of its MySQL group. It is empty if there is neither.
 """
 

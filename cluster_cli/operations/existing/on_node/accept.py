@@ -3,8 +3,8 @@
 The argument is a JSON document with these keys:
 
 keys        The ids of the services that may be replaced.
-makes_way   A list of pairs. Each has a systemd unit to stop, and the configuration file of the service that
-            needs the unit's port.
+makes_way   A list of pairs. The first item is a systemd unit that must stop to free its port. The second item is
+            the configuration file of the service that needs the port.
 """
 
 import json

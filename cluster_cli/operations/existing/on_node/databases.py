@@ -121,7 +121,7 @@ def decode_name(file_name: str) -> str:
 
 
 def list_schemas(directory: Path) -> "dict[str, object]":
-    """Return the size of each schema (key `schemas`), and the tables that do not use InnoDB (`non_innodb`)."""
+    """Return the size of each schema (key `schemas`), and the tables that do not use InnoDB (key `local`)."""
     schemas: dict[str, int] = {}
     non_innodb = []
     for folder in sorted(directory.iterdir()):
@@ -148,7 +148,7 @@ def report() -> "dict[str, object]":
     directory = data_directory()
     state: dict[str, object] = {"directory": str(directory), "free": free_bytes(directory)}
     state["mounted"] = run("mountpoint", "-q", str(directory))[0] == 0
-    # the next copy replaces an incomplete copy, so that data counts as free space
+    # an incomplete copy from another node counts as free space, because the next copy replaces it
     if any((directory / name).exists() for name in UNFINISHED_COPY_FILES):
         return state | {"free": free_bytes(directory) + directory_size(directory)}
     if not (directory / "mysql").is_dir():

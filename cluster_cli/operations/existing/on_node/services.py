@@ -111,7 +111,7 @@ def unit_of_process(pid: str) -> str:
 
 
 def custom_sites(service: str, packages: Packages) -> list[str]:
-    """Return the enabled sites that a user wrote. A packaged default site counts if it has custom pages."""
+    """Return the enabled sites that a user wrote. Include a package's default site if it has custom pages."""
     folder = Path(CONFIGS[service]).parent
     paths = sorted(str(path) for pattern in SITES[service] for path in folder.glob(pattern) if path.is_file())
     custom = [path for path in paths if not packages.is_original(path)]

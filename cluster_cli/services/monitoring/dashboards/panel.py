@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 Kind = Literal["graph", "number", "table", "states"]
-# The optional parts of a cluster. parts.py determines which of them a topology has.
+# A part is an optional feature of a cluster. parts.py determines which parts a topology has.
 Part = Literal[
     "balancers",
     "haproxy",
@@ -50,7 +50,7 @@ class Panel:
         limits: The warning and critical thresholds. If the critical threshold is lower, low values are bad.
         scale_max: The upper end of the scale, or None to let Grafana choose it.
         stacked: Whether the series of a graph are stacked.
-        required_part: The panel's metrics exist only if the cluster has this part.
+        required_part: The optional feature that a cluster must have for the panel's metrics to exist.
         empty_reason: Why the panel can be empty in a healthy cluster. Without a reason, the panel must have data.
     """
 
@@ -92,12 +92,13 @@ class Dashboard:
     """A dashboard.
 
     Attributes:
-        name: The name of its file. It must not change, because the UID in the dashboard's URL is derived from it.
+        name: The name of the dashboard's file. The name must not change, because it determines the UID in the
+            dashboard's URL.
         title: The heading of the dashboard.
         description: A sentence that summarises its content.
         rows: Its panels, in rows.
         variables: The variables with which users filter its panels.
-        required_part: The part of a cluster that the dashboard shows. Clusters without that part do not get the
+        required_part: The optional feature that the dashboard shows. Clusters without that feature do not get the
             dashboard.
     """
 

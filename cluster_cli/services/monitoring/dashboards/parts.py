@@ -1,4 +1,4 @@
-"""Find the optional parts that a cluster has, such as backups. They determine which dashboards it gets."""
+"""Find a cluster's optional features ("parts"), such as backups, to decide which dashboards the cluster gets."""
 
 from collections.abc import Iterator
 

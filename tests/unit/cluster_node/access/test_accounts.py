@@ -22,7 +22,7 @@ def passwd_entry(name: str) -> SimpleNamespace:
 
 @pytest.fixture(autouse=True)
 def machine(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Fake the accounts. The program created alice and bob, but was killed before it added alice to the group."""
+    """Fake the accounts. An earlier run created alice and bob, but was killed before adding alice to the group."""
     monkeypatch.setattr(accounts.grp, "getgrnam", lambda _: SimpleNamespace(gr_mem=["bob", "gone"]))
     monkeypatch.setattr(accounts.pwd, "getpwall", lambda: [passwd_entry(name) for name in ACCOUNTS])
     monkeypatch.setattr(accounts.pwd, "getpwnam", passwd_entry)

@@ -10,7 +10,7 @@ from cluster_node.backup.streams import HashingReader
 
 
 class FakeRepository:
-    """An in-memory repository. The retention policy keeps the ids in `kept_snapshots`, or all if it is None."""
+    """An in-memory repository. Retention keeps the ids in `kept_snapshots`; None keeps all snapshots."""
 
     def __init__(self) -> None:
         self.rows: list[dict[str, Any]] = []

@@ -1,4 +1,8 @@
-"""Backups that a restore needs, and backups that can be deleted."""
+"""Backups that a restore needs, and backups that can be deleted.
+
+A "copy" is a full or incremental backup, and a "fetch" is a download of binary logs. The "restore period" is the
+recent time span in which every moment must be restorable.
+"""
 
 from dataclasses import replace
 
@@ -128,7 +132,7 @@ def test_binlogs_are_kept_for_the_restore_period() -> None:
 
 
 def test_next_fetch_continues_after_weeks_without_writes() -> None:
-    """The fetch does not restart from an old, retained backup, because the nodes have purged those binlogs."""
+    """The fetch must not restart at an old backup's position, because the nodes have purged binlogs that old."""
     idle_copies = [replace(FULL, id=f"f{at}", at=float(at), position="1-1-350") for at in (400, 500, 600)]
     expired = expired_backups([*ALL, *idle_copies], "main", {"f1", "f600"}, since=550.0)
     kept = [backup for backup in [*ALL, *idle_copies] if backup not in expired]
@@ -145,7 +149,7 @@ def test_other_databases_are_not_affected() -> None:
 
 
 def test_first_copy_of_the_restore_period_is_kept() -> None:
-    """The policy keeps the last copy of a day, but a restore to an earlier moment needs the first copy."""
+    """The retention policy keeps only a day's last copy, but a restore to an earlier moment needs the first."""
     later = replace(FULL, id="f2", at=400.0, position="1-2-400")
     expired = expired_backups([*ALL, later], "main", {"f2"}, since=150.0)
     assert expired == []

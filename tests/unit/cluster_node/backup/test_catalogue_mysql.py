@@ -1,4 +1,4 @@
-"""Backups of MySQL: positions are GTID sets, and the position of a copy is not exact."""
+"""Backups of MySQL: positions are GTID sets, and the position of a full backup ("copy") is not exact."""
 
 from dataclasses import replace
 

@@ -1,4 +1,4 @@
-"""The cluster's own files are stored encrypted in a backup repository."""
+"""The cluster's own files (topology, secrets and keys) are stored encrypted in a backup repository."""
 
 import io
 import json

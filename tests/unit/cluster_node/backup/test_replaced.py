@@ -1,4 +1,7 @@
-"""Backups after all nodes of a database were lost, and new nodes started with an empty database."""
+"""Backups of a replaced database: all its nodes were lost, and new nodes started with an empty database.
+
+A "copy" is a full or incremental backup. A "history" is a series of backups that continue each other.
+"""
 
 import shutil
 import time
@@ -76,7 +79,7 @@ def test_lost_data_can_be_restored_after_the_next_copy(
 
 
 def test_copy_of_a_new_database_in_the_earlier_history_is_skipped(repository: FakeRepository) -> None:
-    """Earlier versions wrote such copies."""
+    """Earlier versions of the backup program wrote such copies."""
     add_lost_backups(repository)
     backups, _ = repository.snapshots()
     backups.append(Backup("f2", "main", "full", time.time(), "db1", position="1-11-20"))
@@ -118,7 +121,7 @@ def test_fetch_from_a_new_database_reports_the_end_of_the_earlier_data(
 def test_latest_state_is_ambiguous_after_a_replacement(
     repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The latest state stays ambiguous until the backups of the lost database expire."""
+    """Until the lost database's backups expire, "the latest state" can mean the lost or the new database."""
     add_lost_backups(repository)
     fake_source(monkeypatch, "1-11-20")
     monkeypatch.setattr(restore, "fetch_needed_binlogs", lambda *_: None)

@@ -1,4 +1,4 @@
-"""An S3 store is checked before restic uses it, and its errors are explained."""
+"""An S3 store is checked before restic uses it, and the store's errors are explained to the user."""
 
 import hashlib
 import io

@@ -97,7 +97,7 @@ def test_position_is_stored_and_checked(
 
 @pytest.mark.parametrize("mode", ["replication", "group_replication"])
 def test_mysql_server_reports_its_exact_position(monkeypatch: pytest.MonkeyPatch, mode: str) -> None:
-    """If a node reported transactions that it lacks, it would never receive them."""
+    """If a node's position included transactions that the node lacks, the node would never receive them."""
     monkeypatch.setattr(MySQL, "position", lambda *_: f"{OTHER}:1-3,{GROUP}:1-17")
     position = {"gtid": f"{GROUP}:1-20", "seqno": 0}
     database = {"engine": "mysql", "mode": mode}

@@ -1,4 +1,4 @@
-"""The restore test of a snapshot is run by the service's own program, such as `redis.snapshots`."""
+"""Each service has a program, such as `redis.snapshots`, that runs the restore test of its snapshots."""
 
 import json
 from typing import Any

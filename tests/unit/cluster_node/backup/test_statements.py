@@ -1,4 +1,4 @@
-"""Parsing the output of mariadb-binlog and mysqlbinlog into statements, each with the position before it."""
+"""Parsing the output of mariadb-binlog and mysqlbinlog into statements, each with its preceding GTID position."""
 
 import pytest
 

@@ -21,7 +21,7 @@ LOGS = {
     "b4": ("9-9-1,1-1-99", []),
 }
 LAST_LOGS = {name: LOGS[name] for name in ("b3", "b4")}
-COPIED_NODE_LOGS = {"b1": ("", ["1-1-60"]), "b2": ("1-1-80", [])}  # no start position, but a late first change
+COPIED_NODE_LOGS = {"b1": ("", ["1-1-60"]), "b2": ("1-1-80", [])}  # b1 has no start position, yet begins at 60
 MYSQL_LOGS = {"b1": "", "b2": f"{A}:1-50", "b3": f"{A}:1-80", "b4": f"{A}:1-90:92"}
 
 
@@ -146,7 +146,7 @@ def test_stream_is_a_tar(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Non
 
 
 def test_a_copied_node_of_a_second_site_does_not_hide_its_missing_logs(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The node's first log claims to begin after 210, but the data was copied at 411."""
+    """The node's first log claims to begin after transaction 210, but its data was copied at transaction 411."""
     logs = {"b1": ("1-2-210", []), "b2": ("1-2-210", ["1-1-412"]), "b3": ("1-1-412", [])}
     server = use_server(monkeypatch, MariaDB("1-1-412", logs))
     server.from_other_site = "1-1-412"

@@ -1,4 +1,4 @@
-"""A node makes one copy of its database at a time, and no copy leaves files behind."""
+"""A node makes only one backup ("copy") of its database at a time, and no copy leaves files behind."""
 
 import contextlib
 from pathlib import Path
@@ -68,7 +68,7 @@ def test_leftovers_of_a_killed_copy_are_removed(
 
 
 def test_leftovers_are_removed_when_the_server_is_back(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A running copy is not disturbed."""
+    """The cleanup is retried until the server answers. It is skipped while a copy is running."""
     attempts, timers = [], []
     monkeypatch.setattr(copies.threading.Timer, "start", lambda timer: timers.append(timer))
 

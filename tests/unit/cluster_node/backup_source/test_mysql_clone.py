@@ -1,4 +1,4 @@
-"""A MySQL clone needs free space beside the data, and is aborted before the disk is full."""
+"""A MySQL clone needs free disk space in addition to the data, and is aborted before the disk is full."""
 
 import io
 import tarfile
@@ -47,7 +47,7 @@ def test_copy_is_aborted_before_the_disk_is_full(monkeypatch: pytest.MonkeyPatch
 def test_client_gets_data_while_the_copy_is_made(
     monkeypatch: pytest.MonkeyPatch, capfdbinary: pytest.CaptureFixture[bytes]
 ) -> None:
-    """To keep the connection alive, empty tar entries are sent. The last file of the tar overwrites them."""
+    """To keep the connection alive, empty tar entries are sent. The tar's last file overwrites these entries."""
     monkeypatch.setattr(mysql_clone, "KEEPALIVE_SECONDS", 0.0)
     monkeypatch.setattr(mysql_clone.sys, "stdout", open(1, "w", closefd=False))  # noqa: SIM115
     worker = Thread(target=Event().wait, args=(0.7,))

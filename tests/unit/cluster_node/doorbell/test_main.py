@@ -62,7 +62,7 @@ REPLICA = PRIMARY | {"read_only": "1", "waits": "0", "waits_alone": "0", "io": "
         ({"waits": "0"}, False, False),  # it would acknowledge writes that no replica has
         ({"waits_alone": "0"}, False, False),
         ({"rpl_semi_sync_master_clients": "0", "alone_seconds": "3"}, True, True),  # a replica restarts
-        ({"rpl_semi_sync_master_clients": "0", "alone_seconds": "11"}, False, True),  # the replicas have left it
+        ({"rpl_semi_sync_master_clients": "0", "alone_seconds": "11"}, False, True),  # no replica for too long
         ({"io": "Yes", "sql": "Yes", "lag": "0"}, False, True),  # it is a replica
     ],
 )
@@ -119,7 +119,7 @@ MEMBER = {
         ({"member_state": "ERROR", "offline_mode": "1"}, False, False),
         ({"member_state": "OFFLINE", "member_role": "", "members": "1"}, False, False),
         ({"member_role": "SECONDARY", "super_read_only": "1", "lag_seconds": "10.5000"}, False, False),
-        ({"lag_seconds": "303.9000"}, True, True),  # the lag dates from before its election
+        ({"lag_seconds": "303.9000"}, True, True),  # the lag is from before this member became primary
     ],
 )
 def test_a_member_of_a_mysql_group_accepts_reads_and_writes_with_a_majority(

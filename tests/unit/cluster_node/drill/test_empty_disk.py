@@ -1,4 +1,7 @@
-"""The fault "lost disk" hides the data only if a copy fits into memory, and unmounts only its own file system."""
+"""The fault "lost disk" hides the data under a file system in memory (tmpfs).
+
+The fault begins only if a copy of the data fits into memory. When it ends, only the tmpfs is unmounted.
+"""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""If ending a fault fails, the failure is reported, and the step can be repeated."""
+"""If an injected fault cannot be ended, the error is reported, and ending the fault can be tried again."""
 
 import json
 import os

@@ -1,4 +1,7 @@
-"""Only the job that a drill starts sees the wrong file. A backup that was already running is never stopped."""
+"""A drill (fault injection test) can start a backup job with a deliberately wrong file.
+
+Only that job sees the wrong file. A backup that was already running is never stopped.
+"""
 
 import fcntl
 from types import SimpleNamespace

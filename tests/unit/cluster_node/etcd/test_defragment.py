@@ -11,7 +11,7 @@ LOG: list[str] = []
 
 
 class Member:
-    """An etcd member. n1 is the first leader."""
+    """A fake etcd member. At first, n1 is the leader."""
 
     leader, down = "n1", ""
 

@@ -1,4 +1,8 @@
-"""etcd members: a node without data replaces a former member, or its own membership from before a data loss."""
+"""Changes to the members of etcd.
+
+A node without data joins in place of a former member. If the node was itself a member and lost its data, it joins
+in place of its own old entry.
+"""
 
 from typing import Any
 

@@ -1,4 +1,7 @@
-"""Only a crashed node that fails while it catches up is restarted, and only if its data can be kept."""
+"""A Galera node that fails to catch up after a crash is restarted without its data.
+
+This happens only if the old data can be moved aside. In all other cases, the node is not restarted.
+"""
 
 import shutil
 import signal

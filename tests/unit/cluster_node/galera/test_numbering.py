@@ -11,8 +11,8 @@ from cluster_node.mariadb.gtid import GAP
 class Server:
     """A server in the group with domain 7.
 
-    A jump skips a range of sequence numbers. `jumps` holds the successive results of the query for the last
-    jump. A new jump succeeds only after all these results have been read.
+    A "jump" is a transaction that skips a range of sequence numbers. The query for the last jump returns the
+    values in `jumps`, one per call. A new jump succeeds only after all these values have been read.
     """
 
     def __init__(self, in_use: str, *jumps: str, mode: int = 1, ready: str = "ON", obeys: bool = True) -> None:
@@ -119,6 +119,6 @@ def test_a_write_with_the_wrong_id_causes_a_jump(correct) -> None:
 
 
 def test_the_numbers_of_lost_writes_are_not_used_again(correct) -> None:
-    """The nodes that join follow the id of their last GTID, not the id of an earlier jump."""
+    """Joining nodes use the server id of their last GTID. So a new jump uses that id, not an earlier jump's id."""
     server = correct(Server("7-11-5000", "1\t13\t40\n"), "--first", "--gap")
     assert server.rows == [f"(2, 11, {5000 + 2 * GAP})"]

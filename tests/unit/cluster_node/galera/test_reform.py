@@ -1,4 +1,4 @@
-"""A Galera node with an outdated view pauses its server, so that the other nodes can form the group."""
+"""A Galera node with an outdated view (member list) pauses its server, so that the others can form the group."""
 
 import signal
 

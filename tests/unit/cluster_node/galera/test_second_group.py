@@ -1,4 +1,4 @@
-"""A node that crashed as the only member does not start while another node's server runs."""
+"""If a node crashed while it was its group's only member, it does not start while another node's server runs."""
 
 import socket
 from contextlib import ExitStack

@@ -46,6 +46,6 @@ def test_an_unknown_position_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_pa
 
 
 def test_an_interrupted_copy_counts_as_the_oldest_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """The server cannot read a partial copy. That must not keep the other nodes from starting the group."""
+    """A server cannot read a partial copy of the data. The other nodes must still be able to start the group."""
     (tmp_path / "sst_in_progress").touch()
     assert position(monkeypatch, tmp_path, f"uuid: {GROUP}\nseqno: -1\n", "[ERROR] Aborting") == (GROUP, -1)

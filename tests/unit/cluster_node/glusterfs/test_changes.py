@@ -55,7 +55,7 @@ def test_one_copy_moves_at_a_time() -> None:
 
 
 def test_a_node_is_allowed_to_connect_before_it_gets_a_copy() -> None:
-    """GlusterFS mounts the share on the new node during the move. Without access, the move would stop half-way."""
+    """To move a brick, GlusterFS mounts the share on the new node. Without access, the move stops half-way."""
     planned = commands(share(A, B, D), Volume(True, share(A, B, C).bricks, {}))
     assert [text.split()[1] for text in planned] == ["set", "replace-brick"]
 

@@ -61,7 +61,7 @@ def check_once(monkeypatch: pytest.MonkeyPatch, server: Server, others: str, com
         (Server(OUTSIDE), "", ["START GROUP_REPLICATION"]),
         (Server(((1, "ERROR", ""),)), "", ["STOP GROUP_REPLICATION", "START GROUP_REPLICATION"]),
         (Server(OUTSIDE), "db2 is OFFLINE", []),  # the program does not start a new group
-        (Server(OUTSIDE, starting=1), "", []),  # the role is starting the group
+        (Server(OUTSIDE, starting=1), "", []),  # the Ansible role is starting the group
         (Server(OUTSIDE, account=()), "", []),
         (Server(((1, "RECOVERING", ""),)), "", []),
         (Server(GROUP), "", []),

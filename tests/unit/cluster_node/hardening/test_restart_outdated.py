@@ -1,4 +1,4 @@
-"""Processes that use files which an update has replaced."""
+"""Finding the processes that still use old files after an update, and choosing the units to restart."""
 
 import pytest
 
@@ -9,7 +9,7 @@ from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED_FI
     ("path", "is_replaced"),
     [
         ("/usr/lib/x86_64-linux-gnu/libssl.so.3 (deleted)", True),
-        ("/usr/bin/redis-check-rdb (deleted)", True),  # the binary behind redis-server, which a cluster unit runs
+        ("/usr/bin/redis-check-rdb (deleted)", True),  # a cluster unit runs this binary as redis-server
         ("/usr/bin/redis-check-rdb", False),
         ("/tmp/#1234 (deleted)", False),
     ],

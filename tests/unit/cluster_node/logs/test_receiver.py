@@ -70,7 +70,10 @@ def test_rsyslog_is_stopped_while_free_space_is_low(monkeypatch: pytest.MonkeyPa
 def test_rsyslog_does_not_run_with_an_expired_certificate(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, seconds: int | None, accepted: bool
 ) -> None:
-    """Senders would discard their queues. If the certificate is unreadable (None), rsyslog is still started."""
+    """An expired certificate would make the senders discard their queues.
+
+    If the certificate is unreadable (`seconds` is None), rsyslog is still started.
+    """
     config, path = tmp_path / "receiver.conf", tmp_path / "my cert.pem"
     config.write_text(f'input(type="imrelp" tls.myCert="{path}")')
     if seconds is not None:
@@ -109,7 +112,7 @@ def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(rsyslog, "first_shortage", lambda *_: "")
     monkeypatch.setattr(
         rsyslog, "is_listening", lambda _: len(starts) > 2
-    )  # the address exists from the third start on
+    )  # rsyslog fails to bind at its first two starts
     monkeypatch.setattr(rsyslog, "INTERVAL", 0.001)
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, report) == 0
     checks = rsyslog.CLOSED_PORT_CHECKS

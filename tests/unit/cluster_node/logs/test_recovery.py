@@ -1,4 +1,4 @@
-"""After the disk was full, a sender rereads the journal from a point before its last queued records."""
+"""After a full disk, a log sender reads the journal again, starting before the last records that it queued."""
 
 import os
 from types import SimpleNamespace

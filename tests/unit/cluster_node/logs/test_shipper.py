@@ -1,4 +1,4 @@
-"""The log shipper sends every line once, even after rotations, outages and restarts, and reports lost lines."""
+"""The log shipper sends each line exactly once, despite rotations, outages and restarts, and reports losses."""
 
 import gzip
 import http.client
@@ -198,7 +198,7 @@ def test_new_logs_are_found_and_other_files_ignored(folder: Folder) -> None:
 
 @pytest.fixture
 def pair(tmp_path: Path) -> Path:
-    """Return a self-signed certificate for this machine with its key."""
+    """Return a file with a self-signed certificate for 127.0.0.1 and the certificate's key."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "here")])
     names = x509.SubjectAlternativeName([x509.IPAddress(IPv4Address("127.0.0.1"))])

@@ -59,7 +59,7 @@ def test_data_after_the_write_position_is_removed(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("sent", "again"), [(0, 0), (1, 1), (30, 8)])
 def test_the_last_sent_records_are_sent_again(tmp_path: Path, sent: int, again: int) -> None:
-    """A record whose text looks like several records counts as one, because its length shows where it ends."""
+    """The text of each record looks like several records. The stored length shows that it is only one record."""
     rows = [record(b"%d\n>End\n.\n" % number + record(b"forged")) for number in range(40)]
     offset = len(b"".join(rows[:sent]))
     index = write_queue(

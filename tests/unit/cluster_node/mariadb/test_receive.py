@@ -1,4 +1,4 @@
-"""An incomplete copy is an error."""
+"""A node raises an error if it receives an incomplete copy of another node's MariaDB data."""
 
 import subprocess
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Prepared but uncommitted transactions in a copy are rolled back."""
+"""In a copy of MariaDB's data, transactions that were prepared but not committed are rolled back."""
 
 import subprocess
 

@@ -1,4 +1,4 @@
-"""The primary and the majority that a member of a MySQL group sees."""
+"""A member of a MySQL group checks whether its group has a primary and a majority."""
 
 from cluster_node.mysql.group import Member, in_working_group
 

@@ -283,7 +283,7 @@ def test_certificates_are_read_after_a_change_and_periodically(
 def test_certificates_that_are_no_longer_listed_are_not_reported(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Their files remain but are not renewed, so an expiry alert for them would never clear."""
+    """Such certificates stay on disk but are not renewed, so an expiry alert for them would never clear."""
     monkeypatch.setattr(certificates, "validity_periods", lambda paths, _: dict.fromkeys(paths, (1, 2)))
     for name in ("monitoring", "edge-secure"):
         (tmp_path / "all" / name).mkdir(parents=True)

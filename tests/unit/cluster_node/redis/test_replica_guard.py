@@ -1,4 +1,4 @@
-"""The guard that disconnects a replica from a primary that may be replaced."""
+"""The replica guard is a program that disconnects a replica if the Sentinels might replace its primary."""
 
 from types import SimpleNamespace
 

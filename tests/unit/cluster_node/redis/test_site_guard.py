@@ -1,4 +1,7 @@
-"""The guard that lets only one site of a cache accept writes."""
+"""The site guard is a program that lets only one site of a cache accept writes.
+
+A primary accepts writes only while it has a "lease", which means that the Sentinels have recently confirmed it.
+"""
 
 from types import SimpleNamespace
 

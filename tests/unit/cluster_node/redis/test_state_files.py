@@ -1,4 +1,4 @@
-"""Edits to the configuration files that the server and Sentinel also rewrite."""
+"""Edits to the configuration files of the server and of Sentinel. Both programs also rewrite these files."""
 
 from cluster_node.redis.settings import Settings
 from cluster_node.redis.state_files import (

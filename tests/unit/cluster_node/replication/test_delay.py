@@ -1,4 +1,4 @@
-"""The delay of a replica can be changed. A replica that is held applies no changes."""
+"""The delay of a replica can be changed. A "held" replica is paused: it receives changes, but applies none."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""A share whose client died is mounted again, and the services that need it keep running."""
+"""If a share's client process dies, the share is mounted again. Services that need the share are not stopped."""
 
 from types import SimpleNamespace
 
@@ -36,7 +36,7 @@ def node(monkeypatch: pytest.MonkeyPatch) -> Node:
 
 
 def test_a_dead_mount_is_replaced_without_stopping_its_unit(node: Node) -> None:
-    """`systemctl stop` would also stop services with RequiresMountsFor, and fail if a program uses the share."""
+    """`systemctl stop` would also stop services with RequiresMountsFor. It also fails if the share is in use."""
     main.mount(PATH, UNIT, set())
     assert node.commands == [
         f"systemd-run --quiet --collect --service-type=oneshot umount --lazy {PATH}",

@@ -24,7 +24,10 @@ LEASE, STEP = 10, 0.5
 
 @dataclass
 class Group:
-    """The servers of a site. Each entry of `log` is a transaction that writes a row or starts a new history."""
+    """The servers of a site. Each entry of `log` is a transaction that writes a row or starts a new history.
+
+    A site starts a new "history" each time it begins to accept writes.
+    """
 
     uuid: str
     log: list = field(default_factory=list)
@@ -65,9 +68,9 @@ class Node:
 
 
 class Simulation:
-    """A simulation of both sites. It stands in for the engine, and redirects `store` to the node being checked.
+    """A simulation of both sites. It replaces the database engine, and makes `store` use the current node.
 
-    `primaries` maps each site to its only node that is allowed to write. The mapping is empty for Galera.
+    `primaries` maps each site to the one node that is allowed to write. The mapping is empty for Galera.
     """
 
     fence = "/nonexistent"
@@ -202,7 +205,7 @@ class Simulation:
         self.groups[site] = Group(f"{site} {self.now}", list(self.groups[OTHER_SITE[site]].log))
 
     def move(self, site):
-        """Write the record as `cluster site switch` does, on the nodes of the new site and on the witness."""
+        """Record the new active site on that site's nodes and on the witness, as `cluster site switch` does."""
         record = max(
             (node.record for node in self.nodes.values()), key=lambda candidate: candidate.order
         ).moved_to(site, self.now)

@@ -1,4 +1,4 @@
-"""A new copy replaces an old one, which is kept."""
+"""On a standby, a new copy of the database replaces the old data. The old data is moved aside, not deleted."""
 
 from pathlib import Path
 
@@ -12,7 +12,7 @@ def test_the_previous_data_is_kept(home: Path, monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr(copy, "run", lambda *args: commands.append(args) or "")
     (home / "incoming").mkdir()
     assert copy.put_in_place("main", str(home / "incoming")) == ""
-    assert commands == []  # the role starts the first server
+    assert commands == []  # after the first copy, the Ansible role starts the server
     (home / "data/old").touch()
     (home / "incoming").mkdir()
     aside = Path(copy.put_in_place("main", str(home / "incoming")))

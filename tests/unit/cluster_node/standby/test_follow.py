@@ -1,4 +1,4 @@
-"""A standby copy gets a replication source. Its replication is corrected only if necessary."""
+"""A standby copy (a delayed replica) gets a source to replicate from. Replication is corrected only if needed."""
 
 import json
 from dataclasses import replace

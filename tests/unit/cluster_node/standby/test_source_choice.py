@@ -1,4 +1,4 @@
-"""A copy replicates from a healthy replica rather than the primary, and changes its source only if necessary."""
+"""A standby replicates from a healthy replica rather than the primary, and changes its source only if needed."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -48,7 +48,7 @@ BOTH = nodes(db1=PRIMARY, db2={})
         ("db1", nodes(db1=PRIMARY, db2={"reaches_back": False}), "", "db1"),
         ("", nodes(db1=PRIMARY | {"reaches_back": True}, db2={"reaches_back": False}), "", "db1"),
         ("db2", nodes(db2={"reaches_back": False}), "", "db2"),
-        ("db2", nodes(db1={"position": "7-1-4"}), "", ""),  # db1 lacks transactions of the copy
+        ("db2", nodes(db1={"position": "7-1-4"}), "", ""),  # db1 lacks transactions that the standby has
         ("db2", nodes(db1={"history": "7-2-9"}), "", ""),  # db1 has a different history
     ],
 )

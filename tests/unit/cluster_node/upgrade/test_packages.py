@@ -1,4 +1,4 @@
-"""The program that installs updates parses apt's output, and reports apt's errors."""
+"""The update installer parses apt's output, and reports apt's errors."""
 
 import json
 import subprocess

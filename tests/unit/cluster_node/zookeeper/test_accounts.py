@@ -1,4 +1,4 @@
-"""Each ZooKeeper account owns the keys that the topology names."""
+"""Each ZooKeeper account owns the keys that are listed for that account in the topology."""
 
 import json
 from collections.abc import Sequence

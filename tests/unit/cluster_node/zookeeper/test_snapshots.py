@@ -1,4 +1,4 @@
-"""Snapshots of ZooKeeper: the files that they need, and the leader epoch after a restore."""
+"""Snapshots of ZooKeeper: the files that a snapshot needs, and the leader epoch after a restore."""
 
 import json
 from pathlib import Path

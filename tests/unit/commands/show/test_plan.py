@@ -44,6 +44,6 @@ def test_without_a_terminal_all_diffs_are_shown(capsys: pytest.CaptureFixture[st
 
 
 def test_an_empty_plan_is_one_line(capsys: pytest.CaptureFixture[str]) -> None:
-    """An empty plan is one line without a next step."""
+    """An empty plan prints one line, and suggests no next command."""
     show_plan([], Path("shop"), diff=False)
     assert capsys.readouterr() == ("nothing would change\n", "")

@@ -131,7 +131,7 @@ def test_the_addresses_of_a_database_mention_tls() -> None:
 
 
 def test_an_unreachable_server_is_not_in_reserve() -> None:
-    """Only servers that could take over are in reserve."""
+    """A server is shown as "in reserve" only if it could take over."""
     (line,) = (line for line in render_lines(document(db3={"reachable": False})) if "main-write" in line)
     assert line.split(maxsplit=2)[2] == "db1, in reserve: db2, DOWN: db3"
 

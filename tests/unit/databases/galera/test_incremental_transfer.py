@@ -29,7 +29,7 @@ def test_the_cache_of_a_node_is_parsed() -> None:
 
 
 def test_a_part_of_the_cache_is_reserved() -> None:
-    """Galera reserves the oldest part of the cache, so a node that needs this part gets a full copy."""
+    """The oldest part of Galera's cache is a safety margin. A node that needs this part gets a full copy."""
     assert required_seqno({"db1": cache(1, 50), "db2": cache(3, 51)}) == 1
     assert required_seqno({"db1": cache(1000, 65000)}) == 2000
     assert required_seqno({"db1": cache(1, 2_000_000_000)}) == 1 + (2 << 20)

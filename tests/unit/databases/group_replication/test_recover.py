@@ -1,4 +1,4 @@
-"""The state of a MySQL group and the decisions of commands, both derived from the nodes' replies."""
+"""The nodes' replies determine the reported state of a MySQL group, and what the database commands decide."""
 
 from dataclasses import dataclass, field
 from types import SimpleNamespace
@@ -24,7 +24,7 @@ ALL = dict.fromkeys(UUIDS, True)
 
 
 def reply_of(node: str, states: dict[str, str], gtids: str = f"{GROUP}:1-9", **overrides: Any) -> str:
-    """Return the reply of a node that sees each member in `states`, given as STATE or STATE/ROLE."""
+    """Return a node's reply. `states` is the node's view of each member, as STATE or STATE/ROLE."""
     rows = [
         ("uuid", UUIDS[node]),
         ("read_only", overrides.get("read_only", 0)),

@@ -1,4 +1,4 @@
-"""A node of a MySQL group that gets a copy of another node."""
+"""A node rejoins its MySQL group by copying the data of another node."""
 
 from typing import Any, cast
 

@@ -57,7 +57,7 @@ def replica(sequence: int = 9, received: int = 0, **overrides: Any) -> dict[str,
 
 
 def orphan(sequence: int = 9, **overrides: Any) -> dict[str, Any]:
-    """Return a replica without a primary."""
+    """Return the reply of a replica that has lost the connection to its primary."""
     return replica(sequence, **{"io": "Connecting"} | overrides)
 
 
@@ -296,7 +296,7 @@ UUID = "0b5ca31a-ea9f-11f1-b574-ba34a887460d"
 
 
 def mysql_replica(applied: str, received: str = "", **overrides: Any) -> dict[str, Any]:
-    """Return a MySQL replica without a primary."""
+    """Return the reply of a MySQL replica that has lost the connection to its primary."""
     position = f"{UUID}:{applied}"
     return (
         orphan()
@@ -369,7 +369,7 @@ def test_a_switchover_selects_no_delayed_replica() -> None:
 
 
 def steps_of_failover(database: LiveDatabase, to: str | None = None, accept_loss: bool = False) -> list[str]:
-    """Return the steps of a failover that change something."""
+    """Run a failover, and return those of its steps that change something."""
     executed = cast("FakeDatabase", database).did
     plan = failover.make_plan(database, to, accept_loss)
     failover.carry_out(database, plan)

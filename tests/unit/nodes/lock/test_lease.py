@@ -1,4 +1,7 @@
-"""Only one run at a time is allowed, even from several control machines. A file stands in for the node."""
+"""Only one run at a time is allowed, even from several control machines. A file stands in for the node.
+
+The lock on a node is a lease: it expires unless the run renews it.
+"""
 
 import subprocess
 import sys
@@ -63,7 +66,7 @@ def test_a_second_machine_is_refused_until_the_lease_ends(ask: SendRequest, cloc
 
 
 def test_the_same_machine_takes_over_at_once(ask: SendRequest, clock: SimpleNamespace) -> None:  # noqa: ARG001
-    """A killed run does not block the same user on the same machine, as the local lock shows that it exited."""
+    """A killed run does not block the same user on the same machine: the local lock shows that the run exited."""
     ask("take", "one", "a")
     assert ask("take", "two", "a") == {"state": "held", "interrupted": "one", "remaining": []}
 
@@ -77,7 +80,7 @@ def test_status_finds_the_active_run(ask: SendRequest, tmp_path: Path, clock: Si
 
 
 def test_nothing_is_left_on_the_node(ask: SendRequest, tmp_path: Path) -> None:
-    """A released lock has no file. A run releases only its own lock."""
+    """Releasing a lock deletes its file. A run cannot release the lock of another run."""
     ask("take", "one", "a")
     ask("release", "two", "b")
     assert (tmp_path / "node.json").exists()
@@ -87,7 +90,7 @@ def test_nothing_is_left_on_the_node(ask: SendRequest, tmp_path: Path) -> None:
 
 
 def test_a_vanished_lock_is_taken_again_only_before_the_lease_expires(ask: SendRequest) -> None:
-    """A reboot removes the lock. But once the lease has expired, another run might have used the node."""
+    """A reboot removes the lock. Retaking it after the lease expired is unsafe: another run might have held it."""
     assert ask("renew", "one", "a", again=False)["state"] == "absent"
     assert ask("renew", "one", "a", again=True)["state"] == "held"
 

@@ -131,7 +131,7 @@ def test_backends_selected_by_a_map_keep_their_names(monkeypatch: pytest.MonkeyP
 @pytest.mark.parametrize("bind", ["*:80", "*:80 interface eth1"])
 def test_the_password_of_a_statistics_page_is_not_copied(monkeypatch: pytest.MonkeyPatch, bind: str) -> None:
     text, listed = adopt_lines(monkeypatch, f"  bind {bind}\n  stats enable\n  stats auth admin:geheim")
-    assert "stats" not in text  # without its password, the page would be public
+    assert "stats" not in text  # the page is omitted too, because it would be public without the password
     assert "geheim" not in text + str(listed)
     assert sum(row.startswith("stats") for row in listed) == 2
 

@@ -11,7 +11,7 @@ UPSTREAM = "upstream shop {\n  least_conn; server 10.0.0.21:3000 weight=2;\n  se
 
 
 def balancer_settings(site: str) -> dict[str, Any] | None:
-    """Return the load balancer settings that are derived from three files, of which `site` is the last."""
+    """Return the load balancer settings that are derived from MAIN, UPSTREAM and the site file `site`."""
     files = {"nginx.conf": MAIN, "conf.d/shop.conf": UPSTREAM, "sites-enabled/shop": site}
     paths = {f"/etc/nginx/{name}": text for name, text in files.items()}
     balancer = nginx_balancer(paths, Addresses("lb1", {"10.0.0.21": "app1"}, []))

@@ -104,7 +104,7 @@ Model = TypeVar("Model", bound=Killable)
 
 
 def killed_at_every_point(make_model: Callable[[], Model], action: Callable[[Model], object]) -> Iterator[Model]:
-    """Yield models in which the process was killed, each one event later than the previous one."""
+    """Run `action` on new models, killing the process one event later each time. Yield each interrupted model."""
     point = 0
     while True:
         model = make_model()

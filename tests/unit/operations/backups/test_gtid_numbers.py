@@ -30,7 +30,7 @@ def test_each_tag_is_numbered_separately() -> None:
 
 
 def test_a_second_restore_uses_higher_numbers() -> None:
-    """An undo also excludes all numbers that the restored history could have used."""
+    """If a restore is undone, all numbers that the restored database could have assigned are excluded too."""
     first_range = gtid_numbers.used_range((f"{A}:1-1200",))
     second_range = gtid_numbers.used_range((first_range.compact(), f"{A}:2000001-2000009,{B}:1-4")) - first_range
     assert second_range.compact() == f"{A}:2000001-4000000,{B}:1-2000000"

@@ -54,7 +54,7 @@ def test_only_the_unfinished_restore_can_continue() -> None:
 def test_a_restore_continues_to_the_same_moment_in_any_time_zone(
     zone: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The note records the time as an operator in Berlin typed it."""
+    """The note's field `at` holds the local time that an operator in Berlin typed."""
     note = replace(NOTE, at="2026-11-27T14:03:27", to="2026-11-27 13:03:27 UTC")
     with monkeypatch.context() as patch:
         patch.setenv("TZ", zone)
@@ -73,7 +73,7 @@ def test_a_restore_continues_to_the_same_moment_in_any_time_zone(
 
 @pytest.mark.parametrize("phase", [notes.FILLING, notes.RESTORED])
 def test_an_undo_needs_the_previous_data_of_every_node(phase: str) -> None:
-    """A node was replaced since the restore, or a deletion of the previous data was interrupted."""
+    """A node lacks that data if it was replaced after the restore, or if deleting the data was interrupted."""
     note, kept, missing = replace(NOTE, phase=phase), {"before": True}, {"before": False}
     in_place.refuse_missing_data(note, {"db1": kept, "db2": kept})
     with pytest.raises(ClusterError, match="cannot return to its previous data") as caught:

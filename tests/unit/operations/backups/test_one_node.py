@@ -1,6 +1,7 @@
 """One node is restored while the others keep running. The tests kill the restore before and after every event.
 
-The node is a model. tests/e2e/test_backup.py uses real nodes.
+An event is one operation on the node, such as stopping its server. The node is simulated by a model.
+tests/e2e/test_backup.py uses real nodes.
 """
 
 import re
@@ -118,7 +119,7 @@ def use_model(monkeypatch: pytest.MonkeyPatch) -> Any:
 
 
 def run_stages(model: RestoredNode, stages: tuple[Stage, ...]) -> Job:
-    """Run these stages, starting from the note on the node."""
+    """Run these stages of a restore. They resume from the node's note, which records the restore's progress."""
     live: Any = SimpleNamespace(
         name="main",
         nodes=("db1", "db2", "db3"),
@@ -134,7 +135,7 @@ def run_stages(model: RestoredNode, stages: tuple[Stage, ...]) -> Job:
 
 
 def killed_models(use_model: Any, stages: tuple[Stage, ...], make_model: Any) -> Iterator[RestoredNode]:
-    """Yield models in which the process was killed, each one event later than the previous one."""
+    """Yield one model for each point at which the stages can be killed, in the state right after the kill."""
     return killed_at_every_point(lambda: use_model(make_model()), lambda model: run_stages(model, stages))
 
 
@@ -199,7 +200,7 @@ def test_an_undo_continues_after_a_kill_at_any_point(use_model: Any) -> None:
 def test_a_node_is_not_stopped_if_it_would_be_unable_to_rejoin(
     use_model: Any, monkeypatch: pytest.MonkeyPatch, attribute: str, value: bool
 ) -> None:
-    """While data is copied, the node may become unable to catch up, or may start to accept writes."""
+    """While data is copied, the node might become unable to catch up, or might start to accept writes."""
     model = use_model(RestoredNode())
     stream = model.stream
 

@@ -1,6 +1,7 @@
 """A MySQL node is restored and rejoins. The tests kill the restore before and after every event.
 
-The node and its group are a model. tests/e2e/test_backup_mysql.py uses real nodes.
+An event is one operation on the node, such as stopping its server. The node and its group are simulated by a
+model. tests/e2e/test_backup_mysql.py uses real nodes.
 """
 
 import json
@@ -114,7 +115,7 @@ class RestoredNode(SingleNode):
 
 @pytest.fixture
 def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[RestoredNode], RestoredNode]:
-    """Return a function that makes the stages, and the code that joins a member, use a model instead of nodes."""
+    """Return a function that replaces the nodes with a model, both in the restore and in the code to rejoin."""
 
     def patch(model: RestoredNode) -> RestoredNode:
         stages = {
@@ -141,7 +142,7 @@ def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[RestoredNode], Resto
 def run_stages(
     model: RestoredNode, stages: tuple[Stage, ...], tell: Callable[..., None] = lambda *_: None
 ) -> None:
-    """Run these stages, starting from the note on the node."""
+    """Run these stages of a restore. They resume from the node's note, which records the restore's progress."""
     live: Any = SimpleNamespace(
         name="main", nodes=("db1", "db2", "db3"), database=DATABASE, report=tell, query=model.ask,
         run=lambda *_, **__: SimpleNamespace(out=""),
@@ -155,7 +156,7 @@ def run_stages(
 def killed_models(
     use_model: Callable[[RestoredNode], RestoredNode], stages: tuple[Stage, ...], make_model: Any
 ) -> Iterator[RestoredNode]:
-    """Yield models in which the process was killed, each one event later than the previous one."""
+    """Yield one model for each point at which the stages can be killed, in the state right after the kill."""
     return killed_at_every_point(lambda: use_model(make_model()), lambda model: run_stages(model, stages))
 
 
@@ -211,7 +212,7 @@ def test_a_restore_can_be_undone_after_a_kill_at_any_point(
 def test_a_node_does_not_join_if_it_would_get_a_full_copy(
     use_model: Callable[[RestoredNode], RestoredNode],
 ) -> None:
-    """The other nodes purged binary logs after this node stopped. It stays out of the group, and an undo works."""
+    """The other nodes purged binary logs after db3 stopped. db3 stays out of the group, and an undo works."""
     model = use_model(RestoredNode())
     run_stages(model, one_node_stages.RESTORE[:2])
     model.purged = f"{GROUP}:1-45"
@@ -284,7 +285,7 @@ def test_a_node_with_missing_data_is_restored(monkeypatch: pytest.MonkeyPatch) -
 
 @pytest.mark.parametrize("passwords", [("it's",), ("new", "old")])
 def test_the_current_password_is_set(passwords: tuple[str, ...]) -> None:
-    """During a rotation, both passwords are valid. The first one is used, and neither is logged."""
+    """During a rotation, both passwords are valid. The node logs in with the first. Neither reaches the binlog."""
     statements = list(login.password_statements("cluster_replication", passwords))
     assert statements[0] == "SET GLOBAL super_read_only = OFF"
     assert statements[1] == "SET SESSION sql_log_bin = 0"
@@ -371,7 +372,7 @@ def test_a_replica_needs_the_binary_logs_of_its_primary(
 def test_a_running_attempt_to_join_is_awaited(
     monkeypatch: pytest.MonkeyPatch, until: int, joined: bool, asked: int, words: str
 ) -> None:
-    """The server refuses settings while a join started by a killed run continues, so the next run waits."""
+    """A killed run started a join that still continues. The server refuses settings, so the next run waits."""
     statements: list[str] = []
 
     def ask(_node: str, sql: str) -> None:

@@ -1,4 +1,4 @@
-"""Recovery of a cluster from a repository and a recovery sheet."""
+"""Recovery of a cluster from a backup repository and a recovery sheet (the document that lists the keys)."""
 
 import json
 import stat
@@ -48,7 +48,7 @@ backup:
 
 @pytest.fixture
 def lost(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> recovery_sheet.Keys:
-    """Simulate a lost cluster of which bak2's repository remains. Return the keys on its recovery sheet."""
+    """Simulate a cluster that is lost except for bak2's repository. Return the keys on the recovery sheet."""
     monkeypatch.delenv(KEY_FILE_ENV, raising=False)
     for machine in ("old", "new"):
         (tmp_path / machine / "run").mkdir(parents=True)
@@ -145,7 +145,7 @@ def shell(text: str, stdin: bytes = b"") -> "subprocess.CompletedProcess[bytes]"
 
 @pytest.mark.parametrize("moved", range(6))
 def test_a_repository_is_copied_completely_or_not_at_all(tmp_path: Path, moved: int) -> None:
-    """The move into place can be interrupted. The file `config` marks a repository, so it is moved last."""
+    """The move into place can be interrupted. `config` is moved last, because it identifies a repository."""
     for part in store.REPOSITORY_PARTS[1:]:
         (tmp_path / "copy" / part).mkdir(parents=True)
     (tmp_path / "copy/config").write_text("c")

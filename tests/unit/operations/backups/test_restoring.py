@@ -67,7 +67,7 @@ def test_a_missing_statement_or_backup_and_conflicting_options_are_errors(
 def test_an_interrupted_restore_continues_without_a_search(
     monkeypatch: pytest.MonkeyPatch, interrupted: bool
 ) -> None:
-    """The restored database has a new history, in which the statement does not exist."""
+    """A second search would fail, because the restored database has a new history without the statement."""
     searched: list[str] = []
     continued: list[RestoreRequest] = []
 

@@ -1,6 +1,7 @@
 """A restore into a running database is killed before and after every event, and then finished or undone.
 
-The nodes are a model. tests/e2e/test_backup.py uses real nodes.
+An event is one operation on a node, such as stopping its server. The nodes are simulated by a model.
+tests/e2e/test_backup.py uses real nodes.
 """
 
 import contextlib
@@ -61,8 +62,8 @@ class Node(exchange_model.Node):
 class DatabaseModel(KillableProcess):
     """A database of three nodes.
 
-    Each restore or undo starts a new backup history. `seen` maps the number of each history to the data that
-    servers ran with during that history.
+    Each restore or undo starts a new backup history. `seen` maps the number of each history to the versions of the
+    data (OLD, NEW) with which servers were started during that history.
     """
 
     engine: str = "mariadb"
@@ -200,7 +201,7 @@ def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[DatabaseModel], None
 
 
 def run_stages(model: DatabaseModel, steps: Stages) -> None:
-    """Run these stages, starting from the note on the nodes."""
+    """Run these stages of a restore. They resume from the nodes' note, which records the restore's progress."""
     database = SimpleNamespace(mode="galera", arbiter=None, engine=model.engine)
     live: Any = SimpleNamespace(
         name="main", nodes=NODES, database=database, workspace=SimpleNamespace(topology=None),
@@ -217,7 +218,7 @@ def run_stages(model: DatabaseModel, steps: Stages) -> None:
 def killed_models(
     use_model: Callable[[DatabaseModel], None], steps: Stages, make_model: Callable[[], DatabaseModel]
 ) -> Iterator[DatabaseModel]:
-    """Yield models in which the process was killed, each one event later than the previous one."""
+    """Yield one model for each point at which the stages can be killed, in the state right after the kill."""
 
     def run(model: DatabaseModel) -> None:
         use_model(model)

@@ -1,4 +1,7 @@
-"""How the control machine uses buckets: on the recovery sheet, through restic, and to rebuild a lost cluster."""
+"""How the control machine uses S3 buckets: on the recovery sheet, through restic, and to rebuild a lost cluster.
+
+The recovery sheet is the document that lists the keys to the backups.
+"""
 
 import json
 import os
@@ -95,7 +98,7 @@ def test_an_outdated_recovery_sheet_is_detected(workspace: Workspace, monkeypatc
 
 
 def test_restic_gets_secrets_only_in_memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A stand-in for restic records its input. No secret is in its arguments or its environment."""
+    """A stand-in for restic records its input. No secret is in restic's arguments or environment."""
     record = tmp_path / "commands"
     (tmp_path / "restic").write_text(
         f'#!/bin/sh\nexec >{record}; echo "$@"; env; echo @@\n'
@@ -178,7 +181,7 @@ def test_an_unresponsive_store_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_
     ],
 )
 def test_an_invalid_repository_address_is_refused(where: str, tmp_path: Path) -> None:
-    """The error comes before any other request."""
+    """The address is refused before the user is asked for any key."""
     args = [str(tmp_path / "new"), "--restore-from", where]
     result = CliRunner().invoke(up, args, input="", obj=SimpleNamespace(json=False, debug=False))
     assert isinstance(result.exception, ClusterError)
@@ -238,7 +241,7 @@ class FakeRun:
 
 
 def test_a_cluster_is_rebuilt_from_its_bucket(lost: LostCluster, tmp_path: Path) -> None:
-    """The repository stays in the bucket. On a new node, its backups wait for the restore."""
+    """The repository stays in the bucket. A new backup node makes no backups until the database is restored."""
     rebuilt = rebuild.restore_own_files(tmp_path / "new", REPOSITORY, lost.keys, CREDENTIALS)
     assert PEM in (tmp_path / "new/store.pem").read_text()
     assert stat.S_IMODE((tmp_path / "new/secrets.yml").stat().st_mode) == 0o600

@@ -1,4 +1,7 @@
-"""The highest used GTIDs are read from the nodes that respond and from the backups of every history."""
+"""The highest used GTIDs are read from the nodes that respond and from the backups of every history.
+
+Each restore of a database begins a new history.
+"""
 
 from types import SimpleNamespace
 from typing import Any

@@ -1,4 +1,4 @@
-"""A load generator runs in a private directory, locally or on a node. It exits when its parent command does."""
+"""A load generator runs in a private directory, locally or on a node, and exits with its parent command."""
 
 import json
 import signal

@@ -1,4 +1,4 @@
-"""An alert must fire if a fault lasts long enough for monitoring to detect it."""
+"""If a drill injects a fault that lasts long enough for monitoring to detect it, an alert must fire."""
 
 import json
 

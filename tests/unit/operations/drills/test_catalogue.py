@@ -1,4 +1,7 @@
-"""The list of drills is derived from the topology. It marks the drills that the cluster would not survive."""
+"""The list of drills (fault injection tests) is derived from the topology.
+
+The list shows which drills the cluster would not survive.
+"""
 
 from datetime import datetime
 from pathlib import Path
@@ -164,7 +167,7 @@ def test_stopping_all_log_receivers_needs_no_force() -> None:
 
 
 def test_a_node_fault_affects_all_services_of_the_node() -> None:
-    """Two of the web servers are also a majority of the database's nodes."""
+    """The database runs on the web servers' nodes, so killing two of them also kills the database's majority."""
     by_name = {drill.name: drill for drill in all_drills()}
     assert "database/main uses the same nodes" in by_name["web/shop/two-nodes-killed"].needs_force
     assert by_name["web/shop/process-killed"].needs_force == ""

@@ -1,4 +1,7 @@
-"""Drills on existing machines need a confirmation. During a maintenance window, harmless drills do not."""
+"""Drills (fault injection tests) on existing machines need a confirmation.
+
+During a maintenance window, harmless drills need none.
+"""
 
 import pytest
 

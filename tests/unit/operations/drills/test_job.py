@@ -1,4 +1,4 @@
-"""A killed backup must succeed when it is repeated."""
+"""If a drill kills a backup job, the next run of the job must succeed."""
 
 from types import SimpleNamespace
 from typing import Any

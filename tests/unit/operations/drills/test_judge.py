@@ -1,4 +1,4 @@
-"""A drill gets a verdict even if part of it could not be measured."""
+"""A drill (fault injection test) gets a verdict even if part of it could not be measured."""
 
 from dataclasses import replace
 from types import SimpleNamespace

@@ -1,4 +1,7 @@
-"""A drill makes a restarted primary writable again, because no operator can do so while it holds the lock."""
+"""A drill makes a restarted primary writable again.
+
+An operator could not do this, because the drill holds the cluster's lock.
+"""
 
 from dataclasses import replace
 from types import SimpleNamespace

@@ -14,7 +14,8 @@ BEFORE = {"until": 50, "error": "", "refused": 2, "lost_bytes": 9}
 def failure_reasons(monkeypatch: pytest.MonkeyPatch, *changes: dict[str, Any] | None) -> list[str]:
     """Return the reasons why the drill fails.
 
-    The shipper replies once a second, starting at time 100. A change of None means that it does not reply.
+    The log shipper replies once a second, starting at time 100. Each item of `changes` has the fields in which one
+    reply differs from BEFORE. None means that the shipper does not reply.
     """
     replies = iter(
         (0, {}) if change is None else (now, {"loki": BEFORE | change}) for now, change in enumerate(changes, 100)

@@ -1,4 +1,7 @@
-"""A fault that cannot be undone is reported, together with the next step for the operator."""
+"""A fault that cannot be undone is reported, together with the next step for the operator.
+
+The guard is a separate process that undoes the faults of a drill if `cluster drill` is killed.
+"""
 
 import io
 import json

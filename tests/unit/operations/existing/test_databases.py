@@ -44,7 +44,7 @@ def refusal_message(reports: dict[str, dict[str, Any]], **database: Any) -> str:
 
 @pytest.mark.parametrize("node", ["db1", "db2", "db3"])
 def test_a_database_starts_with_the_data_of_the_only_node_that_has_some(node: str) -> None:
-    """The position of the node in `nodes` does not matter. The user is told that its server will restart."""
+    """The position of the node in `nodes` does not matter. The user is told that the server will restart."""
     reports = {name: node_in_use() if name == node else EMPTY_NODE for name in NODES}
     (notice,) = check_databases(topology(), reports)
     assert (notice.database, notice.node) == ("main", node)
@@ -53,13 +53,16 @@ def test_a_database_starts_with_the_data_of_the_only_node_that_has_some(node: st
 
 
 def test_new_and_running_databases_need_no_consent() -> None:
-    """The first `up` on empty machines and all later ones need no confirmation."""
+    """No confirmation is needed for the first `up` on empty machines, or for any later `up`."""
     assert check_databases(topology(), dict.fromkeys(NODES, EMPTY_NODE)) == []
     assert check_databases(topology(), {"db1": managed_node(), "db2": managed_node(), "db3": EMPTY_NODE}) == []
 
 
 def test_a_database_does_not_start_empty_while_its_former_nodes_have_its_data() -> None:
-    """The load balancers would send all writes to the empty database, and a lab would delete the old nodes."""
+    """Otherwise, the load balancers would send all writes to the empty database.
+
+    In a lab, the old nodes would also be deleted.
+    """
     blank = dict.fromkeys(("db1", "db2", "db3"), EMPTY_NODE)
     assert "db4 has the data" in refusal_message(blank | {"db4": managed_node()}, spares=["db4"])
     assert "old1 has the data" in refusal_message(blank | {"old1": managed_node(group=GROUP)})
@@ -68,7 +71,7 @@ def test_a_database_does_not_start_empty_while_its_former_nodes_have_its_data() 
     assert "old1 is not running" in caught.value.why
     with_data = blank | {"db2": managed_node()}
     assert check_databases(topology(spares=["db4"]), with_data | {"db4": managed_node()}, ["old1"]) == []
-    subset = {"db1": EMPTY_NODE, "db4": managed_node()}  # in a partial `up`, other nodes may have the data
+    subset = {"db1": EMPTY_NODE, "db4": managed_node()}  # in a partial `up`, other nodes might have the data
     assert check_databases(topology(spares=["db4"]), subset) == []
 
 
@@ -114,7 +117,7 @@ def test_a_full_disk_is_detected_before_anything_is_changed() -> None:
 
 
 def test_tables_that_galera_does_not_replicate_are_named() -> None:
-    """A MyISAM table is copied once. The user is told that later writes to it are not replicated."""
+    """A MyISAM table is copied only once. The user is told that later writes to it are not replicated."""
     reports = {"db1": node_in_use(local=["shop.old"])}
     assert "shop.old" in check_databases(topology(), reports)[0].text
     assert "shop.old" not in check_databases(topology(mode="replication"), reports)[0].text

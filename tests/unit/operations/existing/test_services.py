@@ -94,7 +94,7 @@ def test_an_unused_configuration_is_ignored(found: FindReplaced) -> None:
 
 
 def test_the_firewall_closes_ports_that_are_not_declared(found: FindReplaced) -> None:
-    """The hint is the line of the topology that keeps the port open."""
+    """The hint shows the line to add to the topology so that the port stays open."""
     (replacement,) = found(
         "lb", sockets=[socket(5432, "postgresql@15-main", address=address) for address in ("", "10.0.0.11")]
     )
@@ -111,7 +111,7 @@ def test_a_service_on_a_port_of_the_cluster_is_stopped(found: FindReplaced) -> N
 
 
 def test_consent_is_remembered(found: FindReplaced) -> None:
-    """The node stores the key of each replacement that the user has accepted."""
+    """The node stores an identifier (`key`) for each replacement that the user has accepted."""
     sockets = [socket(5432, "postgresql@15-main")]
     (replacement,) = found("lb", sockets=sockets)
     assert not found("lb", sockets=sockets, accepted=[replacement.key])

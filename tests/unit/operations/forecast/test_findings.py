@@ -46,7 +46,7 @@ TWO_WEEKS = 14 * BLOCKS_PER_DAY
 
 
 def prometheus_response(rows: dict[str, list[float]], limit: float = 100.0) -> Outcome:
-    """Return a Prometheus response that has only one disk per node. `rows` has its usage, oldest value first."""
+    """Return a Prometheus response with one disk per node. `rows` has each disk's usage, oldest value first."""
     used, limits = [], []
     for node, values in rows.items():
         labels = {"instance": node, "mountpoint": "/"}

@@ -1,7 +1,7 @@
-"""Forecasts are tested on generated series whose future is known. They must find real trends and no others.
+"""Forecasts are tested on generated series whose future is known. They must find real trends and no false ones.
 
-A series has a value every quarter of an hour, with noise. The forecast gets only the first days, with one
-value for each block of several hours.
+A series has a value every quarter of an hour, with noise. The forecast is given only the first days of the series,
+reduced to one value for each "block" of several hours.
 CLUSTER_SEEDS sets the number of series of each kind (20 by default, and 200 for docs/explanation/figures.md).
 """
 
@@ -34,7 +34,7 @@ QUARTERS_PER_BLOCK = 16  # quarters of an hour
 DAY = BLOCKS_PER_DAY * QUARTERS_PER_BLOCK
 DAYS, AHEAD = 14, 30 * BLOCKS_PER_DAY
 LIMIT = 100.0
-MIN_COVERAGE, MAX_FALSE_ALARMS = 0.85, 0.02  # minimum share inside the interval, maximum share of false alarms
+MIN_COVERAGE, MAX_FALSE_ALARMS = 0.85, 0.02  # required share of correct intervals; allowed share of false alarms
 TOPOLOGY = parse("name: s\nprovider: podman\nnetwork: {subnet: 192.0.2.0/24}\nnodes: {a: {}}\n")
 
 Values = list[float | None]
@@ -160,9 +160,9 @@ class Tally:
 
 
 def generate_series(kind: Kind, seed: int, days: int = DAYS) -> tuple[Values, float]:
-    """Return the history of a series as fractions of the limit, and the future block that reaches the limit.
+    """Return the history of a series as fractions of the limit, and the number of blocks until the limit is hit.
 
-    That block is AHEAD if the series does not reach the limit within the forecast.
+    That number equals the constant AHEAD if the series does not reach the limit within the forecast.
     """
     quarters = list(kind(random.Random(seed)))
     past, future = quarters[: DAYS * DAY], quarters[DAYS * DAY :]

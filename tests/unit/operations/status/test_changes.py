@@ -6,7 +6,7 @@ from cluster_cli.operations.status.changes import find_changes
 
 
 def document(**parts: Any) -> dict[str, Any]:
-    """Return the status of a healthy cluster, with these parts replaced."""
+    """Return the status of a healthy cluster, with the given top-level keys replaced."""
     return {"problems": [], "alerts": [], "virtual_ips": {}, "databases": {}, **parts}
 
 

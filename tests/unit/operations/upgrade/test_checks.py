@@ -1,4 +1,4 @@
-"""The wait for a changed node does not time out as long as the node makes progress."""
+"""An upgrade waits for a changed node to become healthy, and does not time out while the node makes progress."""
 
 from itertools import count
 from types import SimpleNamespace

@@ -34,7 +34,7 @@ def test_a_node_without_backups_loses_none() -> None:
     assert backups_only_on(backup_status(NONE, NONE), "web1") == []
     assert backups_only_on(backup_status(NONE, NONE, "web1"), "web1") == [
         "main"
-    ]  # a node that is down may have some
+    ]  # a node that is down might have backups
     assert backups_only_on(backup_status(TESTED, TESTED), "db1") == []
 
 

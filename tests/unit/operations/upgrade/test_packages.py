@@ -29,7 +29,7 @@ def set_exit_codes(monkeypatch: pytest.MonkeyPatch, *codes: int) -> list[str]:
 def test_a_request_is_repeated_after_a_lost_connection(monkeypatch: pytest.MonkeyPatch) -> None:
     commands = set_exit_codes(monkeypatch, 255, 255, 0, 0)
     assert packages.install(HOST, {"nginx": "1.2"}) is False
-    assert len(commands) == 4  # the last one restarts services
+    assert len(commands) == 4  # the last command restarts services
     assert commands[0] == commands[2]
 
 

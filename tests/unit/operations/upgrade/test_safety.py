@@ -43,7 +43,10 @@ def test_a_needed_node_cannot_be_replaced(node: str, down: list[str], why: str) 
 
 
 def test_servers_can_have_other_names_than_their_nodes() -> None:
-    """In an adopted topology, servers are not named after their nodes. External servers count too."""
+    """In a topology imported from an existing setup, server names differ from node names.
+
+    Servers outside the cluster also count as serving the backend.
+    """
     text = (ROOT / "inventories/three-tier/topology.yml").read_text()
     named = "servers: {app1: {node: web1}, app2: {node: web2}}"
     for servers, expected in [

@@ -1,4 +1,4 @@
-"""A command that changes nodes warns if it would also apply edits of the topology file."""
+"""A command that changes nodes warns if it would also apply pending edits of the topology file."""
 
 from pathlib import Path
 

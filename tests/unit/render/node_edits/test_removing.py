@@ -98,12 +98,12 @@ def test_the_only_node_of_a_service_cannot_be_removed() -> None:
 
 
 def test_a_machine_leaves_its_services_before_it_is_removed() -> None:
-    """A database node becomes a spare, because `cluster up` stops the server of a spare."""
+    """A database node first moves to `spares` (unused nodes), so that `cluster up` stops the node's server."""
     after = remove_services(remove_services(SHOP, "db4", ("main",)), "db5", ("main",))
     topology = parse(after)
     assert topology.databases["main"].spares == ("db4", "db5")
     assert topology.databases["main"].nodes == ("db1", "db2", "db3")
-    assert remove_services(after, "db5", ()) == after  # an interrupted command is repeated
+    assert remove_services(after, "db5", ()) == after  # repeating an interrupted command changes nothing
     assert "web3" not in {name for _, name in node_references(parse(remove_services(SHOP, "web3", ())))}
     assert "spares: [db4]" in remove(after, "db5")
 

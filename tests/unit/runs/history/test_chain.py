@@ -14,7 +14,7 @@ Lines = list[bytes]
 
 
 def record_run(state: Path, name: str, *, ends: bool = True, reports: bool = True) -> Head:
-    """Record one run with its directory, and return the head of the chain that nodes store."""
+    """Record one run with its directory, and return the chain's head (the hash that nodes store)."""
     folder = state / "runs" / name
     folder.mkdir(parents=True)
     (folder / "journal.jsonl").write_text(f"journal of {name}\n")
@@ -60,7 +60,7 @@ def edit_record(lines: Lines) -> Lines:
 
 
 def forge_history(lines: Lines) -> Lines:
-    """Edit a record and recompute all later hashes. Only the hashes that nodes have stored reveal this."""
+    """Edit a record and recompute all later hashes. Only the hashes stored on nodes reveal the edit."""
     result: Lines = []
     for line in edit_record(lines):
         record = json.loads(line) | {"previous": chain.digest(result[-1]) if result else ""}

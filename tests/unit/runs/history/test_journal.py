@@ -1,4 +1,4 @@
-"""The journal of a run records some events in full and only counts others. It stays readable after a kill."""
+"""A run's journal records some events in full and only counts others. A killed run's journal stays readable."""
 
 import json
 import stat

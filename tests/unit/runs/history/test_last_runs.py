@@ -48,7 +48,7 @@ def create_run(state: Path, day: int, verb: str, code: int | None, **arguments: 
 
 
 def store_runs(path: Path, rows: list[dict[str, Any]], reader: Path) -> list[dict[str, Any]]:
-    """Send `rows` to a simulated node, and return the runs that it then has in the file `path`."""
+    """Send `rows` to a simulated node, and return the runs that the node has stored in the file `path`."""
     script = build_merge_program(rows, str(path), str(reader))
     subprocess.run([sys.executable, "-I", "-"], input=script, text=True, check=True)
     stored: list[dict[str, Any]] = json.loads(path.read_text()) if path.exists() else []
@@ -124,7 +124,7 @@ def workspace(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Workspace:
 
 @pytest.fixture
 def nodes(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, str]]:
-    """Record the commands for nodes. mon2 is unreachable."""
+    """Replace SSH with a fake that records each node's name and standard input. mon2 is unreachable."""
     sent: list[tuple[str, str]] = []
 
     def fake_run(host: Host, _command: str, *, stdin: str, **_: object) -> ssh.CommandResult:

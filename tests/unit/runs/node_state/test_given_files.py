@@ -31,7 +31,7 @@ def write(path: Path, text: str) -> None:
 
 @pytest.fixture
 def changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str, Path], bool]:
-    """Return a function that edits a file, keeping its size, and returns whether the role's digest changed."""
+    """Return a function that makes a same-size edit to a file, and says whether the web role's digest changed."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     path = tmp_path / "cluster/topology.yml"
 

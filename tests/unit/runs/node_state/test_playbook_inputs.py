@@ -53,7 +53,10 @@ def test_only_changes_of_files_that_the_playbook_uses_count(shop: Path) -> None:
 
 
 def test_only_topology_changes_that_the_playbook_can_see_count(shop: Path) -> None:
-    """Only groups and used variables count. Other nodes count only if the playbook reads `hostvars`."""
+    """A node's digest covers only its groups and the variables that the playbook uses.
+
+    Changes to other nodes affect the digest only if the playbook reads `hostvars`.
+    """
     before, path = digests(shop), shop / "topology.yml"
     path.write_text(FILES["topology.yml"] + "system: {timezone: Europe/Athens}\n")
     assert digests(shop) == before

@@ -39,7 +39,7 @@ def node_reply(**changes):
     ],
 )
 def test_a_record_counts_while_the_node_is_as_it_was(changes, why):
-    """After any difference, all roles are applied again."""
+    """All roles are applied again if the last run's record is missing or old, or if the node has changed."""
     state = valid_results(node_reply(**changes))
     assert why in state.why
     assert roles_to_apply(NODE, INPUTS, state) == (NODE.groups if why else ())
@@ -53,7 +53,7 @@ def test_a_changed_variable_applies_its_role():
 
 
 def test_a_changed_database_applies_its_roles_on_all_its_nodes():
-    """Each node depends on the others. Other roles on these nodes are skipped."""
+    """The nodes of a database depend on each other. Their roles that are unrelated to the database are skipped."""
     state = valid_results(
         node_reply(state=STATE | {"databases": "c"}, record={"at": 1000, "roles": INPUTS, "state": STATE})
     )
@@ -97,7 +97,7 @@ def test_inputs_are_variables_secrets_and_given_files(tmp_path: Path):
     ],
 )
 def test_a_stopped_service_is_never_recorded_as_correct(monkeypatch, unit, ended):
-    """Otherwise, the next run would not start it."""
+    """If a stopped service were recorded as correct, the next run would not start the service."""
     monkeypatch.setattr(program, "read_document", lambda _: {"services": ["haproxy"]})
     properties = dict(zip(("Type", "ActiveState", "UnitFileState"), unit, strict=True))
     monkeypatch.setattr(program, "properties", lambda *_: [{"Id": "haproxy.service", **properties}])

@@ -260,7 +260,7 @@ def test_a_node_with_two_roles_is_listed_once() -> None:
 
 
 def test_a_plan_makes_no_changes() -> None:
-    """A plan shows pending changes, and leaves their total to its summary."""
+    """A plan's progress lines count pending changes per stage. The total appears only in the plan's summary."""
     planned = RunStarted("r1", "shop", "plan", ("base",), ("lb1",))
     text, _ = log_output([planned, *BASE[1:], RunEnded(3, 5.0)])
     assert text.splitlines()[1:] == [
@@ -270,7 +270,7 @@ def test_a_plan_makes_no_changes() -> None:
 
 
 def test_verbose_lines_show_each_change() -> None:
-    """Each change has its node and its effect on services."""
+    """Each line names the changed node and the change's effect on services."""
     restarted = TaskEnded("web", "web", "Run nginx", "web1", "changed", 1.0, "restart nginx")
     text, _ = log_output([*WEB, restarted, *TESTS], verbose=True)
     assert text.splitlines()[3:6] == [
@@ -288,7 +288,7 @@ def test_verbose_lines_of_verify_show_each_check() -> None:
 
 
 def test_quiet_prints_only_the_result(capsys: pytest.CaptureFixture[str]) -> None:
-    """Nothing else is printed, not even on a terminal."""
+    """Only the result line is printed, even on a terminal."""
     with create_progress_listener(detail="quiet") as progress:
         for event in FAILED:
             progress(event)

@@ -1,4 +1,4 @@
-"""Tests for grouping failed checks by their cause, and for the summary of a verification."""
+"""Tests for grouping failed checks into "findings" (one per cause), and for the summary of a verification."""
 
 import io
 from pathlib import Path
@@ -45,7 +45,7 @@ def test_one_broken_configuration_is_one_finding() -> None:
 
 
 def test_an_unrelated_failure_is_a_separate_finding() -> None:
-    """A check that names no broken node has its own finding."""
+    """A failed check gets a separate finding if its message does not name a node that is already broken."""
     results = group_by_cause([*BROKEN, failed_test("ntp", "web10", "clock is synchronised", "web10 is off")])
     assert [finding.check.role for finding in results] == ["web", "ntp"]
 
@@ -57,7 +57,7 @@ def test_equal_failures_of_several_nodes_are_one_finding() -> None:
 
 
 def test_checks_that_explain_others_exist() -> None:
-    """Each text that identifies a cause still occurs in a check."""
+    """Each entry of ROOT_CAUSE_TESTS still occurs in the source of a check."""
     names = " ".join(path.read_text().replace("_", " ") for path in CHECKS.glob("*/test_*.py"))
     assert [text for text in ROOT_CAUSE_TESTS if text not in names] == []
 

@@ -103,7 +103,7 @@ def test_a_test_that_ran_again_counts_once() -> None:
 
 
 def test_the_location_of_old_data_is_in_the_report() -> None:
-    """Notes are in the document and on the page. Progress is not."""
+    """A step with `keep` appears as a note in the JSON report and on the page. Other steps are omitted."""
     step = {"t": 1, "type": "Step", "stage": "database", "node": "web1"}
     document = report(
         step | {"text": "it is in /var/lib/mysql.before", "keep": True}, step | {"text": "5 MB"}, run_ended(0)

@@ -1,4 +1,4 @@
-"""Tests for the content and the renewal of SSH certificates. ssh-keygen checks the content."""
+"""Tests for the content and the renewal of SSH certificates. The tests read the content with ssh-keygen."""
 
 import subprocess
 from datetime import UTC, datetime, timedelta

@@ -224,7 +224,7 @@ def test_a_client_with_only_our_root_refuses_the_server_of_another(tmp_path: Pat
 
 
 def handshake_succeeds(server_file: Path, trusted: str) -> bool:
-    """Return whether a client that trusts these certificates accepts the server."""
+    """Return whether the handshake succeeds if the client trusts only the certificates in `trusted`."""
     server, client = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     server.load_cert_chain(server_file)
     client.load_verify_locations(cadata=trusted)

@@ -1,4 +1,4 @@
-"""Problems of certificates from files are reported with their cause and with the next step."""
+"""A problem with a certificate file is reported with its cause and the next step."""
 
 from pathlib import Path
 

@@ -59,7 +59,7 @@ def test_a_renewal_keeps_the_root(authority: TlsAuthority) -> None:
 
 
 def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthority, root_file: Path) -> None:
-    """The issuing authority is normally renewed after two thirds of its lifetime. That needs the root key."""
+    """A renewal is due after two thirds of the lifetime, but needs the root key. The old authority still works."""
     assert authority.secrets.names() == [TLS_ISSUING]
     assert authority.root_key_is_offline()
     assert authority.issuing().key

@@ -109,7 +109,7 @@ def test_commands_stop_before_any_change(
 ) -> None:
     for kind in ("CONFIG", "STATE"):
         monkeypatch.setenv(f"XDG_{kind}_HOME", str(tmp_path / kind.lower()))
-    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # without podman, a run that continued would complain
+    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # hides podman, so a run that went on would report it
     (tmp_path / "topology.yml").write_text(text)
     secrets = Secrets.open(tmp_path / "secrets.yml", "shop")
     secrets.ensure("word", lambda: "w")

@@ -1,4 +1,4 @@
-"""Encrypted variables of playbooks stay secret. No variable may have the same name as a role variable."""
+"""Encrypted variables of playbooks stay secret. A playbook variable must not have the name of a role variable."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Secrets that cannot be read stop a run before any change, and the error names the next step."""
+"""If the secrets cannot be read, a run stops before any change, and the error names the next step."""
 
 import os
 import shutil
@@ -37,7 +37,7 @@ def flip_bit(data: bytes) -> bytes:
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name in ("CONFIG", "STATE"):
         monkeypatch.setenv(f"XDG_{name}_HOME", str(tmp_path / name.lower()))
-    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # without podman, a run that continued would complain
+    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # hides podman, so a run that went on would report it
     shop = tmp_path / "shop"
     shop.mkdir()
     (shop / "topology.yml").write_text(LAB)

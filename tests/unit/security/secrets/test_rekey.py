@@ -54,7 +54,7 @@ def test_rekey_keeps_the_values_and_disables_the_old_key(secrets: Secrets, confi
 
 
 def test_other_files_with_an_old_key_stay_readable(secrets: Secrets, config: Path) -> None:
-    """A certificate's private key can be encrypted with the old key, and there is no list of all such files."""
+    """Old vault keys are kept, because unknown files, such as a TLS private key, can be encrypted with them."""
     encrypted = [secrets.encryptor.encrypt(b"first", Path("none"))]
     rekey(secrets)
     encrypted.append(secrets.encryptor.encrypt(b"second", Path("none")))
@@ -89,7 +89,7 @@ STEPS = ("replace", "encrypt", "decrypt", "install_new_key", "sync_directory", "
 
 
 def kill_points(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Kill the process before and after each call that `rekey` makes, one point later each time."""
+    """Simulate a kill before or after a call that `rekey` makes. Each iteration kills it one point later."""
     real = {name: getattr(module, name) for name in STEPS}
     for limit in range(20):
         calls = 0

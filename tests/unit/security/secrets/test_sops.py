@@ -1,4 +1,4 @@
-"""Tests for secrets in sops files. Values pass through pipes, sops manages the keys, and its errors are shown."""
+"""Tests for secrets in sops files. Values go through pipes, sops manages the keys, and sops errors are shown."""
 
 import json
 import os
@@ -114,7 +114,10 @@ def test_rekey_is_refused_for_sops_files(path: Path, calls: Path) -> None:
 
 @pytest.fixture
 def real_sops(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
-    """Give the real sops a PGP key, and return its version. Version 1.x (PyPI) lacks --filename-override."""
+    """Give the real sops a PGP key, and return the version of sops.
+
+    Version 1.x (PyPI) lacks --filename-override, so a wrapper script removes that option.
+    """
     program = shutil.which("sops")
     if not program or not shutil.which("gpg"):
         pytest.skip("needs sops and gpg; 3.9 or newer, or for a try: pip install sops 'ruamel.yaml<0.18'")

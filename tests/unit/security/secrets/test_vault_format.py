@@ -20,5 +20,5 @@ def test_a_wrong_key_and_a_damaged_text_are_refused() -> None:
         (encrypted[:-20], b"key"),
         (encrypted.replace(b"AES256", b"AES"), b"key"),
     ):
-        with pytest.raises(ValueError):  # noqa: PT011  # its text is not shown
+        with pytest.raises(ValueError):  # noqa: PT011  # users never see the error's text
             decrypt_aes256(text, key)

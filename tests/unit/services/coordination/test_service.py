@@ -14,7 +14,7 @@ coordination:
 
 
 def test_a_former_member_stays_reachable_for_members_but_not_for_clients() -> None:
-    """The firewall of the former member is reconfigured before its successor joins."""
+    """The former member's firewall changes before the successor joins, and the successor might need its data."""
     former = [listener for listener in listeners(parse(TOPOLOGY)) if listener.node == "former"]
     assert {(listener.port, listener.is_managed) for listener in former} == {
         (2380, False),

@@ -92,7 +92,7 @@ def test_an_upstream_is_managed_only_if_it_is_a_service_of_the_cluster() -> None
 
 
 def test_backends_of_applications_are_found() -> None:
-    """A backend is an application if no cluster service uses its port, or if its check reaches the upstream."""
+    """A backend is an application if no cluster service uses its port, or a web server forwards its check."""
     upstream = "web: {shop: {nodes: [web1], upstream: 'http://127.0.0.1:3000'}}\n"
     plain = LAB + NODES + PAIR.replace("web: {shop: {nodes: [web1]}}\n", upstream)
     checked = plain.replace("port: 80}}", "port: 80, check: {path: /api}}}")

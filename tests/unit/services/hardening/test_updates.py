@@ -62,7 +62,7 @@ def test_redundant_nodes_are_never_updated_at_once(groups: list[list[str]], span
 def test_every_slot_is_in_the_window_and_leaves_time_for_a_reboot(groups: list[list[str]], span: int) -> None:
     for slot in slots(topology(groups, span=f"{span}m")).values():
         assert 0 <= slot.begin < slot.end <= span
-        if slot.length > 1:  # a window too short for its turns is refused
+        if slot.length > 1:  # validation refuses windows that give shorter slots
             assert 0 < slot.update_minutes < slot.length
 
 

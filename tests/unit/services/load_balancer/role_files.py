@@ -1,4 +1,4 @@
-"""Render the configuration files of the load balancer roles with Ansible's templating, without a node."""
+"""Render the configuration files of the load balancer roles locally, with Ansible's templating."""
 
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,7 @@
-"""Configurations of public projects are written as topologies. The rendered files must behave the same.
+"""Load balancer configurations of public projects were rewritten as topologies, and must still behave the same.
 
-tests/configurations has a directory for each one. Its expected.yml lists the required lines by file and section.
-tests/e2e/test_configurations.py applies them to nodes.
+tests/configurations has a directory for each configuration. The file expected.yml in that directory lists the
+required lines by file and section. tests/e2e/test_configurations.py applies the topologies to nodes.
 """
 
 import pytest

@@ -34,7 +34,7 @@ def config_lines(folder: Path, engine: str, extra: str = "") -> list[str]:
 
 @pytest.mark.parametrize("more", ["", "server_timeout: 9s"])
 def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: Path, more: str) -> None:
-    """nginx counts every retried request as a failure, and then sends that server no requests at all."""
+    """nginx counts every retried request as a failure of the server, and stops using a server that has failed."""
     conditions = {line.partition("next_upstream ")[2] for line in config_lines(tmp_path, "nginx", more)} - {
         "",
         "on;",
@@ -43,7 +43,7 @@ def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: 
 
 
 def test_haproxy_closes_connections_to_unresponsive_servers(tmp_path: Path) -> None:
-    """haproxy 2.6 ignores tcp-ut in `default-server`. After a reload, nothing else closes these connections."""
+    """Only tcp-ut closes such connections after a reload. haproxy 2.6 ignores that option in `default-server`."""
     servers = [
         line.split()[1]
         for line in config_lines(tmp_path, "haproxy")

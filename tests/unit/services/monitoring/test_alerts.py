@@ -66,7 +66,7 @@ monitoring: {nodes: [a]}
 
 
 def test_backends_with_the_same_name_have_separate_alerts() -> None:
-    """If one backend works, a combined result would hide that the other has no server."""
+    """If one backend works, a combined result would hide that the other backend has no server."""
     rules = {rule["alert"]: rule for rule in alert_cases.rules(parse(SAME_NAMES)) if "alert" in rule}
     for name in ("BackendEmpty", "BackendDegraded", "ErrorsServed", "AnswersSlow"):
         assert "by (balancer, proxy" in rules[name]["expr"]

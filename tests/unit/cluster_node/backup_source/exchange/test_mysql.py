@@ -1,4 +1,4 @@
-"""Statements for a MySQL server that starts on restored data, or on its previous data."""
+"""Statements for a MySQL server that starts on restored data, or on its data from before a restore."""
 
 import io
 import json
@@ -19,7 +19,7 @@ class Server(mysql.MySQL):
     """A fake MySQL server that is running.
 
     Attributes:
-        missing: The part of USED that the server does not have.
+        missing: The part of USED_GTIDS that the server does not have.
         refuses: Whether it fails to mark GTIDs as executed.
         exact: Whether it has the expected position.
     """
@@ -71,7 +71,7 @@ def test_first_node_of_a_group_stays_read_only_and_uses_new_gtids(server: Server
 
 
 def test_first_node_does_not_replicate(server: Server) -> None:
-    """The copy was made from a replica."""
+    """The restored backup was made on a replica, so it contains replication settings that must be reset."""
     server.start_as_first()
     assert "RESET REPLICA ALL" in server.log()
     assert "disable_member_action" not in server.log()

@@ -1,4 +1,7 @@
-"""A node's data is replaced, and then put back. An interruption loses no data, even on a mount point."""
+"""A node's data is replaced with restored data, and the replacement is undone.
+
+An interruption loses no data, even if the data directory is a mount point.
+"""
 
 import io
 import json
@@ -128,7 +131,7 @@ def test_without_a_copy_the_data_directory_is_empty(node: Steps) -> None:
 
 
 def test_node_without_data_gets_the_copy(node: Steps) -> None:
-    """Undoing the restore then leaves the node without data again."""
+    """After the restore is undone, the node has no data again."""
     if node.data.is_mounted:
         for path in Path(node.data.path).iterdir():
             if path.name not in node.engine.never_moved:
@@ -150,7 +153,7 @@ def test_node_without_data_gets_the_copy(node: Steps) -> None:
 def test_position_of_a_copy_is_stored(
     node: Steps, monkeypatch: pytest.MonkeyPatch, group: str, engine: str
 ) -> None:
-    """The position goes into the files that the engine reads, and only if the copy is complete."""
+    """The position is written to the files that the engine reads, but only if the restored copy is complete."""
     text = json.dumps({"history": ["9-1-4", "9-7-15"], "group": group, "seqno": 18})
     monkeypatch.setattr(steps.sys, "stdin", io.StringIO(text))
     with pytest.raises(RefusedError, match="no complete restored copy"):
@@ -185,7 +188,7 @@ def test_unreadable_files_have_no_size(node: Steps, monkeypatch: pytest.MonkeyPa
 
 
 def test_killed_steps_can_be_repeated(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Each repetition continues from the state that the previous one left."""
+    """Each attempt continues from the point at which the previous attempt was killed."""
     receive(node)
     assert list(kill_at_each_rename(monkeypatch, node.replace_data))
     assert (current_files(node), aside_files(node, "before")) == (NEW, OLD)

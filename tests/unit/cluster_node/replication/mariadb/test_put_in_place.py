@@ -1,4 +1,4 @@
-"""A copy replaces the data inside a mount point. No interruption loses previous data."""
+"""Data from another node replaces the data inside a mount point. The previous data survives any interruption."""
 
 import os
 import shutil

@@ -1,4 +1,7 @@
-"""Statements for MySQL replicas. MySQL deletes the relay log if the source changes with both threads stopped."""
+"""The statements for MySQL replicas keep the relay log.
+
+MySQL deletes the relay log if CHANGE REPLICATION SOURCE runs while both replication threads are stopped.
+"""
 
 from cluster_node.replication.engines import ENGINES
 from tests.unit.cluster_node.replication.fake_server import Server

@@ -1,6 +1,7 @@
 """The controllers of a share's two sites and its witness, on simulated bricks and a simulated network.
 
-After every step, at most one site accepts writes, and every file that was ever written exists or is saved.
+After every step, at most one site accepts writes, and no written file is lost: each file is either still in a
+volume, or was moved aside ("saved").
 """
 
 import random

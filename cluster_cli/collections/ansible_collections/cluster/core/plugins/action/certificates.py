@@ -47,7 +47,10 @@ class Change:
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """See the module's documentation. This action runs one module on the node, or up to three for a change."""
+    """See the documentation of the Ansible module `certificates`.
+
+    This action makes one module call on the node if nothing changes, and up to three calls otherwise.
+    """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
@@ -79,7 +82,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return install_result if install_result.get("failed") else result
 
     def _load_issuer(self) -> Authority:
-        """Return the authority that signs certificates. In check mode, a missing one is created only in memory."""
+        """Return the signing authority. In check mode, a missing authority is created only in memory."""
         cluster, scope = self._vars["cluster_name"], self._task.args["scope"]
         self._secrets = Secrets.open(Path(self._vars["cluster_secrets"]), cluster)
         wanted_scope = Scope(frozenset(scope["names"]), frozenset(scope["networks"]))

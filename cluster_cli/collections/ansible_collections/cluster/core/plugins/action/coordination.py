@@ -1,4 +1,4 @@
-"""Start a coordination service, and change its members one at a time."""
+"""Start a coordination service (etcd or ZooKeeper), and add or remove its members one at a time."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {"changed": bool(changes) or not own_state.votes, "done": changes}
 
     def _join(self, states: Mapping[str, NodeState]) -> None:
-        """Add this node to the cluster, once all nodes with data are voting and no other node is joining.
+        """Add this node to the cluster when all nodes with data are voting and no other node is joining.
 
         First, every node that lost its data leaves the cluster, because no node can join while a member is
         missing.
@@ -92,7 +92,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return changes
 
     def _remove_former_members(self, states: Mapping[str, NodeState]) -> list[str]:
-        """Remove members that are not in the topology, provided that all other nodes vote.
+        """Remove members that are not in the topology, provided that all other nodes are voting members.
 
         The first node to get the lock removes them, so the other nodes have nothing to do.
         """

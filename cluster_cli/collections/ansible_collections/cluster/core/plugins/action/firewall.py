@@ -1,4 +1,4 @@
-"""Change the firewall of one node first, and check that the control machine can still connect."""
+"""Change the firewall on one node before the others, and check that the control machine can still connect."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ NEW_CONNECTION = {"ansible_ssh_args": "-o ControlMaster=no -o ControlPath=none"}
 
 
 class ActionModule(GuardedChange):  # type: ignore[misc]
-    """See the documentation of the module."""
+    """See the documentation of the Ansible module `firewall`."""
 
     MODULE = "firewall"
     NEW_STATE = "the new rules"
     HINT = "Check the allowed sources in `firewall` in the topology."
 
     def reconnect(self, task_vars: dict[str, Any] | None) -> bool:
-        """Open a new SSH connection as a test. Ansible keeps its own connection, because reconnecting is slow.
+        """Open a new SSH connection as a test. Ansible's connection stays open, because reconnecting is slow.
 
         The connection plugin is loaded by its full name, so that OpenSSH is used even if tasks run with Mitogen.
         """

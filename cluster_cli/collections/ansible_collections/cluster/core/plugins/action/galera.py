@@ -22,7 +22,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.progress import repor
 from cluster_cli.operations.existing import data_directory
 
 PROGRESS_SECONDS = 5
-REGROUP_SECONDS = 30  # seconds in which a group can form again by itself after all nodes failed at once
+REGROUP_SECONDS = 30  # how long to wait for a group to form again by itself after all nodes failed together
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -47,14 +47,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return self._follow_plan(messages, states, own_state)
 
     def _give_up(self, messages: NodeMessages, result: dict[str, Any]) -> dict[str, Any]:
-        """Tell the other nodes not to wait for this one, and return its failed result."""
+        """Tell the other nodes not to wait for this one, and return this node's failed result."""
         messages.publish("failed")
         return result
 
     def _refuse_to_join(self, messages: NodeMessages, states: dict[str, NodeState], reason: str) -> dict[str, Any]:
         """Fail, because joining would destroy data that only this node has.
 
-        If the data is from outside the cluster, Galera is also disabled on the node, so that it cannot join later.
+        If the data is from outside the cluster, also disable Galera, so that the node cannot join later.
         """
         messages.publish("failed")
         if states[messages.node].foreign and not self._task.check_mode:
@@ -68,7 +68,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _form_group(
         self, messages: NodeMessages, states: dict[str, NodeState], own_state: dict[str, Any], data: dict[str, Any]
     ) -> dict[str, Any]:
-        """Compare the positions of all nodes, and then start the group.
+        """Compare the replication positions of all nodes, and then start the group.
 
         A running server is stopped first, because its position (seqno) is only known after it has stopped.
         """
@@ -93,7 +93,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _follow_plan(
         self, messages: NodeMessages, states: dict[str, NodeState], own_state: dict[str, Any]
     ) -> dict[str, Any]:
-        """Start the server of this node, unless it is already running or the plan refuses the start."""
+        """Start the server of this node, unless the server is already running or the plan forbids starting it."""
         decision, state = plan_bootstrap(states, self.members), states[messages.node]
         if decision.refused:
             if decision.unreachable and not state.running and not self._task.check_mode:
@@ -126,9 +126,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {name: NodeState(**row) for name, row in rows.items()}
 
     def _wait_for_stable_state(self) -> dict[str, Any]:
-        """Return the state of this node. If the node is waiting for its group, first give it time to form.
+        """Return the state of this node. If the node is waiting for its group, first give the group time to form.
 
-        An inconsistent server never joins again by itself, so it is stopped. Its data is set aside when it joins.
+        An inconsistent server never rejoins by itself, so it is stopped. Its data directory is renamed later,
+        before it joins again.
         """
         deadline = time.monotonic() + REGROUP_SECONDS
         while True:
@@ -180,7 +181,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return result
 
     def _join_unreachable_group(self, node: str, decision: Plan, *, move_aside: bool) -> dict[str, Any]:
-        """Try to join a group on the unreachable nodes, in case one is running there. Never create a group."""
+        """Try to join, in case a group is running on the unreachable nodes. Never create a group."""
         result = self._run_step("join", timeout=REGROUP_SECONDS, aside=move_aside)
         if result.get("failed") or not (result["joined"] or result["receiving"]):
             self._run_step("kill", back=result.get("aside", ""))

@@ -62,7 +62,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {name: NodeState(**row) for name, row in rows.items()}
 
     def _start(self, messages: NodeMessages, decision: Plan, states: dict[str, NodeState]) -> dict[str, Any]:
-        """Start the group, or join it once it is running. If the group has data, nodes without data clone it."""
+        """Start the group, or join it after it has started. Empty nodes first copy the group's data, if any."""
         is_first = decision.first == messages.node
         if decision.first and not is_first:
             messages.wait_for("succeeded", {decision.first}, self._timeout)
@@ -73,8 +73,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 )
                 return {"failed": True, "msg": msg}
         outcome, receivers = "failed", copy_receivers(states, decision, self.members)
-        # Nodes clone one after another, because a donor serves one node at a time, and a rejected node retries for
-        # minutes.
+        # Only one node at a time copies the data. A donor (the node that sends the data) rejects a second
+        # receiver, and the rejected node would retry for minutes.
         if messages.node in receivers:
             predecessors = {name for name in receivers[: receivers.index(messages.node)] if name in messages.nodes}
             messages.wait_for("succeeded", predecessors, self._timeout)

@@ -1,4 +1,4 @@
-"""Change the interfaces of one node first, and check that the control machine can still connect."""
+"""Change the interfaces on one node before the others, and check that the control machine can still connect."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.guarded_change import
 
 
 class ActionModule(GuardedChange):  # type: ignore[misc]
-    """See the documentation of the module."""
+    """See the documentation of the Ansible module `network`."""
 
     MODULE = "network"
     NEW_STATE = "the new interfaces"

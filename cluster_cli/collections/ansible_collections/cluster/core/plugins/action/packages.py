@@ -14,7 +14,7 @@ NOT_FOUND = 1  # exit code of dpkg-query if it does not know one of the packages
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """See the documentation of the module."""
+    """See the documentation of the Ansible module `packages`."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)

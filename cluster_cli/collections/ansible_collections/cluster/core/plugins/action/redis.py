@@ -11,7 +11,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import 
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Every node reports its state. New nodes compute the same primary, and write their configuration."""
+    """Every node reports its state. Each new node then chooses the same primary and writes its configuration."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)

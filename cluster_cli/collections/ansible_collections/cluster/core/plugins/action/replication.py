@@ -36,13 +36,13 @@ class StepFailedError(Exception):
     def certainly_failed(self) -> bool:
         """Return whether the step is known to have failed, because the program on the node gave a reason.
 
-        Without a reason, the step might have succeeded, and the connection might have been lost before the reply.
+        If there is no reason, the step might have succeeded and only its reply been lost with the connection.
         """
         return bool(self.args[0].get("refused"))
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Every node reports its state, computes the same plan, and then carries out its own part in parallel."""
+    """Every node reports its state, computes the same plan, and carries out its part. Nodes work in parallel."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
@@ -102,7 +102,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         }
 
     def _set_delay(self) -> dict[str, Any]:
-        """Set the replication delay of this node. The role does this when all accounts have been replicated."""
+        """Set the replication delay of this node. The role does this after all accounts have been replicated."""
         stale = self._run_step("look").get("stale_delay", False)
         if stale and not self._task.check_mode:
             self._apply_change("set the replication delay", "delay")
@@ -155,7 +155,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _promote(self, old: str) -> None:
         """Promote this node when the old primary has stopped writes.
 
-        If the promotion is known to have failed, tell the old primary, so that it can accept writes again.
+        If the promotion is known to have failed, let the old primary know that it can accept writes again.
         """
         try:
             if not self._wait_for("stopped-writes", old, ANSWER_SECONDS):
@@ -188,7 +188,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return node in self.messages.senders(message)
 
     def _start_and_read_state(self) -> dict[str, Any]:
-        """Return the state of this node. A stopped server is started first, which does not affect other nodes."""
+        """Return the state of this node. First start its server if it is stopped; no other node is affected."""
         state = self._run_step("look")
         if state["running"] or state["blank"] or self._task.check_mode:
             return state
@@ -227,7 +227,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             self._accept_writes_after_replica(decision)
 
     def _accept_writes_after_replica(self, decision: Plan) -> None:
-        """Accept writes once a replica can acknowledge them. Without a replica, each write would wait forever."""
+        """Accept writes when a replica can acknowledge them. Without a replica, each write would wait forever."""
         others = set(decision.actions)
         if not any(part.kind == STAY for part in decision.actions.values()):
             wait_until(
@@ -259,7 +259,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             self._apply_change("accepts writes", "promote")
 
     def _send_copies(self, decision: Plan) -> None:
-        """Send a copy of this node's data to each node that has this node as its donor, one at a time.
+        """Send a copy of this node's data to each receiver that the plan assigns to this node, one at a time.
 
         A receiver that fails reports its own error. This node then continues with the next receiver.
         """
@@ -298,7 +298,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         self.messages.publish("joined")
 
     def _receive_copy(self, donor: str, primary: str) -> None:
-        """Receive a copy when it is this node's turn."""
+        """Wait until the donor is ready for this node, then receive a copy of the donor's data."""
         self.messages.publish("needs-copy")
         if not self._wait_for(f"sends-copy-to-{self.messages.node}", donor, self._timeout):
             msg = f"{donor} did not send a copy, because it failed or is not part of this run"

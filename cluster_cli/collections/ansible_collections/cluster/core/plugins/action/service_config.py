@@ -62,7 +62,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {"failed": True, "msg": f"{self._task.args['service']} was not changed on this node, {reason}"}
 
     def _change_in_turn(self, messages: NodeMessages, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Wait for this node's turn, then apply the change, unless it has already failed on another node.
+        """Wait until no other node is being changed, then apply the change. Skip it if it failed on another node.
 
         With `canary`, the remaining nodes are changed in parallel after the first node has succeeded.
         """
@@ -85,8 +85,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 def safe_play_name(task_vars: dict[str, Any]) -> str:
     """Return the name of the play, in a form that can be part of a file name.
 
-    Nodes take turns only within one play, because nodes of other plays run the same service for another purpose.
-    All tasks of a play share their messages. So if a play changes a service twice and a node skips the second
-    task, the other nodes do not wait for that node.
+    The nodes coordinate through messages that are stored under this name. They wait for each other only within
+    one play, because nodes of other plays run the same service for another purpose. All tasks of a play share
+    the messages. So if a play changes a service twice and a node skips the second task, the other nodes do not
+    wait for that node.
     """
     return re.sub(r"\W+", "-", str(task_vars.get("ansible_play_name", "")))

@@ -58,7 +58,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
 
 def unchanged_result(reason: str) -> dict[str, Any]:
-    """Return the result of a node that keeps its settings because they failed on another node."""
+    """Return the result of a node that is not changed, because the new settings failed on another node."""
     return {"failed": True, "msg": f"the settings were not changed on this node, because {reason}"}
 
 

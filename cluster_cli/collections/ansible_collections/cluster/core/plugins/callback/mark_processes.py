@@ -13,7 +13,7 @@ name: mark_processes
 type: aggregate
 short_description: Set the name of the run in the environment of all processes on the nodes
 description:
-  - A program that a module started, such as apt-get, continues when the connection to the node is lost.
+  - If a module starts a program such as apt-get, the program continues after the connection to the node is lost.
   - The next run finds such a program by the environment variable CLUSTER_RUN (cluster_cli/nodes/lock/program.py).
     Services do not have this variable, because systemd starts them.
 author: the cluster maintainers

@@ -12,8 +12,8 @@ name: report_rescues
 type: aggregate
 short_description: Print after each failed task whether the failure is rescued
 description:
-  - The command C(cluster) reads this line, so that it does not show a rescued failure as a failed task.
-  - Prints nothing unless the environment variable CLUSTER_RUN_FOLDER is set, as it is by C(cluster).
+  - The command C(cluster) reads the printed line, to avoid showing a rescued failure as a failed task.
+  - Prints nothing unless the environment variable CLUSTER_RUN_FOLDER is set. C(cluster) sets it.
 author: the cluster maintainers
 """
 

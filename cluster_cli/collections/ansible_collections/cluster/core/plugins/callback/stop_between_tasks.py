@@ -1,4 +1,4 @@
-"""Stop a run between two tasks when the user requests it or the lock is lost, so that no task is interrupted."""
+"""Stop a run when the user asks or the cluster's lock is lost. Stop between tasks, so that none is interrupted."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ short_description: Stop a run between two tasks if a file exists or a lease has 
 description:
   - Before each task, checks whether the file in the environment variable CLUSTER_STOP_FILE exists. If it does,
     interrupts Ansible as Ctrl-C does. At that moment, no task is running on any node.
-  - Also interrupts Ansible if the lease of the cluster's lock has expired. The file named in CLUSTER_LEASE_FILE
-    contains the expiry time, in seconds of CLOCK_BOOTTIME. After a suspend, the control machine is first given
-    time to renew the lease.
+  - Also interrupts Ansible if the lease (the time limit) of the cluster's lock has expired. The file named in
+    CLUSTER_LEASE_FILE contains the expiry time, in seconds of CLOCK_BOOTTIME. If the control machine was
+    suspended, it first gets time to renew the lease.
 author: the cluster maintainers
 """
 

@@ -20,7 +20,7 @@ options:
     default: []
     suboptions:
       name: {description: Name of the account., type: str, required: true}
-      secret: {description: Name of the secret with its password. Not used by the module., type: str}
+      secret: {description: Name of the secret that stores the password. Not used by the module., type: str}
       passwords: {description: 'Valid passwords, at most two.', type: list, elements: str, required: true}
       schemas: {description: Schemas that the account may use., type: list, elements: str, required: true}
       rights: {description: Privileges in these schemas., type: str, choices: [read, write, owner], required: true}

@@ -9,7 +9,7 @@ name: sandbox
 author: the cluster maintainers
 short_description: Return the restrictions that systemd units have in common
 description:
-  - A new restriction in this filter applies to all units that use it. A unit whose text changes is restarted.
+  - A new restriction in this filter applies to all units that use the filter. A changed unit is restarted.
   - The unit itself lists its capabilities, accounts, and the files that it can use.
 options:
   _input: {description: 'Address families that the unit can use, separated by spaces.', type: str, required: true}

@@ -16,7 +16,7 @@ description:
   - Returns the same hosts, groups and variables as the C(cluster) command uses.
   - The cluster_cli package must be importable by the Python that runs Ansible.
   - Lists of 100 or more entries are stored once, in the variable C(cluster_lists) of the group C(all). The
-    variables of hosts refer to them. Roles, templates and C(hostvars) see the full values.
+    variables of hosts refer to these lists. Roles, templates and C(hostvars) see the full values.
 options:
   plugin: {description: Not used. The plugin recognizes a topology by its file name., type: str}
 author: the cluster maintainers

@@ -16,7 +16,8 @@ short_description: Return a secret of the cluster
 description:
   - Returns the current value. The secret of a service is created when it is first needed. In check mode,
     nothing is stored, and a missing secret has a temporary value.
-  - With C(valid), returns a list of all valid values. The current one is first. During a rotation, two are valid.
+  - With C(valid), returns a list of all valid values, with the current value first. During a rotation, two
+    values are valid.
 options:
   _terms: {description: Names of the secrets., required: true}
   valid: {description: Return all valid values., type: bool, default: false}

@@ -13,8 +13,8 @@ name: template
 author: the cluster maintainers
 short_description: Render a template of the role
 description:
-  - Returns the same text as the lookup C(ansible.builtin.template), but faster. That lookup makes a deep copy
-    of all variables for each template, and each node gets dozens of templates.
+  - Returns the same text as the lookup C(ansible.builtin.template), but faster. The built-in lookup makes a
+    deep copy of all variables for each template, and each node gets dozens of templates.
 options:
   _terms:
     description: File name of the template.

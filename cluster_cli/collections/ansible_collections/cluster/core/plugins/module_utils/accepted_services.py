@@ -27,7 +27,7 @@ def read():
 
 
 def record_stopped(unit):
-    """Record that a unit was stopped to free its port. `cluster down` starts it again."""
+    """Record that a unit was stopped to free its port. `cluster down` starts the unit again."""
     accepted = read()
     accepted[STOP_FOR_PORT] = [row for row in accepted[STOP_FOR_PORT] if row[0] != unit]
     accepted["stopped"].append(unit)

@@ -1,7 +1,7 @@
 """Install packages with apt-get.
 
-ansible.builtin.apt also loads the package index into Python, and runs apt-mark. That adds more than half a second
-of processor time on each node.
+This is faster than ansible.builtin.apt, which also loads the package index into Python and runs apt-mark. Those
+steps add more than half a second of processor time on each node.
 """
 
 import contextlib
@@ -50,7 +50,7 @@ def index_age():
 
 
 def update_index(module):
-    """Update the package index, and return the errors. Wait if another program is updating it."""
+    """Update the package index, and return the errors. Wait if another program is updating the index."""
     deadline = time.monotonic() + LOCK_SECONDS
     while "Could not get lock" in (error := apt_get(module, ["update"])) and time.monotonic() < deadline:
         time.sleep(1)

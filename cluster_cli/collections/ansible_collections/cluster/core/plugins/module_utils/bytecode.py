@@ -1,8 +1,8 @@
 """Compile the modules of installed Python programs in advance.
 
-Most programs cannot write to their own directory, so Python would compile them at every start. The files have the
-format of PEP 552 with a checked hash, so Python ignores them if the source changes. Each file ends with its own
-digest, which Python does not read. A damaged or edited file is therefore noticed, and written again.
+Most programs cannot write to their own directory, so Python would compile them at every start. The bytecode files
+have the format of PEP 552 with a checked hash, so Python ignores them if the source changes. To detect a damaged
+or edited file and write it again, this module appends a digest to each file. Python does not read the digest.
 """
 
 import hashlib

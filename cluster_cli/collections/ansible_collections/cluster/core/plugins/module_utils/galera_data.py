@@ -42,7 +42,7 @@ def set_aside():
     """Rename the data directory and create an empty one. Return the new path of the old data.
 
     A mount point cannot be renamed, so its content is moved to a directory inside it. Servers and state transfers
-    ignore that directory (ignore_db_dirs and cpat in the configuration).
+    ignore the inner directory (ignore_db_dirs and cpat in the configuration).
     """
     data, timestamp = os.path.realpath(DATA), time.strftime("%Y%m%dT%H%M%S")
     if not is_mount_point(data):
@@ -59,7 +59,7 @@ def set_aside():
 
 
 def restore_data(old_data_path):
-    """Restore data that was set aside. Data that a server created since then is deleted."""
+    """Restore data that was set aside. Any data that a server created in the meantime is deleted."""
     data = os.path.realpath(DATA)
     if not is_mount_point(data):
         shutil.rmtree(data)

@@ -14,12 +14,12 @@ def wanted_privileges(account):
 
 
 def schema_pattern(schema):
-    """Return the object of a GRANT for one schema. `_` is escaped, because it is a wildcard there."""
+    """Return the object of a GRANT for one schema. `_` is escaped, because it is a wildcard in a GRANT."""
     return "`{}`.*".format(schema.replace("_", r"\_"))
 
 
 def parse_grants(grants, all_privileges=(ALL,)):
-    """Parse the output of SHOW GRANTS into privileges by object; None if it grants a role or a proxy.
+    """Parse the output of SHOW GRANTS into privileges by object. Return None if a role or proxy is granted.
 
     `all_privileges` lists the privileges that the server abbreviates as ALL PRIVILEGES on a schema.
     """

@@ -1,7 +1,7 @@
 """The state of a node before the cluster changed it: its units, accounts, host name and time zone.
 
-The state is recorded once, before the first change is written to the ledger (ledger.py). The module `undo`
-restores it.
+The state is recorded once, before the first entry in the node's record of changes (ledger.py). The module `undo`
+restores the state.
 """
 
 import glob
@@ -42,7 +42,7 @@ def current_state():
 def switchable_units():
     """Return the units that can be enabled or are masked.
 
-    Only these units, a quarter of the total, are queried, because querying all units takes a third of a second.
+    Querying all units takes a third of a second. So only these units are queried; they are a quarter of the total.
     """
     names = set()
     for folder in UNIT_FOLDERS:

@@ -31,7 +31,7 @@ def managed_by_network_manager(names):
 
 
 def managed_by_netplan(names):
-    """Return the interfaces that a netplan file names."""
+    """Return the interfaces that appear in a netplan file."""
     text = "\n".join(read(path) for path in sorted(glob.glob(f"{NETPLAN}/*.yaml")))
     return {name: "netplan" for name in names if re.search(rf"^\s+{re.escape(name)}\s*:", text, re.M)}
 

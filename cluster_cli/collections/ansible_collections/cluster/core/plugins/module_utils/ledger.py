@@ -6,7 +6,7 @@
 - links: symbolic links that were replaced by files, each with its target
 - placeholders: files that the user may replace, each with the text that marks the cluster's version
 - packages: installed packages
-- configured: installed packages whose configuration remained from an earlier installation
+- configured: installed packages that already had configuration files from an earlier installation
 - services: started services
 - tables: loaded nftables tables
 - modes: previous owners and modes of files
@@ -91,7 +91,7 @@ def original_path(path):
 
 
 def record_file(path):
-    """Record a file before it is written for the first time, and keep its original if it exists."""
+    """Record a file before it is written for the first time, and save a copy if the file already exists."""
     record_files([path])
 
 
@@ -114,7 +114,10 @@ def record_files(paths):
 
 
 def is_replaced_by_user(path, mark):
-    """Return whether the user has replaced a placeholder: the path is a link, or exists but lacks `mark`."""
+    """Return whether the user has replaced a placeholder: the path is a link, or a file without the text `mark`.
+
+    Anything else at the path, such as a directory, also counts as a replacement.
+    """
     if os.path.islink(path) or not os.path.isfile(path):
         return os.path.lexists(path)
     with open(path, "rb") as handle:

@@ -16,7 +16,7 @@ class Server:
         """
         try:
             rc, out, err = self.module.run_command(self.CLIENT, data=sql, handle_exceptions=False)
-        except (FileNotFoundError, BrokenPipeError):  # without a server, the client may exit before it reads
+        except (FileNotFoundError, BrokenPipeError):  # with no server, the client can exit before reading stdin
             return None
         return [line.split("\t") for line in out.splitlines()] if rc == 0 else None
 

@@ -2,7 +2,7 @@
 
 systemd runs both scripts, because the SSH connection of this module may break during the change. A timer starts
 the rollback. If the node loses power before the change is confirmed, a unit starts the rollback at the next boot.
-Confirming the change removes its token; without the token, the rollback does nothing.
+A token file identifies the pending change. Confirming the change removes that file, so the timer does nothing.
 """
 
 import contextlib
@@ -86,7 +86,7 @@ class Change:
             yield "nmcli general reload || true"
         for name in self.names:
             if not os.path.exists(os.path.join(interfaces.SYSFS_NET, name)) or interfaces.networkd_state(name)[1]:
-                continue  # networkd manages it again
+                continue  # the interface does not exist, or networkd manages it again
             yield f"ip address flush dev {name}; ip link set {name} up"
             if self.managers.get(name) == "ifupdown":
                 yield f"ifup --force {name}"
@@ -127,7 +127,7 @@ def create_archive(path):
         with tarfile.open(fileobj=file, mode="w") as handle:
             yield handle
         file.flush()
-        os.fsync(file.fileno())  # the rollback needs it after a power failure
+        os.fsync(file.fileno())  # the rollback needs the archive after a power failure
     os.rename(path + ".new", path)
 
 

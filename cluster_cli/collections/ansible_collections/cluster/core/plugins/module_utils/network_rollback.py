@@ -1,7 +1,8 @@
 """Roll back a change of network interfaces that is not confirmed.
 
-A systemd timer runs the rollback script. A unit runs it at the next boot, in case the node loses power before the
-change is confirmed. Confirming the change removes its token; without the token, the script does nothing.
+A systemd timer runs the rollback script. A unit also runs the script at the next boot, in case the node loses
+power before the change is confirmed. A token file identifies the pending change. Confirming the change removes
+the token file and the unit, so that nothing is rolled back.
 """
 
 import os
@@ -81,7 +82,7 @@ def cancel(module):
 
 
 def finish_pending_rollback(module, timeout):
-    """Wait for the rollback of a change that an interrupted run left unconfirmed. Force it after `timeout`."""
+    """Wait for the rollback of an interrupted run's unconfirmed change. Force the rollback after `timeout`."""
     deadline = time.monotonic() + timeout
     while active_token() and time.monotonic() < deadline:
         time.sleep(0.3)

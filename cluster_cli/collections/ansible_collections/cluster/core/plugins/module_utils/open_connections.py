@@ -1,8 +1,8 @@
 """Add the TCP connections that are older than the firewall to the kernel's connection tracking.
 
-Connection tracking starts with the first rules. If the next packet of an older connection comes from the server,
-it counts as a new connection to a closed port, and is dropped. A client that only receives, such as a database
-replica, would then hang until its timeout.
+The kernel starts to track connections when the first firewall rules are loaded. If the next packet of an older
+connection comes from the remote server, the firewall sees a new connection to a closed port, and drops the packet.
+A client that only receives, such as a database replica, would then hang until its timeout.
 
 The format of the netlink messages is defined in linux/netfilter/nfnetlink_conntrack.h.
 """
@@ -21,12 +21,12 @@ REQUEST_ACK_EXCLUSIVE_CREATE = 0x605
 NESTED = 0x8000
 TUPLE_ORIGINAL, TUPLE_REPLY, PROTOCOL_INFO, TIMEOUT = 1, 2, 4, 7
 ESTABLISHED = 3
-SACK_AND_LIBERAL = 0x0A  # the window of the connection is unknown, so the kernel must not check it
+SACK_AND_LIBERAL = 0x0A  # the window of the connection is unknown, so the kernel must not check the window
 TIMEOUT_SECONDS = 432000  # the kernel's default for established connections
 
 
 def track(module: AnsibleModule) -> None:
-    """Register all outgoing connections. The kernel rejects connections that it already tracks."""
+    """Register all outgoing connections. The kernel refuses a duplicate entry, which is harmless."""
     rc, out, err = module.run_command(["ss", "--no-header", "--tcp", "--numeric", "--all"])
     try:
         with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:

@@ -7,7 +7,7 @@ from ansible_collections.cluster.core.plugins.module_utils import accepted_servi
 
 @contextlib.contextmanager
 def free_ports(module, paths):
-    """Stop the services whose ports these configuration files need. Start them again if a file is rejected."""
+    """Stop the services that occupy ports needed by these configuration files. Undo that if a file is rejected."""
     units = [unit for unit, path in accepted_services.read()[accepted_services.STOP_FOR_PORT] if path in paths]
     for unit in units:
         module.run_command(["systemctl", "stop", unit])

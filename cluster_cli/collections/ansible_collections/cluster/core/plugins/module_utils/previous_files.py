@@ -1,4 +1,4 @@
-"""Previous versions of changed files, kept until the services that read them are healthy with the new ones.
+"""Back up files before they change, and keep the copies until the services are healthy with the new files.
 
 The copies keep their owners and modes. They are stored in /run, so a reboot deletes them. That is harmless,
 because the services read the new files at boot anyway.
@@ -22,7 +22,7 @@ def backup_path(kind, path):
 
 
 def back_up(paths):
-    """Keep the current versions of files before they change. An older kept version is not overwritten."""
+    """Back up files before they change. An existing backup is not overwritten."""
     os.makedirs(os.path.dirname(FOLDER), mode=0o755, exist_ok=True)
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
     for path in paths:
@@ -55,7 +55,7 @@ def discard(paths):
 
 
 def restore(paths):
-    """Restore the previous versions. Return the versions that they replace, in the form that `write` accepts."""
+    """Restore the previous versions. Return the overwritten versions, in the form that `write` accepts."""
     current = {path: read(path) for path in paths}
     write({path: read(backup_path("replaced", path)) for path in paths})
     return current

@@ -29,8 +29,8 @@ class RecoveryAccount:
     def create(self, is_member):
         """Create or update the account. Return whether that was necessary.
 
-        A member of a group receives the account from the primary. Outside a group, each node creates it without
-        binary logging, so that no transaction is added to its GTID set.
+        A member of a group receives the account from the primary. Outside a group, each node creates the account
+        without binary logging, so that no transaction is added to the node's GTID set.
         """
         is_writable = self.server.query("SELECT @@GLOBAL.super_read_only")[0][0] == "0"
         statements = list(self.statements()) if is_writable or not is_member else []

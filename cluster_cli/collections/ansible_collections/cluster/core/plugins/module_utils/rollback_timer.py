@@ -1,4 +1,4 @@
-"""Parts of every automatic rollback: a lock, a token and a systemd timer."""
+"""Parts of every automatic rollback: a lock, a token (the ID of one change) and a systemd timer."""
 
 import contextlib
 import fcntl
@@ -10,7 +10,7 @@ import time
 def locked(path):
     """Hold an exclusive lock, so that Ansible and a rollback script never make changes at the same time.
 
-    `path` is the lock file. Its directory is created so that only root can enter it.
+    `path` is the lock file. Its directory is created with access for root only.
     """
     os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
     with open(path, "w", encoding="utf-8") as handle:

@@ -101,7 +101,7 @@ class Server:
         return name != EXTRA_LINES and self.query(set_statement(name, value))[0]
 
     def has_value(self, name, value):
-        """Return whether the running server already has this value, for example since its last start."""
+        """Return whether the running server already has this value, for example because it started with it."""
         if name == EXTRA_LINES or value is None:
             return False
         succeeded, current = self.query(f"SELECT @@GLOBAL.{name}")

@@ -16,7 +16,7 @@ class Health:
     Attributes:
         command: A shell command that succeeds if the service is healthy.
         parts: A shell command that prints the state of each part of the service, such as a backend server.
-        seconds: How long the service may need to become healthy.
+        seconds: How long to wait for the service to become healthy.
     """
 
     def __init__(self, module, command, parts, seconds):
@@ -58,8 +58,9 @@ class Health:
 def check_groups(working, states, expired):
     """Return an error message if no part of a group is up, although one was up before. Otherwise return "".
 
-    A group that has only new parts is ignored, because later stages might still set them up. Once the wait has
-    `expired`, parts that are still starting count as up, because their first health check has not run yet.
+    A part, such as a backend server, is named GROUP/NAME. A group that has only new parts is ignored, because
+    the run might set those parts up later. After the wait has `expired`, parts that are still starting count as
+    up, because their first health check has not run yet.
     """
     groups = {}
     for part, state in states.items():

@@ -1,6 +1,6 @@
 """Restore the previous settings of a database server that does not start with new ones.
 
-If the run is interrupted, a systemd timer restores them. After a reboot, the next run restores them.
+If the run is interrupted, a systemd timer restores the previous settings. After a reboot, the next run does so.
 """
 
 import os

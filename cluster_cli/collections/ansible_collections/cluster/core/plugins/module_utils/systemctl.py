@@ -3,7 +3,7 @@
 import datetime
 
 # The systemd property with the time at which a unit last began to start, before it read its configuration.
-# ActiveEnterTimestamp is not used, because it marks the end of the start: minutes later if a database recovers.
+# ActiveEnterTimestamp is not used, because it marks the end of startup. Crash recovery can delay that by minutes.
 START_PROPERTY = "InactiveExitTimestamp"
 SHOW = ("systemctl", "show", "--timestamp=us+utc")
 WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}  # skips the links in /etc/rc?.d, which cost two more daemon-reloads

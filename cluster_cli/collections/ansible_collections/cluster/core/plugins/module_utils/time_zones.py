@@ -5,7 +5,7 @@ import time
 FOLDER = "/usr/share/zoneinfo"
 PROGRAMS = {"mariadb": "mariadb-tzinfo-to-sql", "mysql": "mysql_tzinfo_to_sql"}  # by client program
 UNUSED_PREFIXES = ("'posix/", "'right/")  # copies of the other zones, and variants of them with leap seconds
-# Galera replicates only InnoDB, so each MariaDB node fills its own tables. MySQL replicates them.
+# Galera replicates only InnoDB, so each MariaDB node fills its own tables. MySQL replicates the tables.
 ONLY_THIS_NODE = "SET SESSION sql_log_bin = OFF, wsrep_on = OFF;\n"
 # Whether the server is read-only, or would wait forever for a replica to acknowledge the statements.
 CANNOT_WRITE = """SELECT @@GLOBAL.super_read_only OR EXISTS (
@@ -30,7 +30,7 @@ class TimeZones:
         return self.engine == "mariadb" or self.server.query(CANNOT_WRITE) == (True, "0")
 
     def fill(self):
-        """Fill the tables if they are empty, and set the server's time zone. Return whether they were filled."""
+        """Fill the tables if they are empty, and set the time zone. Return whether this call filled them."""
         empty = self.should_fill()
         if empty:
             run = self.server.module.run_command
@@ -61,7 +61,7 @@ def remove_unused_zones(sql):
     """Return the statements without unused zones.
 
     Each zone begins with an INSERT into `time_zone`. The zone's name follows in an INSERT into `time_zone_name`,
-    so the zone's statements are held back until then.
+    so the zone's statements are buffered until its name is known.
     """
     kept, zone, unused = [], [], False
     for statement in sql.split(";\n"):

@@ -95,7 +95,7 @@ class Units:
         for name in restored:
             self.restore_enablement(name)
         if existing:
-            # Stop all of them first, because one may use a port that another one needs.
+            # Stop all units before starting any, because one unit might occupy a port that another needs.
             systemctl(self.module, "stop", *existing)
         for name in existing:
             if name not in restored:
@@ -111,7 +111,7 @@ class Units:
         return running, failed
 
     def disable(self, name):
-        """Prevent a unit from starting at the next boot. Return a message if it was running originally."""
+        """Prevent a unit from starting at the next boot. Return a message if it ran before the installation."""
         systemctl(self.module, "disable", name)
         message = f"{name} ran before the installation, and stays stopped: it could disturb the other nodes"
         return [message] if self.ran_before(name) else []

@@ -1,4 +1,7 @@
-"""Remove files that are not in the ledger: Python bytecode, key pairs, empty directories and package leftovers."""
+"""Remove files that are not in the ledger, the node's record of the cluster's changes.
+
+These are Python bytecode, key pairs, empty directories and package leftovers.
+"""
 
 import glob
 import os

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Run one step of the program that the role of a coordination service installs."""
+"""Run one step of the program that manages etcd or ZooKeeper on a node. The service's role installs it."""
 
 import json
 import os
@@ -12,7 +12,7 @@ short_description: Make a node a voting member of an etcd or ZooKeeper cluster
 description:
   - A node with data starts its server with that data.
   - Nodes without data join the running cluster as new members, one at a time.
-  - Members that are no longer in C(members) are replaced, or removed once all other members vote.
+  - Members that are no longer in C(members) are replaced, or are removed after all other nodes have become voters.
   - A new cluster starts only if all nodes responded, and none has data.
   - Creates or updates the accounts that are listed in the settings of the role.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.

@@ -21,7 +21,7 @@ description:
   - Loads the nftables table C(inet cluster) atomically, now and at boot. Other tables are not changed.
   - Rejects rules that would block new connections from the control machine.
   - A timer on the node restores the previous rules unless the control machine opens a new connection. The action
-    plugin of the same name opens that connection. It changes one node first, and then the others.
+    plugin of the same name opens that connection. The plugin changes one node first, and then the others.
   - Compares the loaded rules with the wanted ones, so that manual changes are corrected.
 options:
   state: {description: Whether the table exists., type: str, choices: [present, absent], default: present}
@@ -213,13 +213,13 @@ def load(module):
         text_files.write(DRAFT_RULES, module.params["content"])
         rc, out, err = module.run_command(["nft", "-c", "-f", DRAFT_RULES])
         if rc != 0:
-            # The error names the draft file, which is kept so that the user can read it.
+            # The error message refers to the draft file, so keep that file for the user to read.
             error = (err or out).strip()
             module.fail_json(msg=f"{RULES} was not replaced, because nft rejected the new rules: {error}")
         ledger.add("tables", [" ".join(firewall_rollback.TABLE)])
         is_first_load = not firewall_rollback.loaded_table(module)
         token = firewall_rollback.start(module, module.params["rollback"])
-        if is_first_load:  # before the rules are loaded, because they may reset an untracked connection
+        if is_first_load:  # do this before loading the rules, which can reset an untracked connection
             open_connections.track(module)
         rc, out, err = module.run_command(["nft", "-f", DRAFT_RULES])
         if rc != 0:
@@ -271,7 +271,7 @@ def persist(module):
 def systemd_has_read_units(module):
     """Return whether systemd uses the current unit and drop-in, so that a slow daemon-reload is not needed.
 
-    That is the case on a new node, because systemd reads the files of an unused unit when it is queried.
+    That is the case on a new node, because querying a unit that is not loaded makes systemd read the unit's files.
     """
     properties = "--property=FragmentPath,DropInPaths,NeedDaemonReload"
     rc, out, err = module.run_command(["systemctl", "show", "--value", properties, SERVICE, "nftables.service"])

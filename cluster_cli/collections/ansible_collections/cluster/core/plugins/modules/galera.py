@@ -23,9 +23,10 @@ module: galera
 short_description: Start a Galera node as a member of its group
 description:
   - If the group runs, stopped nodes join it one at a time.
-  - If it does not run, the node with the highest seqno starts it, but only if every node responded. The action
-    plugin of the same name compares the nodes.
-  - Running members are not changed. A server that left the group as inconsistent is restarted with a full copy.
+  - If the group is down, the node with the highest seqno starts the group, but only if every node responded. The
+    action plugin of the same name compares the nodes.
+  - Running members are not changed. A server that left the group as inconsistent is restarted, and receives a
+    full copy of the data.
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
   name: {description: Name of the group., type: str, required: true}
@@ -38,7 +39,8 @@ options:
     default: []
   domain:
     description:
-      - The GTID domain of the group. If it is set, the node that starts the group continues after its last GTID.
+      - The GTID domain of the group. If it is set, the node that starts the group continues the numbering after
+        the last GTID.
     type: int
   step:
     description: The step to run. Set by the action plugin.
@@ -73,7 +75,7 @@ STATE_PROGRAM = "/usr/local/lib/cluster/galera-look"
 NUMBERING_PROGRAM = "/usr/local/lib/cluster/galera-numbering"
 PENDING_NUMBERING = Path("/run/cluster-galera-unnumbered")  # arguments for NUMBERING_PROGRAM; deleted on success
 STATE_FILE = f"{DATA}/grastate.dat"
-VIEW_FILE = f"{DATA}/gvwstate.dat"  # the last known members, for which the server would wait
+VIEW_FILE = f"{DATA}/gvwstate.dat"  # lists the last known members; a starting server waits for them
 GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # starts the server without Galera
 SYNCED = "4"
 LOGIN_ERRORS = re.compile(r"ERROR (1045|1698|2026) ")  # access denied or TLS error; a retry would fail, too
@@ -219,7 +221,7 @@ class Node:
             self.fail(f"cannot stop the server: {(err or out).strip()}")
 
     def kill(self):
-        """Kill a server that waits for its group, because it accepts no commands.
+        """Kill a server that is waiting for its group. Such a server accepts no commands.
 
         A server that is still in crash recovery is not killed. This method waits for the recovery to finish, and
         then stops the server.
@@ -248,7 +250,7 @@ class Node:
             handle.write("[mariadbd]\nwsrep_on = OFF\n")
 
     def fail(self, reason):
-        """Fail with the errors in the journal of the server, or with its last lines if there are none."""
+        """Fail with the errors from the server's journal. If it has no errors, use the journal's last lines."""
         rc, out, err = self.module.run_command(["journalctl", "-u", UNIT, "-n", "400", "--no-pager", "-o", "cat"])
         lines = out.strip().splitlines()
         errors = "\n".join([line for line in lines if ERRORS.search(line)][-8:] or lines[-15:])

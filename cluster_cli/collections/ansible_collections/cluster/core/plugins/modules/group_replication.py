@@ -22,7 +22,7 @@ description:
     responded. The action plugin of the same name compares the nodes.
   - A stopped server is started. A server with an outdated configuration is restarted, but only if it is in no
     group. Members of the group are not changed.
-  - The systemd unit named in C(join) joins the group, now and after each start of the server.
+  - The systemd unit named in C(join) makes the node join the group, now and after each start of the server.
     This module waits for that unit.
   - Passwords are passed to the client over standard input.
 options:
@@ -44,7 +44,7 @@ options:
     choices: [look, begin, join]
     default: look
   site:
-    description: Name of this site, if the database has two sites. If set, the group leaves its primary read-only.
+    description: Name of this site, if the database has two sites. If set, the group's primary stays read-only.
     type: str
     default: ''
   copy: {description: Make an empty node clone the data of another node., type: bool, default: false}
@@ -134,14 +134,14 @@ class Node:
         return self.params["group"] in gtids or self.has_site_history()
 
     def has_site_history(self):
-        """Return whether the database has two sites, and one of them has written this data."""
+        """Return whether the database has two sites, and this node's data was written by one of the sites."""
         return bool(self.params["site"] and self.server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'"))
 
     def is_managed_by_sites(self):
         """Return whether the service of the role `sites` is responsible for making the primary writable.
 
-        This is false for an existing database that is getting a second site, because it must stay writable until
-        the role has run.
+        This is false for an existing database that is getting a second site, because that database must stay
+        writable until the role has run.
         """
         if not self.params["site"]:
             return False
@@ -221,8 +221,8 @@ class Node:
     def bootstrap(self):
         """Start the group on this node. The action plugin has already compared all nodes.
 
-        Clients are rejected (offline_mode) until the group is ready, because in MySQL 9.7.4, commits during the
-        group's first view change never returned.
+        Clients are rejected (offline_mode) until the group is ready, because MySQL 9.7.4 was seen to hang on
+        commits during the group's first view change.
         """
         self.leave()
         self.discard_own_transactions()
@@ -266,7 +266,7 @@ class Node:
             self.server.query("RESET BINARY LOGS AND GTIDS")
 
     def add_purged_transactions(self):
-        """Add purged transactions to the GTID set of a node whose data is older than the group.
+        """Make joining nodes copy data that existed before the group, by adding dummy GTIDs to `gtid_purged`.
 
         Rows that were written without GTIDs belong to no transaction, so a joining node would seem to lack nothing
         and would never receive them. With the added transactions, which are in no binary log, a joining node

@@ -56,7 +56,8 @@ options:
         choices: [text, base64]
         default: text
       folder:
-        description: A parent directory of the file. Files in it that are not in C(files) are removed.
+        description: A parent directory of the file. Files below this directory are removed unless they are in
+          C(files).
         type: path
       placeholder:
         description:

@@ -34,7 +34,7 @@ options:
   site:
     description:
       - Name of this site, if the database has two sites. Nothing is changed while the other site is active,
-        because its changes are replicated to this one.
+        because this site then receives the active site's changes by replication.
     type: str
     default: ''
 extends_documentation_fragment: [cluster.core.database_accounts]

@@ -23,7 +23,7 @@ description:
   - Creates missing schemas and accounts, and updates existing accounts. Other schemas and accounts are kept.
   - Removes anonymous accounts, and the schema C(test) if it has no tables.
   - Application accounts require TLS. Passwords are passed to the client over standard input.
-  - Does nothing on a read-only server (super_read_only), because it receives the changes by replication.
+  - Does nothing on a read-only server (super_read_only), because that server gets the changes by replication.
 extends_documentation_fragment: [cluster.core.database_accounts]
 author: the cluster maintainers
 """
@@ -48,8 +48,8 @@ HEALTH_CHECK_TABLES = (
 )
 # Monitoring can read the state of the server, but no application data.
 MONITORING_PRIVILEGES = [(("PROCESS", "REPLICATION CLIENT"), "*.*"), (("SELECT",), "`performance_schema`.*")]
-# Backups and copies run as the server's system account. These privileges add no risk, because that account can
-# already read all data files.
+# Programs that back up or copy the data run as the server's system account. These privileges add no risk, because
+# that account can already read all data files.
 BACKUP_ACCOUNT = "mysql"
 BACKUP_PRIVILEGES = [
     (("SELECT", "RELOAD", "PROCESS", "REPLICATION SLAVE", "REPLICATION CLIENT"), "*.*"),

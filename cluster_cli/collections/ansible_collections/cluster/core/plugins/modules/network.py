@@ -23,9 +23,9 @@ description:
     Other interfaces are not changed.
   - Fails before any change if an interface does not exist, if another program manages it and C(take_over) is
     false, or if the node would lose the address that the control machine connects to.
-  - A timer on the node restores the previous configuration unless the control machine opens a new connection. A
-    reboot before that confirmation restores the previous configuration, too.
-  - The action plugin of the same name opens the new connection. It changes one node first, and then the others.
+  - A timer on the node restores the previous configuration unless the control machine opens a new connection. The
+    new connection confirms the change. A reboot before that confirmation also restores the previous configuration.
+  - The action plugin of the same name opens the new connection. The plugin changes one node before the others.
 options:
   interfaces:
     description: The interfaces. List physical interfaces first, then bonds, then VLANs.

@@ -14,8 +14,8 @@ DOCUMENTATION = r"""
 module: node_facts
 short_description: Gather the few facts that the roles use
 description:
-  - The strategy C(accelerated) runs this module instead of C(setup), which sends about a hundred Python modules
-    to each node.
+  - The strategy C(accelerated) runs this module instead of C(setup), because C(setup) sends about a hundred Python
+    modules to each node.
   - The facts have the same names as those of C(setup). Virtual machines are not detected, only containers.
 author: the cluster maintainers
 """

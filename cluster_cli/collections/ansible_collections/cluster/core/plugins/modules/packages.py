@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Install missing packages, and record them in the node's ledger, so that `cluster down` can remove them.
+"""Install missing packages, and record them on the node, so that `cluster down` can remove them.
 
 The action plugin of the same name runs this module only if a package is missing.
 """
@@ -12,7 +12,7 @@ module: packages
 short_description: Install Debian packages
 description:
   - Queries dpkg first, because that is much faster than starting APT. Runs apt-get only if a package is missing.
-  - Does not start services at installation. They start when they are configured.
+  - Does not start services at installation. A service starts later, when it is configured.
   - After a failure, tries again with a new package index, because an old one may list files that no longer
     exist. If the index cannot be updated because a repository is unreachable, the existing index is used.
 options:

@@ -10,8 +10,8 @@ DOCUMENTATION = r"""
 module: replication
 short_description: Set up a primary and its replicas
 description:
-  - A node that accepts writes remains the primary. Nodes without data receive a copy. Other nodes continue to
-    replicate from their last position.
+  - A node that accepts writes remains the primary. Empty nodes receive a copy of the data. Other nodes continue
+    to replicate from their last position.
   - If no node accepts writes, the former primary becomes writable again. For this, all nodes must have responded,
     and the former primary must have all transactions or be able to fetch them.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.

@@ -26,8 +26,8 @@ description:
   - Unlike a handler, this also works if an earlier run was interrupted after it had written a file.
   - Running services are reloaded or restarted on one node at a time. The first failure stops the change on the
     other nodes. The action plugin of the same name controls the order.
-  - If a running service is not healthy after the change, its previous files are restored, and it is reloaded or
-    restarted with them. The task still fails. M(cluster.core.managed_files) keeps the previous files.
+  - If a running service is not healthy after the change, its previous files are restored, and the service is
+    reloaded or restarted. The task still fails. The previous files are saved by M(cluster.core.managed_files).
 options:
   service: {description: The systemd unit., type: str, required: true}
   config: {description: Files and directories that the service reads., type: list, elements: path, default: []}
@@ -50,7 +50,7 @@ options:
     description:
       - Shell command that prints a line for each part of the service, in the format C(STATE GROUP/NAME); for
         example, C(up servers of shop/web1). The states are C(up), C(down) and C(starting).
-      - The change fails if no part of a group is up, although one of them was up before.
+      - The change fails if a group had a part that was up before the change, and has none afterwards.
     type: str
   timeout: {description: Seconds until the health command must succeed., type: int, default: 10}
   roll_back:
@@ -66,18 +66,18 @@ options:
     default: []
   enabled: {description: Whether the unit starts at boot., type: bool, default: true}
   canary:
-    description: Whether the other nodes are changed in parallel once the first one is healthy.
+    description: Whether the other nodes are changed in parallel after the first node is healthy.
     type: bool
     default: false
   start_last:
-    description: Whether a stopped service starts only after the running ones on other nodes were changed.
+    description: Whether a stopped service starts only after the change on all nodes where it is running.
     type: bool
     default: false
   in_use:
     description:
-      - Shell command that succeeds if clients use this node now, for example because it holds a virtual address.
+      - Shell command that succeeds if clients use this node now, for example because it has a virtual address.
       - Such a node is changed after the others. The command may print the client load of the node as a
-        number. The node with the highest number is changed last.
+        number. The node that prints the highest load is changed last.
     type: str
     aliases: [carries]
   keep_running_if:
@@ -183,7 +183,7 @@ class Service:
 
         A file that changed after the last start or reload is outdated even if its checksum is the recorded one,
         because the service may have read another version in between. Without a record, for example after a reboot,
-        the files are compared with the start time of the service.
+        the change times of the files are compared with the start time of the service.
         """
         lists = {"config": self.params["config"], "restart": self.params["restart_config"]}
         record, checksums = self.read_record(), self.checksums()
@@ -211,7 +211,7 @@ class Service:
         return "none"
 
     def is_first_change_of_existing(self):
-        """Return whether the service was already running, has not been changed yet, and must not restart."""
+        """Return whether the service ran before the cluster, has not been changed yet, and must not restart."""
         if self.params["restart_existing"]:
             return False
         changes = ledger.read()
@@ -233,9 +233,9 @@ class Service:
     def prepare_unit(self, unchanged=()):
         """Enable the unit and read changed unit files, with one daemon-reload for both.
 
-        systemd does not notice new drop-in directories, so any listed file below /etc/systemd/system causes a
-        daemon-reload, unless it is in `unchanged`. Unneeded daemon-reloads are avoided, because each takes much
-        longer than a start.
+        systemd does not notice new drop-in directories. So any file of `config` or `restart_config` that is below
+        /etc/systemd/system causes a daemon-reload, unless the file is in `unchanged`. Unneeded daemon-reloads are
+        avoided, because each takes much longer than starting the service.
         """
         enabling = self.params["enabled"] and self.state.get("UnitFileState") == "disabled"
         if enabling:
@@ -302,7 +302,8 @@ class Service:
             self.module.fail_json(msg=msg)
         old_health = self.health_check(service_health.last_command(self.name))
         problem_before, working = "", set()
-        # If the new health check fails with the old configuration, an old process cannot pass it after the reload.
+        # After a reload, a process with the old configuration can still respond, and hide a failure. That can only
+        # happen if the old configuration passes the new health check.
         old_process_passes = action == "reload" and not self.health_check(self.params["healthy"]).problem()
         if action in DISRUPTIVE_ACTIONS:
             problem_before = old_health.wait(set(), BEFORE_SECONDS) if self.changed_files() else ""
@@ -371,7 +372,7 @@ class Service:
         return [*self.params["config"], *self.params["restart_config"], *self.params["helpers"]]
 
     def restore_files(self):
-        """Restore the previous files, unless the `check` command rejects them. Return its errors."""
+        """Restore the previous files, unless the `check` command rejects them. Return the command's errors."""
         changed = self.changed_files()
         new = previous_files.restore(changed)
         if changed and (rejection := self.validate_config()):

@@ -87,7 +87,7 @@ class Trial:
     def state(self):
         """Return whether the settings can be tried on this node, and the client load of the server."""
         if not self.module.check_mode:
-            self.rollback.restore()  # if an earlier run was interrupted; it also starts the server again
+            self.rollback.restore()  # undo an interrupted earlier trial, if any, and restart the server
         running = self.run_shell(f"systemctl is-active --quiet {self.params['unit']}")[0]
         if not running or text_files.read(self.params["config"]) == self.params["content"]:
             return {"able": False, "usage": 0}
@@ -144,7 +144,7 @@ class Trial:
         changed = self.server.apply(diff_settings(before, after))
         if not changed:
             return False
-        self.rollback.start(3 * self.params["timeout"])  # `restart` takes up to two timeouts
+        self.rollback.start(3 * self.params["timeout"])  # `restart` can take twice the timeout
         start_time = time.time()
         text_files.write(self.params["config"], self.params["content"], mode=0o644)
         if not self.restart():
@@ -153,7 +153,7 @@ class Trial:
             is_healthy = self.wait_healthy()
             self.module.fail_json(msg=failure_message(self.params["unit"], changed, reason, is_healthy))
         self.rollback.accept()
-        Server(self.module).save_record()  # a new object, as the restart changed the invocation ID
+        Server(self.module).save_record()  # a new object, because the restart changed the invocation ID
         return True
 
     def restart(self):

@@ -9,8 +9,8 @@ DOCUMENTATION = r"""
 module: signing_requests
 short_description: Create private keys and certificate signing requests on the node
 description:
-  - Creates a new private key (ECDSA P-256, PKCS 8) for each name and writes it to C(/run/cluster-NAME.key), which
-    is in memory. Only root can read it.
+  - Creates a new private key (ECDSA P-256, PKCS 8) for each name and writes it to C(/run/cluster-NAME.key).
+    That file is in memory, and only root can read it.
   - Returns a signing request for each key. The private keys do not leave the node.
   - The action plugin of M(cluster.core.certificates) signs the requests. That module then installs the keys.
   - In check mode, no key is created and no request is returned.
@@ -52,7 +52,7 @@ def write_key(path, text):
 def create_request(path):
     """Create a private key at this path and return a signing request for it.
 
-    The request has an empty subject, because the authority uses only its public key.
+    The request has an empty subject, because the certificate authority uses only the public key in the request.
     """
     from cryptography import x509
     from cryptography.hazmat.primitives.asymmetric import ec

@@ -23,7 +23,7 @@ short_description: Undo the changes that the cluster made to a node
 description:
   - Undoes only the changes that are recorded in the ledger of the node. Stops services, removes the firewall
     rules, deletes created files, restores replaced files, and purges installed packages.
-  - Services that ran before the cluster was installed start again with their own configuration. They are
+  - Services that ran before the cluster was installed start again with their original configuration. They are
     enabled if they were enabled before.
   - Packages that were removed because of conflicts are installed again.
   - Accounts, databases, backups and the files of web sites are kept. The accounts that the cluster created for
@@ -78,9 +78,9 @@ def run(module, command, data=None):
 
 
 def lock_operators(module):
-    """Lock the accounts of operators that the cluster created. They are not deleted, because they own files.
+    """Lock the accounts of operators that the cluster created. Do not delete them, because they own files.
 
-    The cluster's SSH configuration ignores ~/.ssh/authorized_keys. Once that configuration is removed, keys in
+    The cluster's SSH configuration ignores ~/.ssh/authorized_keys. After that configuration is removed, keys in
     that file would work again for an account that is not locked.
     """
     for account in pwd.getpwall():
@@ -108,7 +108,7 @@ def purge(module, packages, configured):
 
 
 def reinstall(module, packages):
-    """Install packages that were removed because of conflicts. Return their units, and a message on failure."""
+    """Install packages that were removed because of conflicts. Return their units and any error messages."""
     if not packages:
         return [], []
     rc, out, err = module.run_command(
@@ -171,7 +171,7 @@ def undo(module, changes):
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
     units = Units(module, changes, initial, stopped, restart_previous)
     units.stop_and_clean()
-    for table in changes["tables"]:  # even if its service was never started
+    for table in changes["tables"]:  # delete the table even if the firewall's service was never started
         if module.run_command(["nft", "list", "table", *table.split()])[0] == 0:
             run(module, ["nft", "delete", "table", *table.split()])
     lock_operators(module)

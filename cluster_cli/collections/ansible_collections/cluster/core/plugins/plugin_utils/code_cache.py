@@ -1,4 +1,7 @@
-"""Keep compiled code in files, for all processes of a user. Also runs on nodes, with the standard library only."""
+"""Cache compiled code in files that all processes of a user share.
+
+This module also runs on nodes, so it uses only the standard library.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ class CodeCache:
         self.usable = create_private_folder(self.folder)
 
     def get(self, key: object, compute: Callable[[], Any]) -> Any:
-        """Return the stored value, or compute and store it. `repr(key)` must cover all of its inputs."""
+        """Return the stored value, or compute and store it. `repr(key)` must cover all inputs of `compute`."""
         if not self.usable:
             return compute()
         path = self.folder / hashlib.sha256(repr((sys.version, sys.flags.optimize, key)).encode()).hexdigest()

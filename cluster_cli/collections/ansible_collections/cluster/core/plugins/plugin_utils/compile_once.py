@@ -23,7 +23,7 @@ tune(CodeCache)
 
 
 def cache_templates(cache: code_cache.CodeCache) -> None:
-    """Cache the code of Jinja templates, which each worker would compile again. Variable values are not stored."""
+    """Cache compiled Jinja templates, so that workers do not compile them again. No variable values are stored."""
     original = _jinja_bits.AnsibleEnvironment.compile
     embedded = constants.config.get_config_value("ALLOW_EMBEDDED_TEMPLATES")
     compiler = release.__version__, jinja2.__version__, embedded
@@ -47,7 +47,7 @@ def cache_import_scans(cache: code_cache.CodeCache) -> None:
 
 
 def tune_nodes() -> None:
-    """Run node_tuning.py in each new connection. If it fails, the connection works without it."""
+    """Run node_tuning.py in each new connection. If that code fails, the connection still works."""
     original = services.ContextService._send_module_forwards
     sources = [Path(module.__file__).read_text() for module in (code_cache, node_tuning)]
 

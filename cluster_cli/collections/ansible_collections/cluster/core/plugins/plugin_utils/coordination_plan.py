@@ -23,7 +23,7 @@ class NodeState(NamedTuple):
 
 
 class UnknownStateError(Exception):
-    """Raised if a node that did not respond may have the data."""
+    """Raised if the data might be on a node that did not respond."""
 
 
 def is_new(states: Mapping[str, NodeState], members: Sequence[str]) -> bool:

@@ -7,14 +7,14 @@ from typing import Any
 
 
 class UnknownPrimaryError(Exception):
-    """Raised if a node that did not respond may have the data of the cache."""
+    """Raised if the data of the cache might be on a node that did not respond."""
 
 
 def choose_primary(states: Mapping[str, Mapping[str, Any]], servers: Mapping[str, str]) -> str:
     """Return the address of the primary.
 
-    This is the primary that the Sentinels report, or else a server that has data. If all servers are new, it is
-    the first one. Raises UnknownPrimaryError if a server that did not respond may have the data.
+    This is the primary that the Sentinels report, or else a server that has data. If all servers are new, the
+    first server is chosen. Raises UnknownPrimaryError if the data might be on a server that did not respond.
 
     Args:
         states: The state of each node, by name.

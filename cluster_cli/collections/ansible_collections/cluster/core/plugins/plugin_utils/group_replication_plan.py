@@ -1,7 +1,8 @@
 """Decide which node starts a MySQL group, from the states of all nodes. These are pure functions.
 
 The rule is from the MySQL manual, "Restarting a Group": the group is started by the member whose transactions,
-both executed and received, are a superset of those of all others. An unreachable node may have more.
+both executed and received, are a superset of those of all others. All nodes must respond, because an unreachable
+node might have more transactions.
 """
 
 from __future__ import annotations
@@ -82,7 +83,7 @@ def plan_bootstrap(states: Mapping[str, NodeState], members: Sequence[str]) -> P
 
 
 def describe_conflict(nodes: Sequence[str]) -> str:
-    """Return why nodes must not start or join the group: their data would be lost or differ from others."""
+    """Return why nodes must not start or join the group: their data would be lost or differ from the group's."""
     verb = "has" if len(nodes) == 1 else "have"
     return (
         f"{verb} databases from before the cluster, and only one node's data can be kept. Nothing was deleted. "
@@ -92,7 +93,7 @@ def describe_conflict(nodes: Sequence[str]) -> str:
 
 
 def copy_receivers(states: Mapping[str, NodeState], decision: Plan, members: Sequence[str]) -> list[str]:
-    """Return the nodes that receive a copy, in order: those without data, unless the whole group is new."""
+    """Return the empty nodes, in the order in which they copy the data. Return [] if the whole group is new."""
     if decision.first and states[decision.first].new:
         return []
     return [name for name in members if name in states and states[name].new and name != decision.first]

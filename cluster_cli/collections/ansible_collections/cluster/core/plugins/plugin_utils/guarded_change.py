@@ -1,4 +1,4 @@
-"""Change access to a node, test it with a new connection, and confirm the change."""
+"""Make a change that affects access to a node, test the access with a new connection, and confirm the change."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
     After `load`, the node rolls the change back unless `confirm` arrives over a new connection in time.
     """
 
-    MODULE: ClassVar[str]  # name of the module and of the thing that it changes
+    MODULE: ClassVar[str]  # name of the Ansible module, such as "firewall"; messages also use it as a noun
     NEW_STATE: ClassVar[str]  # phrase for the new state in messages
     HINT: ClassVar[str]  # what to check after a rollback
 
@@ -93,7 +93,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         }
 
     def reconnect(self, task_vars: dict[str, Any] | None) -> bool:  # noqa: ARG002
-        """Prepare a new connection for the next command. Return whether it is already open.
+        """Prepare a new connection for the next command. Return whether the connection is already open.
 
         Raises AnsibleConnectionFailure if the node cannot be reached.
         """

@@ -1,4 +1,4 @@
-"""Coordinate the nodes of a play while a service changes, with files in the temporary directory of the run."""
+"""Coordinate the nodes of a play while a service changes. Messages are files in the run's temporary directory."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ class NodeMessages:
         """Wait until all nodes with fewer clients have applied the change, or until one of them fails.
 
         Each node publishes its usage as the message `state`: its client load as a number, or an empty string if it
-        has nothing to apply. This wait only sets the order. A lock prevents concurrent changes.
+        has nothing to apply. This wait only sets the order. The file `self.lock` prevents concurrent changes.
         """
         wait_until(lambda: set(self.nodes) <= set(self.senders("state")), ANSWER_SECONDS)
         usage = {node: self.text("state", node) for node in self.senders("state")}

@@ -1,4 +1,4 @@
-"""Make Mitogen's process on a node faster. The control machine sends this source before the first module."""
+"""Make Mitogen's process on a node faster. The control machine sends this code before any Ansible module."""
 
 from __future__ import annotations
 

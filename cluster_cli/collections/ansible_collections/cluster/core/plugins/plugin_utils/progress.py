@@ -13,7 +13,7 @@ def report_progress(node: str, text: str) -> None:
 
 
 def show_note(node: str, text: str) -> None:
-    """Print a note about a node that the CLI shows again after the run."""
+    """Print a note about a node. The CLI shows the note again after the run."""
     Display().display(f"{NOTE} {node}: {text}")
 
 

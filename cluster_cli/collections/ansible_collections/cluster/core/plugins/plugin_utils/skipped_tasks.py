@@ -36,14 +36,14 @@ def false_condition(task: Any, variables: dict[str, Any]) -> Any:
     templar = Templar(task.get_loader(), variables | {"ansible_search_path": task.get_search_path()})
     try:
         return next((condition for condition in conditions if not templar.evaluate_conditional(condition)), None)
-    except AnsibleError:  # the worker reports it
+    except AnsibleError:  # the worker reports the error
         return None
 
 
 def is_installed_by_base(task: Any, variables: dict[str, Any]) -> bool:
     """Return whether the task would install only packages that the role `base` has installed in this run.
 
-    Each role installs its own packages, so that it also works alone. The packages of `base` are known to be
+    Each role installs its own packages, so that it can be used alone. The packages of `base` are known to be
     installed, because a node that fails in `base` runs no further tasks.
     """
     if task.action != "cluster.core.packages" or task.register:
@@ -53,5 +53,5 @@ def is_installed_by_base(task: Any, variables: dict[str, Any]) -> bool:
     templar = Templar(task.get_loader(), variables)
     try:
         return set(templar.template(task.args["name"])) <= set(templar.template(variables["base_packages"]))
-    except (AnsibleError, KeyError):  # the worker reports it
+    except (AnsibleError, KeyError):  # the worker reports the error
         return False

@@ -26,7 +26,7 @@ description:
   - Skips the package tasks of roles if the C(base) role has just installed their packages.
   - Starts the workers of a task together, after all of them are prepared.
   - Gathers only the facts that the roles use.
-  - Uses internals of Ansible and Mitogen, so C(cluster) selects it only for the versions that it was tested with.
+  - Uses internals of Ansible and Mitogen, so C(cluster) selects this strategy only with tested versions of both.
 author: the cluster maintainers
 """
 
