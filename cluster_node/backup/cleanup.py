@@ -15,9 +15,9 @@ def delete_expired(settings: Settings, database: Database, repository: Repositor
     kept_snapshots = repository.snapshots_to_keep([f"database:{name}", f"kind:{FULL}"], policy)
     full_ids = {backup.id for backup in backups if backup.snapshot in kept_snapshots} | last_proven_copy(name)
     expired = retention.expired_backups(backups, name, full_ids, time.time() - policy["binlogs_seconds"])
-    if expired:
-        repository.forget([backup.snapshot for backup in expired])
-        repository.prune()
+    if not expired or not repository.forget([backup.snapshot for backup in expired]):
+        return []
+    repository.prune()
     return [backup.id for backup in expired]
 
 

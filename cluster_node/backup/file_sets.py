@@ -96,9 +96,9 @@ def delete_expired(settings: Settings, file_set: FileSet, repository: Repository
         expired += [copy for copy in list_copies(backups, name, node) if copy.snapshot not in kept_snapshots]
     proven_ids = last_proven_copy(name)
     expired = [copy for copy in expired if copy.id not in proven_ids]
-    if expired:
-        repository.forget([copy.snapshot for copy in expired])
-        repository.prune()
+    if not expired or not repository.forget([copy.snapshot for copy in expired]):
+        return []
+    repository.prune()
     return [copy.id for copy in expired]
 
 

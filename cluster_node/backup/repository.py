@@ -146,8 +146,8 @@ class Repository:
                 self.run("unlock")  # removes locks of killed processes
             self.run("tag", *(self.lock_options or ["--no-lock"]), *args, *(backup.snapshot for backup in backups))
 
-    def forget(self, snapshots: Sequence[str]) -> None:
-        """Remove snapshots, unless the repository is busy. The next `prune` deletes the snapshots' data."""
+    def forget(self, snapshots: Sequence[str]) -> bool:
+        """Remove snapshots, or return False if the repository is busy. The next `prune` deletes their data."""
         if snapshots:
             try:
                 with hold_lock(LOCK, wait=False):
@@ -155,7 +155,8 @@ class Repository:
                     for first in range(0, len(snapshots), MAX_IDS):
                         self.run("forget", *snapshots[first : first + MAX_IDS])
             except BusyError:
-                return
+                return False
+        return True
 
     def snapshots_to_keep(self, with_tags: Sequence[str], policy: Mapping[str, int]) -> set[str]:
         """Apply the retention policy to the snapshots with all these tags, as a dry run. Return ids to keep."""

@@ -33,8 +33,8 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
         vm.power_on()
         vm.ssh(CREATE_SUDO_USER)
         yield vm
-        vm.power_off()
     finally:
+        vm.power_off()
         vm.remove_network()
 
 

@@ -30,8 +30,9 @@ class FakeRepository:
         self.forget([backup.snapshot])
         self.rows.append({"id": backup.snapshot, "tags": backup_tags(backup)})
 
-    def forget(self, snapshots: list[str]) -> None:
+    def forget(self, snapshots: list[str]) -> bool:
         self.rows = [row for row in self.rows if row["id"] not in snapshots]
+        return True
 
     def snapshots_to_keep(self, _tags: list[str], _keep: Any) -> set[str]:
         return {row["id"] for row in self.rows} if self.kept_snapshots is None else self.kept_snapshots

@@ -78,6 +78,9 @@ def test_interrupted_copy_is_not_a_backup(repository: FakeRepository, monkeypatc
     assert [backup.node for backup in backups] == ["web2", "web1", "web2"]
     assert others == []
     repository.kept_snapshots = {backups[1].snapshot, backups[2].snapshot}
+    with monkeypatch.context() as busy:
+        busy.setattr(repository, "forget", lambda _: False)
+        assert file_sets.delete_expired(SETTINGS, FILE_SET, repository) == []
     assert file_sets.delete_expired(SETTINGS, FILE_SET, repository) == [backups[0].id]
 
 
