@@ -22,7 +22,7 @@ TOOLS = os.environ | {"PATH": f"{ROOT / '.venv' / 'bin'}:{os.environ['PATH']}", 
 VERDICT = re.compile(r"(PASSED|FAILED)\b")  # the last line of a log
 LAST_LINES = 60  # number of log lines to print for a failed test
 NAME_WIDTH = 23
-MAX_REPEATED = 2  # with more failures, no test is repeated
+MAX_REPEATED = 2  # if more tests than this fail, no test is repeated
 JOBS = int(os.environ.get("JOBS", "3"))
 
 running: dict[str, subprocess.Popen[str]] = {}
@@ -35,7 +35,7 @@ class Job:
     """A long test.
 
     Attributes:
-        name: The name of the test. `run` must pass the same name to the function `follow`.
+        name: The name of the test. The job's `run` function must pass this name when it calls `follow`.
         minutes: The approximate duration of the test.
         run: Runs the test, and returns whether it passed.
         end: Stops the test's process, and removes the test's nodes.

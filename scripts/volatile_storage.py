@@ -21,7 +21,7 @@ mountopt = "volatile"
 
 
 def configuration() -> str:
-    """Return a storage.conf for podman, or "" unless podman runs as root with the default overlay options."""
+    """Return a storage.conf if podman runs as root with the default overlay options. Otherwise return ""."""
     with suppress(OSError, subprocess.CalledProcessError):
         store = json.loads(subprocess.check_output(["podman", "info", "--format=json"]))["store"]
         if os.geteuid() == 0 and store["graphDriverName"] == "overlay" and not store["graphOptions"]:

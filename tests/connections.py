@@ -1,4 +1,4 @@
-"""Paths of a control machine, for tests that render an inventory."""
+"""Example paths and keys of the machine that runs `cluster`, for tests that render an inventory."""
 
 from cluster_cli.contract.connection import Access
 

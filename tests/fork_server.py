@@ -1,4 +1,4 @@
-"""Run `cluster` in a fork of a process that has already imported it.
+"""Speed up tests: run each `cluster` command in a fork of a process that has already imported the modules.
 
 Tests start `cluster` hundreds of times, and imports are most of the cost of a short command. Each command still
 has its own process, environment and output. Tests of the program's startup must use the executable instead.
@@ -65,7 +65,7 @@ def get_server(path: str) -> socket.socket:
 
 def serve() -> None:
     """Fork for each request, until the test process closes the connection."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # interrupted tests still have to remove their labs
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # after Ctrl-C, tests still need the server to remove their labs
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # no zombies
     preload()
     requests = socket.socket(fileno=os.dup(0))

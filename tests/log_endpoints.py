@@ -1,10 +1,13 @@
-"""A strict test server that imitates the log API of Elasticsearch or Loki. Debian has no package of either.
+"""A strict test server that imitates the log API of Elasticsearch or Loki.
+
+The tests cannot use the real servers, because Debian has no package of either.
 
 Usage: log_endpoints.py KIND ADDRESS PORT FOLDER AUTHORIZATION [CERTIFICATE KEY]
 
 - KIND is `elasticsearch` or `loki`.
 - FOLDER receives the accepted records in KIND.json, one per line, and duplicates in KIND.again.
-- AUTHORIZATION is a file with the required header. If the file is empty, no authorization is required.
+- AUTHORIZATION is a file with the required value of the Authorization header. If the file is empty, no
+  authorization is required.
 
 See "Bulk API" (Elasticsearch), and "Loki HTTP API" and "Request validation and rate limits" (Loki).
 """
@@ -88,7 +91,7 @@ class Elasticsearch:
 
 
 class Loki:
-    """The push API of Loki. A stream accepts no line that is more than an hour older than its newest one."""
+    """The push API of Loki. A line is rejected if it is over an hour older than its stream's newest line."""
 
     path, kind = "/loki/api/v1/push", "application/json"
 

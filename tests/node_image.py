@@ -1,7 +1,8 @@
 """Install the packages of all roles in the node image, so that the labs of a test run do not install them again.
 
-The package list comes from the topologies of the molecule scenarios. So if a role does not declare a package, the
-image lacks that package too. To make labs use the extended image, it gets the name of the standard node image.
+The package list is computed from the packages that the roles declare for the molecule scenarios. If a role fails
+to declare a package that it needs, the image therefore lacks that package too. The extended image gets the name of
+the standard node image, so that labs use the extended image.
 
     python -m tests.node_image            build the extended image
     python -m tests.node_image restore    make labs use the standard image again
@@ -28,14 +29,14 @@ STANDARD_SUFFIX = "-usual"  # added to the standard image's name while the exten
 # - overlayfs cannot rename directories that come from the image. So each node makes its own copy of the new
 #   directories in /var/lib at its first boot.
 # - logind and SysV scripts are disabled, because they cause a third of the cost of each daemon-reload, and no role
-#   needs them. They stay enabled in the images of other Debian releases.
+#   needs them. The images of other Debian releases are not extended, so both stay enabled there.
 # - Two steps make the image a fifth smaller: the desktop libraries that ZooKeeper's package depends on are
 #   omitted, and MariaDB's initial redo log is small.
-# - gsyncd is removed, because glusterd would run it many times at each start, and no role uses it.
+# - gsyncd is removed, because no role uses it, and glusterd would otherwise run it many times at each start.
 # - Java's optimizing compiler is disabled, because it does not pay off in a short test.
-# - A wrapper makes restic commands faster. `restic init` chooses a key derivation that takes half a second, and
-#   each later command repeats the derivation. The wrapper keeps `restic init` paused most of the time, so that
-#   restic measures a slow machine and chooses a cheaper derivation.
+# - A wrapper makes restic commands faster. `restic init` measures the machine's speed, and chooses a key
+#   derivation that takes half a second. Each later command repeats the derivation. The wrapper pauses
+#   `restic init` for most of its run time, so the machine seems slow and restic chooses a cheaper derivation.
 INSTALL = r"""set -eu
 export DEBIAN_FRONTEND=noninteractive
 folders() { find /var/lib -mindepth 1 -maxdepth 2 -type d | grep -Ev '/(apt|dpkg|systemd)/' | sort; }
@@ -132,7 +133,7 @@ def restore_standard_image(engine: Engine, name: str) -> None:
 def main(args: list[str]) -> int:
     """Tag the extended image as the node image. With the argument "restore", tag the standard image again.
 
-    After an error, the tests use the standard image, and take longer.
+    If the extended image cannot be built, the tests use the standard image, and take longer.
     """
     try:
         engine, standard = Engine.detect("podman"), make_recipe()

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 
 def attempts(seconds: float, interval: float = 0.5) -> Iterator[None]:
-    """Yield once per attempt: immediately, then after each pause of `interval` seconds. Stop after `seconds`.
+    """Yield once per attempt: immediately, then after each pause of `interval` seconds, until `seconds` pass.
 
     >>> [1 for _ in attempts(0)]
     [1]

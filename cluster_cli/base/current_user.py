@@ -1,4 +1,4 @@
-"""Identify the user who runs the program. Trust the kernel's data over environment variables."""
+"""Identify the user who runs the program. Prefer the kernel's data to environment variables."""
 
 import os
 import platform

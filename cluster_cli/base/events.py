@@ -25,7 +25,7 @@ class RunStarted:
 
 @dataclass(frozen=True)
 class StageStarted:
-    """A stage started. A stage is a playbook, or one of the steps "lab", "contact" and "verify".
+    """A stage of a run started. A stage is either a playbook or one of the steps "lab", "contact" and "verify".
 
     Attributes:
         needed: False if the stage is skipped because nothing has changed since the last run.

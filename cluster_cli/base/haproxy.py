@@ -37,10 +37,12 @@ def requests_by_server(outcome: Outcome) -> dict[tuple[str, str], int]:
 
 
 def stick_table_server(outcome: Outcome, table: str, servers: Sequence[str]) -> str | None:
-    """Parse `show table` (management guide, section 9.3). Return the server in a stick table's only entry.
+    """Parse `show table` (management guide, section 9.3). Return the server that a stick table points to.
+
+    The stick table is expected to have only one entry.
 
     Args:
-        servers: The backend's servers, in the order of the configuration. That order gives them their numeric IDs.
+        servers: The backend's servers, in the order of the configuration. haproxy numbers them in that order.
     """
     section = outcome.stdout.partition(f"# table: {table},")[2].partition("# table:")[0]
     entry = re.search(r"\bserver_id=(\d+)", section)

@@ -11,12 +11,13 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import bundled_path
 
 PACKAGE = "cluster_node"
-# Matches statements that import from the package. Parsing just them is much faster than parsing whole files.
+# Matches statements that import from the package. Parsing only these is much faster than parsing whole files.
 IMPORT_PATTERN = re.compile(rf"^ *((?:from|import) {PACKAGE}\b[^(\n]*(?:\([^)]*\))?)", re.MULTILINE)
 VALIDATE_COMMAND = "python3 -m py_compile %s"
 MAIN_CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
-# The program must not write bytecode, because `cluster up` would mistake the bytecode files for manual changes.
-# Instead, the Ansible module `managed_files` compiles the program.
+# The `__main__.py` of a program that consists of several files. It stops the program from writing bytecode,
+# because `cluster up` would mistake the bytecode files for manual changes. Instead, the Ansible module
+# `managed_files` compiles the program.
 MAIN_TEMPLATE = '''"""Start the program."""
 
 import sys
@@ -42,8 +43,8 @@ def managed_files(program: str, path: str) -> list[dict[str, Any]]:
     """Return the files of a program in the format that the Ansible module `managed_files` expects.
 
     Args:
-        path: Where to install the program. If the program imports other modules of `cluster_node`, this path
-            becomes a directory. Otherwise it becomes a file.
+        path: Where to install the program. If the program imports other modules of `cluster_node`, it is
+            installed as a directory at this path. Otherwise it is installed as a single file.
     """
     if len(program_modules(program)) == 1:
         return [{"path": path, "content": program_script(program), "validate": VALIDATE_COMMAND}]

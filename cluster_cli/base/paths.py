@@ -56,7 +56,7 @@ class ClusterPaths:
 
     @cached_property
     def sockets(self) -> Path:
-        """The directory of SSH control sockets. Its path is short, because a socket path has at most 108 bytes."""
+        """The directory of SSH control sockets. Its path must be short: a socket path is limited to 108 bytes."""
         folder = private_directory(runtime_root() / hashlib.sha256(str(self.state).encode()).hexdigest()[:8])
         if folder.stat().st_uid != os.getuid():
             raise PermissionError(f"{folder} belongs to another user")
@@ -80,7 +80,7 @@ class ClusterPaths:
 
     @property
     def operator_key(self) -> Path:
-        """The private key for access to lab nodes."""
+        """The private SSH key for access to lab nodes (the containers of a local test cluster)."""
         return self.state / "operator_ed25519"
 
     @property

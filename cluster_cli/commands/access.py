@@ -23,9 +23,10 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """Manage who may log in to the nodes. Without a subcommand, list operators and certificates.
 
-    Operators are the people listed under `access.operators` in the topology. Each has one of three
-    roles. The role `admin` can become root with sudo. The role `operator` can view the state, and
-    restart, reload or drain services. The role `read-only` can only view the state.
+    Operators are the people listed under `access.operators` in the topology.
+    Each has one of three roles. The role `admin` can become root with sudo.
+    The role `operator` can view the state of the services, and can restart,
+    reload or drain them. The role `read-only` can only view their state.
 
     An operator logs in either with a public key that is listed in the topology, or with a
     short-lived SSH certificate from `cluster access grant`. Granting a certificate changes nothing
@@ -78,11 +79,13 @@ def list_access(cluster: Path, output: str) -> None:
 def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
     """Sign an operator's public key with the cluster's SSH certificate authority (CA).
 
-    NAME is an operator in the topology. The certificate is written next to the public key. For example,
-    the certificate for id_ed25519.pub is id_ed25519-cert.pub. Send the certificate to the operator. `ssh`
-    finds the certificate if it is next to the private key. The certificate is not secret:
-    it is useless without the private key. Every certificate is recorded in access.jsonl,
-    in the directory of the topology.
+    NAME is an operator in the topology. The certificate is written next to
+    the public key. For example, the certificate for id_ed25519.pub is
+    id_ed25519-cert.pub. Send the certificate to the operator, who must save
+    it in the same directory as the private key. `ssh` then finds the
+    certificate automatically. The certificate is not secret: it is useless
+    without the private key. Every certificate is recorded in access.jsonl, in
+    the directory of the topology.
     """
     from datetime import timedelta
 
@@ -116,16 +119,19 @@ def parse_lifetime(text: str) -> int:
 def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> None:
     """Revoke SSH certificates. WHAT is the ID of a certificate, or the name of an operator or a node.
 
-    If you name an operator, all of that operator's valid certificates are revoked. The command
-    adds the certificates to `access.revoked` in the topology, and applies that list
-    on every node. Open sessions stay open. To remove an operator, delete the operator
-    from the topology and run `cluster up`.
+    If you name an operator, all of that operator's valid certificates are
+    revoked. The command adds the certificates to `access.revoked` in the
+    topology, and installs that list on every node. SSH sessions that are
+    already open are not closed. To remove an operator entirely, delete the
+    operator from the topology and run `cluster up`.
 
     Revoke a node if its machine was stolen. The other nodes then reject that
-    node's certificate and host key. Power a compromised node off first,
-    because a node that still answers gets a new key and certificate.
+    node's certificate and host key. If a node is compromised, power it off
+    before you revoke it. Otherwise, the compromised node receives a new key
+    and a new certificate.
 
-    If a node is unreachable, the exit code is 4. The next `cluster up` applies the list on that node.
+    If a node is unreachable, the exit code is 4. The next `cluster up`
+    installs the list of revoked certificates on that node.
     """
     from cluster_cli.commands.show.run import show_errors
     from cluster_cli.operations.revocation import revoke as apply

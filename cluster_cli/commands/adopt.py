@@ -46,9 +46,9 @@ def command(
     HOST is an SSH destination: a name from ~/.ssh/config, user@host, or
     ssh://user@host:port. Nothing is changed on the machines.
 
-    If a line in the machines' configuration files has no equivalent in the topology, the command
-    lists that line. Each value in the topology has a comment that shows the
-    value's source line.
+    If a line in the machines' configuration files has no equivalent in the
+    topology, the command lists that line. In the new topology, a comment at
+    each value shows which line of those files the value came from.
 
     \b
     cluster adopt -C office admin@10.0.0.11 admin@10.0.0.12

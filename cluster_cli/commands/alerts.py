@@ -15,7 +15,8 @@ from cluster_cli.commands.options import cluster_argument, output_option
 def command(context: click.Context, cluster: Path, output: str) -> None:
     """List the alerts that are firing. If several monitoring nodes report an alert, it is listed once.
 
-    The list marks alerts that are silenced, or inhibited by another alert.
+    The list also shows which alerts are silenced, and which are inhibited
+    (suppressed while another alert fires).
 
     \b
     Exit codes:

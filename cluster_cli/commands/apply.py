@@ -20,9 +20,9 @@ class Request:
 
     Attributes:
         nodes: The nodes to apply the topology to; empty for all.
-        only: The stages to run; empty for all.
+        only: The stages (the steps of `cluster up`) to run; empty for all.
         to_remove: The lab nodes whose containers the run must delete.
-        removed: The nodes that the command removed from the topology. They are recorded in the history.
+        removed: The nodes that the command removed from the topology. `cluster history` records their names.
         may_delete: Whether to re-create a stopped lab node that cannot start again. The node loses its data.
         may_ask: Whether the command may prompt the user.
     """

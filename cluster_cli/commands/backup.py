@@ -30,12 +30,14 @@ def command() -> None:
 def run(cluster: Path, database: str | None, full: bool, plain: bool, output: str) -> None:
     """Make a backup of NAME on every backup node (`backup.nodes` in the topology).
 
-    NAME is a database, a cache, an entry under `backup.files`, or the word `cluster`. The
-    word `cluster` stands for these files: the topology, the secrets and the certificate authorities.
-    Without NAME, the command backs up everything.
+    NAME is a database, a cache, an entry under `backup.files`, or the word
+    `cluster`. The word `cluster` selects the files that define the cluster:
+    the topology, the secrets (passwords and keys) and the certificate
+    authorities. Without NAME, the command backs up everything.
 
-    The backup runs with low priority, and reads from a replica that is up to date.
-    If the run is interrupted, no partial backup appears in the list of backups.
+    The backup runs with low priority, and reads from a replica that is up to
+    date. If the command is interrupted, no partial backup appears in the list
+    of backups.
     """
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
@@ -54,9 +56,11 @@ def run(cluster: Path, database: str | None, full: bool, plain: bool, output: st
 def verify(cluster: Path, database: str | None, plain: bool, output: str) -> None:
     """Test the backups of DATABASE, or of all databases, on all backup nodes.
 
-    The command reads and verifies all data in the backup repository. Then it restores
-    the newest backup to a temporary instance, and compares every row with a replica at
-    the same replication position. The exit code is 1 if anything is damaged.
+    The command reads and verifies all data in the backup repository. Then it
+    restores the newest backup to a temporary database server. It compares
+    every row on that server with a replica of the running database, while
+    both are at the same replication position. The exit code is 1 if anything
+    is damaged.
     """
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
@@ -109,10 +113,14 @@ def dump(
 ) -> None:
     """Dump the rows, views, routines, events and triggers of DATABASE to a file.
 
-    The dump is consistent, because it is read in one transaction. If a replica is healthy, the
-    dump is read from that replica. The dump contains the GTID position. Clients can keep writing. The file
-    gets its final name only when the dump is complete. Only you can read the file. Database
-    accounts are not included, and tables that do not use InnoDB may be inconsistent.
+    The dump is read from a healthy replica, if there is one. Clients can
+    continue to write in the meantime. The dump is consistent, because it is
+    read in one transaction. Only tables that do not use InnoDB might be
+    inconsistent. The dump contains the replication position (GTID), but not
+    the database accounts.
+
+    The file gets its final name only when the dump is complete. Only you can
+    read the file.
 
     \b
     cluster backup dump main --into . -C shop
@@ -152,9 +160,10 @@ def dump(
 def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | None, saved: Path | None) -> None:
     """Print the keys and commands that you need to restore the data if this machine is lost.
 
-    The output is called the recovery sheet. With it, you can restore the data even without this tool.
-    The sheet lists the addresses and keys of the backup repositories, and the
-    key that decrypts the backup of the topology and the secrets.
+    The output is called the recovery sheet. With the sheet, you can restore
+    the data even without the `cluster` program. The sheet lists the addresses
+    and keys of the backup repositories. It also contains the key for the
+    backup of your topology and secrets.
 
     Keep the sheet on paper, away from the cluster and this machine. The sheet is printed to a terminal
     or written to a file, and is never logged. `cluster history` records that the sheet was printed.

@@ -16,12 +16,13 @@ from cluster_cli.commands.options import cluster_option, output_option
 def command(context: click.Context, cluster: Path, database: str | None, output: str) -> None:
     """List the backups of DATABASE, or all backups, on every backup node.
 
-    Instead of a database, you can name a cache, an entry under `backup.files` in the topology,
-    or the word `cluster` for the backups of the topology and the secrets.
+    Instead of a database, you can name a cache, or an entry under
+    `backup.files` in the topology. To list the backups of the topology and
+    the secrets, give the word `cluster` as DATABASE.
 
-    The list also shows which backups passed a restore test. This test loads the backup into
-    a temporary instance, and compares every row with the running database. The exit code is 1
-    if a backup node does not answer.
+    The list also shows which backups passed a restore test. This test loads
+    the backup into a temporary database server, and compares every row with
+    the running database. The exit code is 1 if a backup node does not answer.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.backups import backup_tables, backups_document

@@ -20,7 +20,8 @@ MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
     type=click.IntRange(MIN_SECONDS, MAX_SECONDS),
     default=5,
     show_default=True,
-    help="Duration of each of the three phases: normal load, load during a reload, load with a drained server.",
+    help="Duration of each of the test's three phases. In the first phase, the cluster runs normally. In the "
+    "second, the load balancer is reloaded. In the third, one server is drained (taken out of rotation).",
 )
 @click.option(
     "--connections",
@@ -36,7 +37,7 @@ MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
     "--clients-on",
     metavar="NODE",
     shell_complete=node_names,
-    help="Node that generates the load. This node must not serve TARGET. Default: this machine.",
+    help="Node that generates the load. Choose a node that is not part of TARGET. Default: this machine.",
 )
 @click.option("--force", is_flag=True, help="Start even if the cluster has problems.")
 @yes_option
@@ -59,11 +60,14 @@ def command(
 ) -> None:
     """Measure the throughput, latency and failed requests of TARGET under load. Without TARGET, list the targets.
 
-    TARGET is a database, a web server, or a load balancer's frontend. During the test, the
-    command reloads the load balancer, takes one server out of rotation (drains it), and puts
-    the server back. The result also shows how requests are distributed across the servers. The
-    command needs wrk for frontends, and sysbench for databases. The exit code is 1 if the
-    failed requests exceed the limit `slo.failed_requests` in the topology.
+    TARGET is a database, a web server, or a load balancer's frontend. During
+    the test, the command reloads the load balancer, takes one server out of
+    rotation (drains it), and puts the server back. The result also shows how
+    requests are distributed across the servers.
+
+    The machine that generates the load needs the program `wrk` for frontends,
+    and `sysbench` for databases. The exit code is 1 if the percentage of
+    failed requests is higher than `slo.failed_requests` in the topology.
 
     \b
     cluster bench -C shop                              list what can be measured

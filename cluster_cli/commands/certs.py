@@ -89,9 +89,10 @@ def renew(
 ) -> None:
     """Renew the certificates called NAME, even if they are not due. Without NAME, renew all that are due.
 
-    A certificate is due in the last third of its lifetime. The nodes create new private keys.
-    The command reloads the services on one node at a time. Then it verifies
-    the certificates that the services present.
+    A certificate is due for renewal in the last third of its lifetime. For
+    each renewed certificate, the node creates a new private key. The command
+    reloads the services on one node at a time. Then it connects to the
+    services, and verifies the certificates that they present.
 
     \b
     cluster certs renew -C shop                              renew all certificates that are due
@@ -159,9 +160,10 @@ def authority(cluster: Path) -> None:
 def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) -> None:
     """Write a key and a client certificate to FILE, so that you can import them into your browser.
 
-    FILE has the format PKCS #12, and is encrypted with a passphrase. The certificate gives access to
-    the status page, Prometheus and Alertmanager on the monitoring nodes. The certificate cannot be
-    revoked, so keep its lifetime short.
+    FILE is in the PKCS #12 format, and is encrypted with a passphrase. The
+    certificate gives access to the status page, Prometheus and Alertmanager
+    on the monitoring nodes. The certificate cannot be revoked, so keep its
+    lifetime short.
 
     \b
     cluster certs browser -C shop shop.p12
@@ -208,11 +210,13 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 
     The key is removed from secrets.yml, the file with the cluster's passwords and keys.
 
-    All certificates stay valid. The issuing CA, which is an intermediate CA below the root,
-    continues to issue and renew certificates. Keep FILE on offline storage. You need FILE to
-    renew the issuing CA. This renewal is necessary about every sixteen
-    months, and whenever the cluster needs certificates for a new name or
-    network.
+    All certificates stay valid, and you can still create and renew
+    certificates. They are signed by an intermediate certificate authority
+    (CA) below the root, which is called the issuing CA.
+
+    Keep FILE on offline storage. You need FILE again when the issuing CA
+    itself must be renewed. That happens about every sixteen months, and
+    whenever the cluster needs certificates for a new name or network.
     """
     from cluster_cli.commands.show.passphrase import read_passphrase
     from cluster_cli.render.workspace import Workspace, command_line

@@ -24,7 +24,8 @@ def section_keys(section: str, context: click.Context, prefix: str) -> list[str]
     from cluster_cli.render.load import find_topology
     from cluster_cli.topology.shorthand import read_expanded
 
-    # If the last option still lacks its value, click has not parsed the cluster yet. So search the raw arguments.
+    # Look for the cluster's path among the unparsed arguments first. click leaves that path unparsed while the
+    # user is still typing the value of the last option.
     cluster = next(filter(is_cluster, context.args), context.params["cluster"] or Path())
     try:
         section_names = read_expanded(find_topology(cluster).read_text())[0].plain[section]
@@ -34,7 +35,7 @@ def section_keys(section: str, context: click.Context, prefix: str) -> list[str]
 
 
 def file_paths(_context: click.Context, _parameter: click.Parameter, prefix: str) -> list[CompletionItem]:
-    """Return the marker that makes the shell complete files and directories."""
+    """Return a special completion item that tells the shell to complete the names of files and directories."""
     return [CompletionItem(prefix, type="file")]
 
 

@@ -29,10 +29,11 @@ def command() -> None:
 def fence(database: str | None, **rest: Any) -> None:
     """Block application writes on every node of DATABASE, until you run `cluster db unfence`.
 
-    The command only makes the servers read-only. No node is isolated or stopped, and reads
-    and replication continue. The servers stay read-only even after a restart or `cluster up`.
-    The database appears as fenced in `cluster status`. DATABASE is optional if the
-    cluster has only one database.
+    The command only makes the servers read-only. No node is isolated or
+    stopped, and reads and replication continue. The servers stay read-only
+    even after a restart or `cluster up`. While writes are blocked,
+    `cluster status` shows the database as "fenced". DATABASE is optional if
+    the cluster has only one database.
     """
     run_operation("fence", database, {}, **rest)
 
@@ -45,7 +46,7 @@ def unfence(database: str | None, **rest: Any) -> None:
     run_operation("unfence", database, {}, **rest)
 
 
-@command.command(short_help="Stop a delayed node from applying changes.")
+@command.command(short_help="Stop a delayed replica from applying changes.")
 @node_argument
 @database_argument
 @operation_options
@@ -54,15 +55,17 @@ def hold(node: str, database: str | None, **rest: Any) -> None:
 
     NODE must be listed in the database's `delayed` or `standby` field in the topology.
 
-    Use the command when a harmful statement, such as an accidental DROP TABLE, has not been applied
-    on NODE yet. The node still receives changes, but does not apply them until you run
-    `cluster db release`. A restart or `cluster up` does not end the pause. The node appears as held in
-    `cluster status`. DATABASE is required if NODE is a standby of several databases.
+    Use the command when a harmful statement, such as an accidental DROP
+    TABLE, has not been applied on NODE yet. The node still receives changes,
+    but does not apply them until you run `cluster db release`. A restart or
+    `cluster up` does not end the pause. During the pause, `cluster status`
+    shows the node as "held". You can omit DATABASE, unless NODE replicates
+    from several databases.
     """
     run_operation("hold", database, {"node": node}, **rest)
 
 
-@command.command(short_help="Let a delayed node apply changes again.")
+@command.command(short_help="Let a delayed replica apply changes again.")
 @node_argument
 @database_argument
 @operation_options
@@ -74,21 +77,24 @@ def release(node: str, database: str | None, **rest: Any) -> None:
 @command.command(short_help="Replace a lost database node with a spare node.")
 @node_argument
 @database_argument
-@click.option("--by", metavar="SPARE", help="The spare node to use. Default: the first spare that answers.")
+@click.option("--by", metavar="SPARE", help="The spare node to use. Default: the first reachable spare.")
 @operation_options
 def replace(node: str, database: str | None, by: str | None, **rest: Any) -> None:
     """Replace NODE, which is lost or no longer wanted, with one of the database's spare nodes.
 
-    Spare nodes are listed in the database's `spares` field in the topology. The command swaps the
-    names of NODE and the spare in the topology file, shows the changed lines,
-    and changes nothing else. The next `cluster up` stops the server on NODE,
-    copies the data to the spare and updates
-    the load balancers. `cluster plan` shows these changes in advance. NODE becomes a spare, so you
-    can undo the replacement by swapping the names again.
+    A spare is a node without data that is listed in the database's `spares`
+    field in the topology. This command only edits the topology file: it swaps
+    the names of NODE and the spare, and shows the changed lines. The next
+    `cluster up` stops the database server on NODE, copies the data to the
+    spare, and updates the load balancers. `cluster plan` shows these changes
+    in advance. NODE becomes a spare, so you can undo the replacement by
+    swapping the names again.
 
-    The command refuses to replace a node that accepts writes. In that case, first run `cluster failover`
-    or `cluster switchover`. The command also refuses if NODE is unreachable from this machine while
-    other nodes can still reach the database server on NODE.
+    The command refuses to replace a node that accepts writes. In that case,
+    first run `cluster failover` or `cluster switchover`. The command also
+    refuses if this machine cannot reach NODE, but other nodes can still reach
+    the database server on NODE. Such a server could still acknowledge writes
+    after it was replaced.
 
     \b
     cluster db replace db2 --dry-run       show the state, and which spare would be used

@@ -1,4 +1,4 @@
-"""Define `cluster doctor`, which checks that the control machine meets the requirements."""
+"""Define `cluster doctor`, which checks that this machine has everything that `cluster` needs."""
 
 import json
 from pathlib import Path
@@ -16,8 +16,10 @@ from cluster_cli.commands.options import optional_cluster_argument, output_optio
 def command(context: click.Context, cluster: Path | None, engine: str | None, output: str) -> None:
     """Check this machine: Python, Ansible, SSH, the container engine, kernel limits and disk space.
 
-    The command also checks that this machine can run a lab (a cluster of containers). To skip the lab checks,
-    pass a CLUSTER that runs on existing machines.
+    The command also checks that this machine can run a lab (a cluster of
+    containers). The lab checks are skipped if you name a CLUSTER whose
+    topology has `provider: existing`, because such a cluster uses no
+    containers.
 
     The exit code is 1 if a check failed. The output says how to fix each failure.
     """

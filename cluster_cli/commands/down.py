@@ -20,14 +20,18 @@ if TYPE_CHECKING:
 def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detail: "Detail") -> None:
     """Remove what `cluster up` created. You must type the cluster's name to confirm.
 
-    In a lab, the command removes the nodes, their volumes and their network. It keeps the node image,
-    the reports of past runs, and the file with the cluster's passwords and keys (secrets.yml).
+    In a lab (a cluster of containers on this machine), the command removes
+    the nodes, their volumes and their network. It keeps the nodes' container
+    image, the reports of past runs, and the file with the cluster's passwords
+    and keys (secrets.yml).
 
-    On existing machines, the command removes the services, files and packages that `up` installed.
-    Files that `up` replaced are restored. Services that ran before the first `up` are started with
-    their original configuration. Accounts that `up` created for operators are locked. The command
-    lists what it keeps: databases, the content of web sites, accounts, and kernel settings.
-    The kernel settings last until the next boot.
+    On machines that you provided, the command removes the services, files and
+    packages that `up` installed. Files that `up` replaced are restored.
+    Services that ran before the first `up` are started with their original
+    configuration. Accounts that `up` created for operators are locked. The
+    command does not remove databases, the content of web sites, accounts or
+    kernel settings, and lists what remains. The kernel settings last until
+    the next boot.
     """
     from cluster_cli.base.confirmation import confirm_name
     from cluster_cli.commands.show.run import show_errors

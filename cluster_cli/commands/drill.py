@@ -10,7 +10,8 @@ from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
 SEED_LIMIT = 1_000_000
-# The duration of a fault. MAX_SECONDS ensures that it ends within a minute, even if the control machine fails.
+# The duration of a fault. MAX_SECONDS is low enough that a fault ends within a minute, even if the machine that
+# runs `cluster` fails.
 DEFAULT_SECONDS, MAX_SECONDS = 15, 45
 
 
@@ -36,8 +37,9 @@ DEFAULT_SECONDS, MAX_SECONDS = 15, 45
     "--seconds",
     metavar="SECONDS",
     type=click.IntRange(5, MAX_SECONDS),
-    help="Duration of each fault. Default: 15. The default is raised if `slo.outage` is longer, if "
-    "monitoring needs more time to notice the fault, or if the fault itself needs more time.",
+    help="Duration of each fault. Default: 15 seconds. A longer default applies if the topology allows a longer "
+    "outage (`slo.outage`), if monitoring needs more time to notice the fault, or if the fault itself needs more "
+    "time.",
 )
 @click.option(
     "-n",
@@ -57,8 +59,8 @@ DEFAULT_SECONDS, MAX_SECONDS = 15, 45
 @click.option(
     "--force",
     is_flag=True,
-    help="Run the named drills even if they interrupt clients or harm data. Also start even if the cluster has "
-    "problems.",
+    help="Run the named drills even if they interrupt clients or harm data. This option also lets drills start "
+    "when the cluster already has problems.",
 )
 @yes_option
 @plain_option
@@ -81,13 +83,17 @@ def command(
 ) -> None:
     """Run a drill: inject a fault, and measure what clients notice. Without DRILL, list all drills.
 
-    Test clients use every frontend and database during the fault. The result is compared with
-    the service level objectives (`slo` in the topology). The fault ends by itself, even if this
-    command is killed. The exit code is 1 if a drill did not meet the objectives, or if none of
-    the drills produced a result.
+    During the fault, test clients send requests to every frontend and
+    database. The command compares what these clients measured with the
+    service level objectives (`slo` in the topology). The fault ends by
+    itself, even if this command is killed. The exit code is 1 if a drill did
+    not meet the objectives, or if none of the drills produced a result.
 
-    Outside a lab, you must type the cluster's name to confirm. During the maintenance window
-    (`slo.drills` in the topology), this confirmation is skipped unless you use --force.
+    In a lab (a cluster of containers), the command never asks for
+    confirmation. On other clusters, you must type the cluster's name to
+    confirm in two cases: when you use --force, and when you run a drill
+    outside the maintenance window. You define that window with `slo.drills`
+    in the topology. Without a window, the command always asks.
 
     \b
     cluster drill -C shop                              list the drills

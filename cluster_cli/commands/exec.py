@@ -46,7 +46,7 @@ def command(
 ) -> None:
     """Run a shell command on all nodes, or on the selected ones, in parallel.
 
-    The exit code is 1 if the command failed on any node.
+    The exit code is 1 if COMMAND failed on any node.
 
     \b
     cluster exec -- uptime

@@ -15,11 +15,15 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 def command(database: str | None, to: str | None, accept_loss: bool, **rest: Any) -> None:
     """Promote a replica of DATABASE after its primary was lost. The database's mode must be `replication`.
 
-    The command asks the replicas which changes they have received. The replica
-    with the latest data applies all of its changes and becomes the primary. If a replica
-    that does not answer might have later data, the command aborts unless you use
-    --accept-loss. If the old primary's database server is still running, the command stops that server
-    first. Afterwards, use `cluster rejoin` to bring the old primary back as a replica.
+    The command asks the replicas which changes they have received. The
+    replica with the latest data applies all the changes that it has received,
+    and becomes the primary. A replica that does not answer might have even
+    newer data. If that is possible, the command aborts. To continue anyway,
+    use --accept-loss.
+
+    If the old primary's database server is still running, the command stops
+    that server before it promotes the replica. Afterwards, use
+    `cluster rejoin` to bring the old primary back as a replica.
 
     The command shows the state of the nodes, and you must type the database's name
     to confirm.

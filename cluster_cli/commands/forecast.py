@@ -26,9 +26,11 @@ MIN_PERIOD, MAX_PERIOD = "1d", "90d"
 def command(context: click.Context, cluster: Path, nodes: tuple[str, ...], within: str, output: str) -> None:
     """Predict when disks or memory will be full, and when databases or load balancers run out of connections.
 
-    For each resource, the output shows when it is expected to run out, the 90 % prediction
-    interval of that time, and what to change. A forecast needs seven days of history in
-    Prometheus. If the values are too irregular for a forecast, the command says so.
+    For each resource, the output shows when the resource is expected to run
+    out, and what you can change to prevent that. It also shows a range of
+    dates that contains the true date with a probability of 90 %. A forecast
+    needs seven days of history in Prometheus. If the values are too irregular
+    for a forecast, the command says so.
 
     \b
     Exit codes:

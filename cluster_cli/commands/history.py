@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     help="Number of runs to list.",
 )
 @click.option(
-    "--verify", "verify_history", is_flag=True, help="Check that no record was edited, removed or moved."
+    "--verify", "verify_history", is_flag=True, help="Check that no record was edited, removed or reordered."
 )
 @click.option(
     "--nodes",
@@ -38,9 +38,12 @@ def command(
 ) -> None:
     """List the commands that were run on a cluster from this machine, newest first.
 
-    The history reveals tampering. Each record contains the digest of the previous record, and
-    the digests of the run's event log and report. With --verify, the command reports the first
-    record whose digests do not match, and exits with code 5.
+    The history has one record for each run of a command. You can check
+    whether somebody has tampered with the records, because each record
+    contains the digest (hash) of the previous record. It also contains the
+    digests of the run's event log and report. With --verify, the command
+    reports the first record whose digests do not match, and exits with code
+    5.
 
     Every run also writes the digest of the newest record to the nodes' systemd journals. With --nodes,
     the command compares the history with those digests. This check detects records that were removed

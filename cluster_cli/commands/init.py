@@ -34,7 +34,8 @@ from cluster_cli.base.topology_file import FILE_NAME
     "--from",
     "node",
     metavar="USER@ADDRESS",
-    help="Fetch a running cluster's topology and secrets from this node, to manage the cluster from this machine.",
+    help="Fetch the topology and secrets of a running cluster from the node at ADDRESS. You can then manage that "
+    "cluster from the local machine.",
 )
 @click.option(
     "--recovery-sheet",
@@ -60,12 +61,14 @@ def command(
 ) -> None:
     """Write a commented topology.yml to DIRECTORY, together with a JSON Schema for editors.
 
-    The topology file describes the cluster: its nodes, and the services that run on them.
-    In a lab, the nodes are containers on this machine.
+    The topology file describes the cluster: its nodes, and the services that
+    run on them. A cluster whose nodes are containers on this machine is
+    called a lab.
 
-    With --from, the command instead fetches the topology, the secrets (passwords and keys) and
-    the certificate authorities of a running cluster into a new DIRECTORY. The nodes are not
-    changed.
+    With --from, the command does not write a new topology. Instead, it copies
+    the files of a running cluster into DIRECTORY, which must be new. These
+    files are the topology, the secrets (passwords and keys) and the
+    certificate authorities. The nodes are not changed.
 
     \b
     cluster init shop --from admin@10.0.0.11 --recovery-sheet sheet
@@ -143,8 +146,8 @@ def new_cluster_name(directory: Path, name: str | None) -> str:
 def write_topology(directory: Path, text: str) -> None:
     """Write a topology, and a JSON Schema for editors. An existing topology is kept as topology.yml.before.
 
-    Raises ClusterError if the files cannot be written, or if a run is using the existing topology. In both
-    cases, the existing topology stays unchanged.
+    Raises ClusterError if the files cannot be written, or if another command is using the existing topology.
+    In both cases, the existing topology stays unchanged.
     """
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.render.edit import replace_file
@@ -178,7 +181,8 @@ def write_topology(directory: Path, text: str) -> None:
 def lock_cluster(path: Path) -> AbstractContextManager[None]:
     """Return a context manager that locks the cluster while its topology is replaced.
 
-    The file may be invalid, so the cluster's name is found with a regular expression.
+    The lock's path depends on the cluster's name. The function finds that name with a regular expression, because
+    the existing topology file might be too broken to parse.
     """
     from cluster_cli.base.paths import ClusterPaths
     from cluster_cli.runs.lock import held

@@ -12,7 +12,8 @@ from cluster_cli.commands.options import output_option
 def command(output: str) -> None:
     """List the clusters that you have used from this machine.
 
-    For each cluster, the command shows the last run and the topology file.
+    For each cluster, the command shows the most recent run of a `cluster`
+    command, and the path of the topology file.
     """
     from cluster_cli.commands.show.clusters import clusters_table
     from cluster_cli.commands.show.console import show

@@ -81,8 +81,8 @@ def new_nodes(
         for machine in new_machines
     }
     if like and any("ssh" in entry for entry in entries.values()):
-        # Each new node starts as a copy of the previous node. Set `ssh` on every new node, so that none inherits
-        # the previous node's value.
+        # With `like`, each new node's entry starts as a copy of the entry that was added before it. Set `ssh` on
+        # every new node, so that no node inherits the `ssh` settings of another new node.
         entries = {name: {**entry, "ssh": copied_ssh | entry.get("ssh", {})} for name, entry in entries.items()}
     return {name: {key: format_flow(value) for key, value in entry.items()} for name, entry in entries.items()}
 

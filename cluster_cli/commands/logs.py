@@ -42,9 +42,10 @@ def command(
 ) -> None:
     """Show the logs of all nodes, or of the selected ones, sorted by time.
 
-    If the topology has a `logs` section, all nodes send their logs to the receivers listed there,
-    and the command reads the logs from one receiver. Otherwise, the command reads the systemd journal of
-    each node.
+    If the topology has a `logs` section, all nodes send their logs to the
+    nodes that this section lists. The command then reads the logs from one of
+    these receiving nodes. Without a `logs` section, the command reads the
+    systemd journal of each node.
 
     \b
     cluster logs -s keepalived --since -1h

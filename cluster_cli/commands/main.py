@@ -1,4 +1,4 @@
-"""Define the `cluster` command, which loads subcommands by name, and prints all errors."""
+"""Define the `cluster` command, which loads subcommands by name and prints the errors that they raise."""
 
 import gc
 import importlib
@@ -78,10 +78,12 @@ class Commands(click.Group):
 def cluster(session: Session, debug: bool) -> None:
     """Set up and maintain a high-availability cluster from one topology file.
 
-    CLUSTER is a topology file, or a directory that contains a topology.yml. Name it with
-    `-C CLUSTER`. If a command takes no other argument, you can omit `-C`, as in
-    `cluster status shop`. If you name no cluster, the first of these that exists is used:
-    $CLUSTER_TOPOLOGY, ./topology.yml, ./inventories/lab/topology.yml.
+    CLUSTER is a topology file, or a directory that contains a topology.yml.
+    To tell a command which cluster to use, write `-C CLUSTER` after the
+    command. If a command takes no other argument, you can omit `-C`, as in
+    `cluster status shop`. If you name no cluster, the first of these that
+    exists is used: $CLUSTER_TOPOLOGY, ./topology.yml,
+    ./inventories/lab/topology.yml.
 
     \b
     To try a first cluster in containers on this machine:
@@ -97,7 +99,7 @@ def main(arguments: list[str] | None = None) -> None:
     """Run the command line, and exit with one of the codes in docs/reference/exit-codes.md."""
     session, args = Session(), sys.argv[1:] if arguments is None else arguments
     os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # stops pydantic's slow search for plugins
-    gc.set_threshold(100_000)  # collect rarely, because most objects come from imports and stay in use
+    gc.set_threshold(100_000)  # collect garbage rarely, because most objects come from imports and stay in use
     try:
         code = cluster.main(args, prog_name="cluster", standalone_mode=False, obj=session)
     except click.exceptions.Abort:
@@ -131,7 +133,7 @@ def print_error(error: ClusterError, session: Session) -> Exit:
     """Print an error to stderr. With JSON output, also print it as JSON to stdout. Return the exit code."""
     error.hint = add_cluster_option(error.hint, session.cluster)
     headline = paint("error: ", fg="red", bold=True) + error.what
-    click.echo(str(error).replace(error.what, headline, 1), err=True)  # `what` may come after a list of problems
+    click.echo(str(error).replace(error.what, headline, 1), err=True)  # the headline is not always the first line
     if session.json:
         parts = {"what": error.what, "where": error.where, "why": error.why, "next": error.hint}
         click.echo(json.dumps({"schema_version": 1, "error": {**parts, "code": int(error.code)}}))

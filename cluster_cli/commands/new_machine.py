@@ -20,8 +20,8 @@ def prepare_machine(
 ) -> Mapping[str, str]:
     """In a lab, build the new node's image. Otherwise, accept the new machine's host key, and test the login.
 
-    Return the node's new settings, including the host key if the topology sets one. The old machine keeps
-    serving clients during this step, unless it was reinstalled to serve as the new machine.
+    Return the node's new settings. If the topology sets a host key for the node, they include the new host key.
+    If the new machine is a different machine, the old machine continues to serve clients during this step.
     """
     if workspace.topology.is_lab:
         build_images(workspace, [node], changed.topology.nodes[node].release)

@@ -42,10 +42,11 @@ def change_options(function: Function) -> Function:
 def command() -> None:
     """Add, remove, replace and drain nodes, without editing the topology file by hand.
 
-    Most commands change the topology file, show the changed lines, and apply the result
-    like `cluster up`. Comments and formatting are kept. If the result would
-    not be valid, nothing is changed, and the command shows the reasons. To resume
-    an interrupted command, run it again.
+    Most subcommands edit the topology file, show the changed lines, and then
+    apply the new topology to the nodes, as `cluster up` does. The file's
+    comments and formatting are preserved. If the new topology would not be
+    valid, nothing is changed, and the command shows the reasons. To resume an
+    interrupted command, run it again.
 
     \b
     cluster node drain web1                stop sending new requests to web1
@@ -64,13 +65,15 @@ def command() -> None:
 def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
     """Stop sending new requests to NODE, for example to repair it. Its load balancing weight is kept.
 
-    Requests in progress are completed. Clients that have a sticky session on the node
-    continue to use it. A drained load balancer gives open connections two seconds to finish, and
-    then passes its virtual IPs to another load balancer. New connections wait during that time.
-    The node stays drained until you run `cluster node undrain`.
+    Requests in progress are completed. Clients that have a sticky session on
+    the node continue to use the node. If NODE is a load balancer, it gives
+    open connections two seconds to finish, and then passes its virtual IPs to
+    another load balancer. New connections wait during those two seconds. The
+    node stays drained until you run `cluster node undrain`.
 
-    The command refuses to drain a node that accepts the writes for a database or cache. It also
-    refuses if no other node of the service would be left to serve clients.
+    The command refuses to drain a node that accepts the writes for a database
+    or cache. It also refuses if one of NODE's services would have no
+    remaining node to serve clients.
 
     \b
     cluster node drain web1 && cluster ssh web1 -- sudo reboot
@@ -109,7 +112,8 @@ def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -
 @click.option(
     "--site",
     metavar="SITE",
-    help="Location of the new node, such as a rack or a datacenter. Default: the site of the --like node.",
+    help="Location of the new node, such as a rack or a datacenter. Default: the site of the node that --like "
+    "names.",
 )
 @click.option(
     "--inventory",
@@ -131,8 +135,10 @@ def add(
 ) -> None:
     """Add NODE to the cluster. In a lab, its container is created.
 
-    The option --like does not copy settings that belong to one machine: addresses, interfaces, routes,
-    host key, SSH host, `take_over` and `drained`. The new node gets no traffic until its
+    With --like, the new node gets the services and settings of an existing
+    node. Settings that are specific to one machine are not copied: the
+    addresses, interfaces, routes, host key and SSH host, and the topology
+    fields `take_over` and `drained`. The new node gets no traffic until its
     services are healthy.
 
     \b
@@ -163,14 +169,19 @@ def add(
 def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
     """Remove NODE from the topology. You must type its name to confirm.
 
-    In a lab, the other nodes take over first. Then the node is deleted with its data.
+    In a lab (a cluster of containers), the other nodes first take over NODE's
+    work. Then NODE's container is deleted with its data.
 
-    On an existing machine, the services stop after the other nodes have taken over. Then the
-    command uninstalls the cluster from the machine, as `cluster down` does, and lists what
-    remains, such as databases. Unlike `down`, this command does not restart the services that `up` replaced,
-    because the machine's original keepalived could claim the cluster's
-    virtual IPs. If a machine does
-    not answer, the command leaves it unchanged, and lists the services that remain on it.
+    On a machine that you provided, NODE's services stop after the other nodes
+    have taken over. Then the command uninstalls what `cluster up` installed
+    there, as `cluster down` does, and lists what remains, such as databases.
+    If the machine does not answer, the command leaves it unchanged, and lists
+    the services that remain on it.
+
+    Unlike `cluster down`, this command does not restart the services that ran
+    on the machine before `cluster up` replaced them. If they were restarted,
+    the machine's original keepalived could claim virtual IPs that the cluster
+    still uses.
 
     The command refuses if NODE accepts the writes for a database or cache, if NODE might have
     the only remaining copy of a service's data, or if a service needs NODE for its quorum. To
@@ -197,7 +208,7 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
     "--ssh-host",
     "host",
     metavar="ADDRESS",
-    help="SSH address of the new machine. Needed if the topology has `ssh.host` for the node.",
+    help="SSH address of the new machine. Needed with --address if the topology sets `ssh.host` for the node.",
 )
 @click.option(
     "--release", type=LazyChoice(release_names), help="Debian release of the new lab node. Default: unchanged."
@@ -219,21 +230,27 @@ def replace(
 ) -> None:
     """Replace the machine of NODE with a newly installed one. The node keeps its name and services.
 
-    First the other nodes take over: the load balancers stop using NODE, and writes move
-    to another node. Then the services are installed on the new machine, which copies the
-    data of databases, caches, coordination services and shares from the other nodes. All
-    other data on the old machine is lost. The command warns you if this data includes logs or
-    metrics collected from the whole cluster. NODE serves clients again after its services have
-    been tested. You must type the node's name to confirm.
+    First the other nodes take over: the load balancers stop using NODE, and
+    writes move to another node. Then the services are installed on the new
+    machine. The new machine copies the data of databases, caches,
+    coordination services and file shares from the other nodes. All other data
+    on the old machine is lost. The command warns you if the lost data
+    includes logs or metrics that NODE collected from the whole cluster. NODE
+    serves clients again after its services have been tested. You must type
+    the node's name to confirm.
 
-    In a lab, the container is deleted and created again.
+    In a lab (a cluster of containers), NODE's container is deleted and
+    created again.
 
-    On existing machines, the services are first uninstalled from the old machine, if it still answers.
-    You must also confirm the host key of the new machine, as with `cluster trust`.
+    Outside a lab, the services are first uninstalled from the old machine, if
+    it still answers. You must also confirm the host key of the new machine,
+    as with `cluster trust`.
 
-    The command refuses if NODE has the only copy of some data or the only tested backups,
-    if a service would lose its quorum, or if the other nodes of a service are down. If a
-    service runs only on NODE, the replacement interrupts that service. The command warns you first.
+    The command refuses if NODE has the only copy of some data, or the only
+    backups that passed a restore test. It also refuses if a service would
+    lose its quorum, or if the other nodes of a service are down. If a service
+    runs only on NODE, the replacement interrupts that service, and the
+    command warns you about this first.
 
     \b
     cluster node replace web1                        a new container in a lab, or a reinstalled machine

@@ -116,7 +116,7 @@ def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str
     def edit_topology(text: str) -> str:
         template_node = like
         for number, node in enumerate(nodes if nodes[0] not in existing else ()):
-            # `add_to_address` changes only addresses, so the other settings are the same for all new nodes.
+            # Give each new node the next address. `add_to_address` returns all other settings unchanged.
             node_settings = {key: add_to_address(value, number) for key, value in settings.items()}
             at_end = has_auto_addresses and "address" not in node_settings
             text = add(text, node, template_node, node_settings, at_end=at_end)
@@ -182,8 +182,8 @@ def apply_topology(
 
     Args:
         removed: The nodes that this command removed from the topology.
-        only: The stages to run; empty for all.
-        is_last: Whether this is the last run of the command. Only the last run verifies the nodes.
+        only: The stages (the steps of `cluster up`) to run; empty for all.
+        is_last: Whether the command applies the topology for the last time. The nodes are tested only then.
     """
     workspace = Workspace.open(options.cluster)
     request = Request(

@@ -63,9 +63,9 @@ def remove_nodes(nodes: Sequence[str], options: Options) -> int:
 
 
 def continue_removal(workspace: Workspace, nodes: Sequence[str], options: Options, result: Result) -> int:
-    """Apply the topology when an earlier command has already removed the nodes from the file.
+    """Finish the removal of nodes that an earlier command already deleted from the topology file.
 
-    Return the exit code.
+    The remaining step is to apply the topology. Return the exit code.
     """
     if options.applying and not options.dry:
         confirm_name(" ".join(nodes), describe_removal({}, (), lab=workspace.topology.is_lab), options.yes)
@@ -131,8 +131,8 @@ def write_without_nodes(options: Options, nodes: Sequence[str]) -> None:
 def needs_handover(topology: Topology, nodes: Sequence[str]) -> bool:
     """Return whether the nodes must hand over their services before they are removed from the topology.
 
-    An existing machine must always do so. A lab node (a container) must do so only if one of its services sets
-    `leaves_first`, which means that a node must leave the service before its container is deleted.
+    Outside a lab, a handover is always needed. In a lab, where nodes are containers, it is needed only if one of
+    the nodes' services sets `leaves_first`. A node must leave such a service before its container is deleted.
     """
     members = cluster_of(topology).members()
     return not topology.is_lab or any(group.leaves_first and {*nodes} & {*group.nodes} for group in members)
@@ -169,9 +169,9 @@ def retire_nodes(
 def stepwise_removal_edits(topology: Topology, nodes: Sequence[str]) -> list[Callable[[str], str]]:
     """Return the topology edits for services that can lose only one node at a time.
 
-    Each edit takes one node out of those services. There is no edit for the last node, which the caller removes
-    in its final edit. Each edit must be applied to the cluster before the next edit is made. If an interrupted
-    command has already made an edit, that edit changes nothing.
+    Each edit takes one node out of those services. The last node gets no edit here, because the caller removes
+    that node itself. Each edit must be applied to the cluster before the next edit is made. It is safe to repeat
+    an edit after an interrupted command: the repeated edit changes nothing.
     """
     members = cluster_of(topology).members()
     paths = [group.leave_in_turn for group in members if group.leave_in_turn and {*nodes} & {*group.nodes}]

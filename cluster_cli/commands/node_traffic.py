@@ -28,7 +28,7 @@ DRAIN_REFUSAL = Refusal("the node cannot be drained", "")  # never shown, becaus
 
 
 def open_drained_workspace(options: Options, serving: Collection[str] = ()) -> Workspace:
-    """Open the workspace, and mark every node that has an unfinished change as drained.
+    """Open the workspace, and mark as drained every node whose upgrade or replacement is unfinished.
 
     Args:
         serving: The nodes that must keep serving clients, even though their change is unfinished.
@@ -63,7 +63,7 @@ def mark_drained(text: str, node: str) -> str:
 
 
 def release_virtual_ips(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
-    """Drain each given node that holds a virtual IP, so that open requests finish before the IP moves."""
+    """Drain those of `nodes` that hold a virtual IP, so that open requests finish before the IP moves."""
     if not {*nodes} & {host.name for host in workspace.inventory.group("keepalived")}:
         return
     addresses = gather(workspace.topology, workspace.inventory)["virtual_ips"].values()
@@ -90,12 +90,12 @@ def apply_unverified(
     nodes: Sequence[str] = (),
     required: Collection[str] = (),
 ) -> None:
-    """Apply a topology without verification.
+    """Apply a topology, but do not test the nodes afterwards.
 
     Raises ClusterError if anything fails, and KeyboardInterrupt if the run was interrupted.
 
     Args:
-        only: The stages to run; empty for all.
+        only: The stages (the steps of `cluster up`) to run; empty for all.
         nodes: The nodes to apply the topology to; empty for all.
         required: The nodes that must be reachable. Other unreachable nodes are only reported.
     """

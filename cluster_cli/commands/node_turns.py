@@ -29,7 +29,7 @@ class NodeChange:
 
     Attributes:
         description: The text that is printed after the node's name, for example "installs its updates".
-        action: The function that makes the change. It receives the workspace in which the node is drained.
+        action: The function that makes the change. Its argument is a workspace that marks the node as drained.
         rollback: The function that rolls the change back, or None if a rollback is not possible.
         irreversible_packages: The packages that a rollback cannot return to their old version.
         replacing: Whether the node gets a new machine, and so loses its data.
@@ -46,8 +46,8 @@ class NodeChange:
 def change_nodes(changes: Sequence[NodeChange], options: Options, timeline: Timeline) -> None:
     """Change the nodes in order. At the first failure, print which nodes are done, and raise ClusterError."""
     # To save an Ansible run, a single run undrains the previous node and drains the next node.
-    # After an interrupted command, a node can still be drained although it passed its test. Start with that node
-    # as `previous_node`, so that it is undrained first.
+    # An interrupted command can leave a node in the drained state even though the node passed its test. Start with
+    # that node as `previous_node`, so that it is undrained first.
     previous_node = next(iter(progress.tested_nodes(Workspace.open(options.cluster))), "")
     for index, change in enumerate(changes):
         try:
@@ -158,7 +158,7 @@ def handle_failure(
 
 
 def undrain_node(node: str, options: Options, timeline: Timeline) -> None:
-    """Undrain a changed node, unless the topology file itself drains it. Do nothing if `node` is empty."""
+    """Undrain a changed node, unless the topology file marks it as drained. Do nothing if `node` is empty."""
     if not node:
         return
     workspace = open_drained_workspace(options, serving=(node,))

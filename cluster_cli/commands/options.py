@@ -18,7 +18,8 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 LAB_DIRECTORY = Path("inventories/lab")
 CLUSTER_ENV_VAR = "CLUSTER_TOPOLOGY"
 DEFAULT_HELP = f"Default: ${CLUSTER_ENV_VAR}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
-# Keys in `context.meta`: OPTION_KEY for the value of a command's -C, and GROUP_KEY for that of its group's -C.
+# Keys in `context.meta`. OPTION_KEY stores the value of -C that was given to a command. GROUP_KEY stores the value
+# of -C that was given to a command group, as in `cluster certs -C shop list`.
 OPTION_KEY, GROUP_KEY = f"{__name__}.option", f"{__name__}.noun"
 
 
@@ -35,7 +36,10 @@ class LazyChoice(click.Choice[str]):
 
 
 class StageChoice(LazyChoice):
-    """The name of a stage, or of a playbook in the topology. `selected_stages` later rejects an unknown name."""
+    """The name of a stage (a step of `cluster up`), or of a playbook in the topology.
+
+    This class accepts any well-formed playbook name. `selected_stages` later rejects names that do not exist.
+    """
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
         """Return the name. Raises BadParameter if it is neither a stage nor a valid name for a playbook."""
@@ -46,7 +50,7 @@ class StageChoice(LazyChoice):
 
 
 class RenamedOption(click.Option):
-    """An option that still accepts its old name, which must be declared last. The help omits the old name."""
+    """An option that still accepts its old name, but hides it in the help. Declare the old name last."""
 
     def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
         """Return the option's names, without the old name, and its help text."""
@@ -102,7 +106,10 @@ def is_on_command_line(context: click.Context, parameter: click.Parameter) -> bo
 
 
 def named_cluster(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
-    """Return the cluster that the user named. The command overrides its group, which overrides the environment.
+    """Return the cluster that the user named.
+
+    A cluster that was given to the command itself has the highest priority. Next comes the option -C of the
+    command group, and then the environment variable.
 
     Raises UsageError if the argument CLUSTER and the option -C name different clusters.
     """
@@ -230,10 +237,10 @@ node_argument = click.argument("node", shell_complete=node_names)
 full_option = click.option(
     "--full",
     is_flag=True,
-    help="Run every Ansible role on every node. Default: skip a role if neither its settings nor the state of "
-    "the node have changed since the last successful `up`.",
+    help="Run every Ansible role on every node. By default, a role is skipped on a node if the role's settings "
+    "and the node's state are unchanged since the last successful `cluster up`.",
 )
-plain_option = click.option("--plain", is_flag=True, help="Print plain progress lines, even on a terminal.")
+plain_option = click.option("--plain", is_flag=True, help="Show progress as plain lines, even on a terminal.")
 yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 
 

@@ -25,6 +25,9 @@ IRREVERSIBLE = "the first node that updates {}; the package mirrors no longer ha
 class PackageUpgrade:
     """An upgrade of packages.
 
+    `cluster upgrade` calls the same methods on this class and on `ReleaseUpgrade`. Some of these methods have work
+    to do only in `ReleaseUpgrade`.
+
     Attributes:
         nodes: The nodes to upgrade; empty for all nodes.
         package_names: The packages to upgrade; empty if the user named no packages.

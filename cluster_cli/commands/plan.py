@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(stage_names),
-    help="Plan only this stage. Stages are the steps of `up`, such as `database`. Each entry under "
+    help="Plan only this stage. Stages are the steps of `cluster up`, such as `database`. Each entry under "
     "`playbooks` in the topology is a stage, too. Can be repeated.",
 )
 @click.option("--diff", is_flag=True, help="Show the diff of every change.")
@@ -51,17 +51,19 @@ def command(
 ) -> None:
     """Show what `up` would change, without changing anything.
 
-    The summary lists what would be created, changed, restarted and stopped, and on which
-    nodes. The diff of each change follows. On a terminal, the diffs are shown only if
-    they fit on the screen, or with --diff.
+    The summary lists what would be created, changed, restarted and stopped,
+    and on which nodes. After the summary, the command prints the diff of each
+    change. On a terminal, it omits the diffs if they do not fit on the
+    screen. Use --diff to see them anyway.
 
     Existing machines might already run services that `cluster` did not set
     up. The plan lists the services that `up` would replace, stop, or block
-    with the firewall. For each service, the plan says what you must add to
-    the topology to keep the service.
+    with the firewall. For each of these services, the plan says what you must
+    add to the topology if you want to keep the service.
 
-    The plan for a new node is incomplete, because files from packages cannot be compared
-    before the packages are installed.
+    The plan for a new node is incomplete. The node's packages are not
+    installed yet, so the command cannot show how `up` would change the files
+    that come with those packages.
 
     \b
     Exit codes:

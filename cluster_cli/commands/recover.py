@@ -19,14 +19,15 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 def command(database: str | None, without: tuple[str, ...], **rest: Any) -> None:
     """Restart DATABASE after all of its nodes stopped. The node with the latest data starts first.
 
-    The command asks every node for its replication position, and shows the positions. If
-    all nodes answer, the command knows which node has the latest data, and does not ask for
-    confirmation. In that case, you can also use `cluster up` instead of this command.
+    The command asks every node for its replication position, and shows the
+    positions. If all nodes answer, the command knows which node has the
+    latest data, and does not ask for confirmation. When all nodes answer,
+    `cluster up` can restart the database, too.
 
-    If a node does not answer, the command stops, because that node might have
-    writes that the other nodes lack. If the node is permanently lost, name it
-    with --without. You must then confirm that you accept the loss of any such
-    writes.
+    If a node does not answer, the command aborts, because that node might
+    have writes that the other nodes lack. If the node is permanently lost,
+    name it with --without. You must then confirm that you accept the loss of
+    any such writes.
 
     \b
     cluster recover main --dry-run         show the position of every node

@@ -260,9 +260,10 @@ def site_playbook() -> str:
 
 
 def with_all_stages(page: str) -> str:
-    """Return the page with one row per stage in its table, in the order of the stages.
+    """Update the page's table of stages (the steps of `cluster up`), and return the page.
 
-    Existing descriptions are kept. A new row uses the title of the stage as its description.
+    The table gets one row per stage, in the order in which the stages run. Existing descriptions are kept. A new
+    row uses the title of the stage as its description.
     """
     descriptions = dict(re.findall(r"^\| `(\w+)` \| (.*) \|\n", page, re.MULTILINE))
     rows = "".join(f"| `{stage.name}` | {descriptions.get(stage.name, stage.title)} |\n" for stage in STAGES)

@@ -14,16 +14,18 @@ from cluster_cli.commands.options import node_argument
 @click.option("--clone", is_flag=True, help="Copy all data, even if the node could catch up by replication.")
 @operation_options
 def command(node: str, database: str | None, clone: bool, **rest: Any) -> None:
-    """Bring NODE back into its database cluster. NODE can be a former primary, or have outdated data, for example.
+    """Bring NODE back into its database cluster, for example if it is a former primary or has outdated data.
 
-    The command compares NODE's data with the data of the other nodes. If NODE merely
-    lags behind, NODE resumes replication. If NODE has writes that the other nodes lack,
-    the command shows those writes, moves NODE's data aside, and copies all data from
-    a healthy node over TLS.
+    The command compares NODE's data with the data of the other nodes. If NODE
+    merely lags behind, NODE resumes replication. If NODE has writes that the
+    other nodes lack, the command shows those writes, and moves NODE's data
+    aside without deleting it. Then the command copies all data from a healthy
+    node to NODE, over TLS.
 
-    If NODE is listed under `standby` in the topology and cannot resume
-    replication, the command also copies all data to NODE. DATABASE is
-    required if NODE is a standby of several databases.
+    NODE can also be a standby, which is an extra replica that a database
+    lists under `standby` in the topology. If a standby cannot resume
+    replication, the command copies all data to it. DATABASE is required if
+    NODE is a standby of several databases.
 
     \b
     cluster rejoin db1 --dry-run           show the state, and what would be done

@@ -117,8 +117,9 @@ class ReleaseUpgrade:
     def node_change(self, plan: NodePlan) -> NodeChange:
         """Return the change that upgrades one node.
 
-        A lab node can be rolled back to its old release. Database nodes are the exception, because an older
-        MariaDB version cannot use data that was copied from a newer version.
+        A lab node (a container) can be rolled back to its old release, unless it runs a database. A database node
+        would have to copy its data from the other nodes, and an older MariaDB version cannot use data that was
+        copied from a newer version.
         """
         if self.workspace.topology.is_lab:
             node_change, old_release = (
@@ -149,7 +150,7 @@ class ReleaseUpgrade:
         system_tables.upgrade_system_tables(workspace, node)
 
     def finish(self) -> None:
-        """If a whole lab was upgraded, move the new release from each node's settings to `lab.release`."""
+        """If a whole lab was upgraded, set the new release once in `lab.release`, instead of on each node."""
         workspace = Workspace.open(self.options.cluster)
         topology = workspace.topology
         if not topology.is_lab or topology.lab.release == self.release or self.nodes:

@@ -10,14 +10,14 @@ from cluster_cli.commands.options import cluster_argument, output_option
 @click.command(short_help="Print the path of a run's report, or copy the report.")
 @cluster_argument
 @click.option(
-    "--run", "name", metavar="RUN", help="Name of a run, from `cluster history`. Default: the last `up`."
+    "--run", "name", metavar="RUN", help="A run that `cluster history` lists. Default: the last `cluster up`."
 )
 @click.option(
     "-w", "--write", type=click.Path(dir_okay=False, path_type=Path), help="Copy the HTML report to this file."
 )
 @output_option
 def command(cluster: Path, name: str | None, write: Path | None, output: str) -> None:
-    """Print the path of a past run's report. By default, the run is the last `cluster up`.
+    """Print the path of an earlier command's report. Default: the last `cluster up`.
 
     The report is a single HTML file that you can share. With `-o json`, the command prints
     the report's data as JSON instead.
@@ -42,7 +42,7 @@ def command(cluster: Path, name: str | None, write: Path | None, output: str) ->
         )
     path = runs[0].path / "report.html"
     # Do not regenerate a stored report if the topology has changed since the run. The new report would take its
-    # nodes and endpoints from the current topology, so they would be wrong for that run.
+    # nodes and endpoints from the current topology, and so would show the wrong ones for that run.
     is_stored = path.is_file() and path.with_suffix(".json").is_file()
     if not is_stored or runs[0].facts().get("topology_sha256") == workspace.sha256:
         write_report(workspace, runs[0])

@@ -19,20 +19,20 @@ if TYPE_CHECKING:
 @click.option(
     "--to",
     type=click.Choice(["scratch", "cluster"]),
-    help="Where to restore to. `scratch`: a separate instance on the backup node. `cluster`: in place, on the "
-    "nodes of the running database.",
+    help="Where to restore to. `scratch` creates a separate database instance on the backup node. `cluster` "
+    "replaces the data on the nodes of the running database.",
 )
 @click.option(
     "--at",
     metavar="TIME|GTID",
-    help="Point in time to restore to: a GTID position, or a date and time (local time, unless it has an offset "
-    "such as +00:00). Default: the latest possible.",
+    help="Point in time to restore to: a GTID position, or a date and time. The time is local time, unless you "
+    "add an offset such as +00:00. Default: the latest point that can be restored.",
 )
 @click.option(
     "--backup",
     metavar="ID",
     help="ID of the backup to start from, as listed by `cluster backups`. Default: the last backup before the "
-    "point in time.",
+    "point in time that you restore to.",
 )
 @click.option(
     "--before-query",
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     metavar="PATTERN",
     help="Restore to just before the statement that matches this regular expression.",
 )
-@click.option("--since", metavar="TIME", help="Earliest time that --before-query searches. Default: one day ago.")
+@click.option("--since", metavar="TIME", help="Start of the search for --before-query. Default: one day ago.")
 @click.option(
     "--table",
     metavar="SCHEMA.TABLE",
@@ -64,14 +64,14 @@ if TYPE_CHECKING:
 @click.option(
     "--discard", "discard", is_flag=True, help="Delete the separate instance that `--to scratch` created."
 )
-@click.option("--undo", "undo", is_flag=True, help="Put back the data that the restore replaced.")
+@click.option("--undo", "undo", is_flag=True, help="Put back the data that an earlier restore replaced.")
 @click.option(
     "--delete-previous",
     "--confirm",
     "delete_previous",
     cls=RenamedOption,
     is_flag=True,
-    help="Delete the data that the restore replaced. After that, you cannot use --undo.",
+    help="Delete the data that an earlier restore replaced. After that, you cannot use --undo.",
 )
 @cluster_option
 @dry_run_option
@@ -101,40 +101,46 @@ def command(
     """Restore a database to a point in time, either as a copy on a backup node or in place of the
     running database. The command also restores files, caches, the topology and the secrets.
 
-    For a database, choose the target with --to, --node or --table. Instead of a database,
-    you can name a cache or an entry under `backup.files`. To restore the topology and the
-    secrets, give the word `cluster` as DATABASE.
+    To restore a database, use one of the options --to, --node and --table,
+    which are described below. Instead of a database, you can name a cache or
+    an entry under `backup.files`. To restore the topology and the secrets,
+    give the word `cluster` as DATABASE.
 
-    --at gives the point in time: a date and time, or a GTID position (for MySQL, a
-    GTID set as in `@@gtid_executed`). Alternatively, `--before-query PATTERN` restores to just
-    before the statement that matches PATTERN, a case-insensitive regular expression. Exactly one
-    statement must match. --dry-run lists all matching statements, with their times and positions.
+    --at gives the point in time: a date and time, or a GTID position (for
+    MySQL, a GTID set as in `@@gtid_executed`). Alternatively,
+    `--before-query PATTERN` restores to just before the statement that
+    matches PATTERN, a case-insensitive regular expression. Exactly one
+    statement must match. With --dry-run, the command lists all matching
+    statements, with their times and positions.
 
-    `--to scratch` creates a separate instance on the backup node, and does not change the
-    running database. The instance listens on a Unix socket until you delete it with
-    --discard.
+    `--to scratch` restores into a separate database instance on the backup
+    node, and does not change the running database. The separate instance
+    listens on a Unix socket until you delete it with --discard.
 
     `--to cluster` restores in place: it replaces the data of the running
     database on all of the database's nodes. The database stays available
-    until the restored data is on the first node. After that, a Galera
-    database is briefly unavailable, and a database without Galera is
-    unavailable until all nodes have copied the data. You must type the
-    database's name to confirm. The previous data stays on the nodes: --undo
-    puts it back, and --delete-previous deletes it. If the command is
-    interrupted, repeat it to continue.
+    while the command brings the restored data to the first of these nodes.
+    Then an outage begins. With Galera, the outage is brief. Without Galera,
+    it lasts until all nodes have copied the restored data.
 
-    Files and caches are restored either to a new directory on this machine (`--into
-    DIRECTORY`), or to their original paths on the nodes (`--to cluster`). With `--to cluster`,
-    existing files are moved aside, and a cache stops briefly. To restore the topology and the
-    secrets, you must use --into.
+    You must type the database's name to confirm an in-place restore. The
+    previous data stays on the nodes: --undo puts it back, and
+    --delete-previous deletes it. If the command is interrupted, repeat it to
+    continue.
+
+    Files and caches are restored either to a new directory on this machine
+    (`--into DIRECTORY`), or to their original paths on the nodes
+    (`--to cluster`). With `--to cluster`, existing files are moved aside. A
+    cache is stopped briefly while it is restored. To restore the topology and
+    the secrets, you must use --into.
 
     --node restores one node of the running database, for example after the
     node's disk was lost or its data became corrupt. The node gets the latest
     backup and the binary logs, and then replicates the remaining changes from
-    the other nodes. The other nodes stay available. If the node to restore
-    accepts writes, run `cluster switchover` first. As with `--to cluster`,
-    you can repeat an interrupted command, and use --undo and
-    --delete-previous.
+    the other nodes. The other nodes stay available. If the node that you want
+    to restore currently accepts writes, first move the writes to another node
+    with `cluster switchover`. As with `--to cluster`, you can repeat an
+    interrupted command, and use --undo and --delete-previous.
 
     --table restores one table under the name `TABLE_restored_TIME`, without foreign keys and
     triggers. The existing table is not changed.
@@ -305,8 +311,8 @@ def run_restore(
     """Run the selected operation: restore, discard the separate instance, undo, or delete the previous data."""
     from cluster_cli.operations.backups import in_place, one_table, restoring, statement_search
 
-    # When continuing an in-place restore, do not search for the --before-query statement again. The search would
-    # fail, because it does not read binary logs that were written before the restore.
+    # When continuing an in-place restore, do not search for the --before-query statement again. That statement is
+    # in a binary log from before the restore. The search does not read those logs, so it would fail.
     if search[0] and not (to == "cluster" and in_place.has_unfinished_restore(workspace, request)):
         search_result = statement_search.find_statement(workspace, request, search[0], search[1])
         if isinstance(search_result, restoring.RestoreResult):

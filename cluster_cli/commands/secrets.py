@@ -25,8 +25,9 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
     `cluster up` creates missing secrets. All secrets are stored encrypted in
     secrets.yml, in the directory of the topology. Back up secrets.yml and its
     encryption key. The key is in ~/.config/cluster/NAME/vault-key, where NAME
-    is the cluster's name. To override this, set CLUSTER_VAULT_KEY_FILE to
-    another key file, or to a program that prints the key.
+    is the cluster's name. To get the key from somewhere else, set the
+    environment variable CLUSTER_VAULT_KEY_FILE to the path of another key
+    file, or of a program that prints the key.
 
     \b
     cluster secrets -C shop                                list secrets and their purpose
@@ -94,11 +95,11 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
     """Change the secret NAME in three steps. Each step runs on all nodes that use the secret.
 
     First, the nodes accept the new value as well as the old value. Second,
-    they use the new value. Third, they reject the old value. Like `up`, each
-    step is recorded in `cluster history`. Each step is verified before the
-    next step starts. If a step fails or is interrupted, run the same command
-    again to continue. You can run `cluster up` while a rotation is
-    unfinished.
+    they use the new value. Third, they reject the old value. The nodes are
+    tested after each step, before the next step starts. `cluster history`
+    records each step, as it records each `cluster up`. If a step fails or is
+    interrupted, run the same command again to continue. You can run
+    `cluster up` while a rotation is unfinished.
 
     \b
     cluster secrets rotate stats_password -C shop
@@ -123,7 +124,7 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
         if code != Exit.OK:
             click.echo(f"next: the rotation stopped at this step; continue with: {continue_command}", err=True)
             context.exit(int(code))
-        if keep_old and step == "use":  # do not complete this step, so that `cluster up` keeps both values
+        if keep_old and step == "use":  # leave this step unfinished, so that both values stay valid after `up`
             click.echo(f"{name} has a new value, and the old one still works")
             click.echo(f"next: use the new value in your applications, then: {continue_command}", err=True)
             return
@@ -136,17 +137,19 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
 def rekey(cluster: Path) -> None:
     """Encrypt the secrets file (secrets.yml) with a new key. The secrets keep their values; no node is contacted.
 
-    Use this command if somebody may have seen the encryption key. In that case, also replace the
-    secrets with `cluster secrets rotate`. If the command is interrupted, the secrets stay
-    readable; run the command again. Afterwards, copy the new key to other machines that manage
-    the cluster, to CI and to your backup.
+    Use this command if somebody may have seen the encryption key. In that
+    case, also run `cluster secrets rotate` to change the secrets themselves.
+    If the command is interrupted, the secrets stay readable; run the command
+    again. Afterwards, copy the new key to every other place that needs it:
+    other machines that manage the cluster, your CI system, and your backup.
 
     The old key is kept next to the new key, because other files might still
     be encrypted with the old key. An example of such a file is the private
     key of a certificate that you supplied.
 
-    If the key comes from a helper program, or the secrets are kept with sops, the
-    command shows how to change the key with that program.
+    The command cannot change the key if CLUSTER_VAULT_KEY_FILE names a
+    program that prints the key, or if the secrets are encrypted with the tool
+    `sops`. In these cases, the command shows how to change the key yourself.
     """
     from cluster_cli.operations.shared_key import clusters_with_same_key
     from cluster_cli.render.workspace import Workspace

@@ -9,6 +9,10 @@ from cluster_cli.commands import site_changes, site_link
 def command() -> None:
     """Work with the sites of a cluster. A site consists of the nodes that have the same `site` in the topology.
 
+    If a database is replicated between two sites, only one of the sites
+    accepts writes. To "move the writes" means to make the other site accept
+    them instead.
+
     \b
     cluster site switch west               move the writes to west, without losing data
     cluster site promote west              move the writes to west after the other site was lost

@@ -25,15 +25,20 @@ site_argument = click.argument("site", shell_complete=database_names)
 def switch(site: str, **rest: Any) -> None:
     """Move the writes to SITE, without losing any data. Both sites must be healthy.
 
-    A database or share with two sites has two entries in the topology, such as `main` and `main-west`.
-    Give one of these entries as SITE. To move all databases, shares and caches at once, give a location
-    as SITE, such as `west`. A location is a value of the nodes' `site` field.
+    To move all databases, file shares and caches at once, give a value of the
+    nodes' `site` field as SITE, such as `west`. You can also move a single
+    database or share. Such a database or share has two entries in the
+    topology, one for each site, such as `main` and `main-west`. As SITE, give
+    the name of the entry that will accept the writes.
 
-    The active site stops accepting writes. SITE applies the remaining writes
-    and takes over. The formerly active site then replicates from SITE.
-    Clients must reconnect. If the command is interrupted, the nodes finish
-    the move by themselves. You must still repeat the command to run the
-    program that `hook` names in the topology.
+    First, the currently active site stops accepting writes. Next, SITE
+    applies the writes that it still lacks, and starts accepting writes. The
+    formerly active site then replicates from SITE. Clients must reconnect.
+
+    If the topology sets `hook`, the command runs that program after the move,
+    for example to change a DNS record. If the command is interrupted, the
+    nodes finish the move by themselves, but they do not run the hook program.
+    To run it, repeat the command.
 
     \b
     cluster site switch main-west          move the writes of database main to its second site
@@ -49,22 +54,28 @@ def switch(site: str, **rest: Any) -> None:
 @site_argument
 @operation_options
 def promote(site: str, **rest: Any) -> None:
-    """Move the writes to SITE, even if the old site cannot hand them over.
+    """Make SITE accept the writes, even if the old active site is lost.
 
-    SITE is a database, a share or a location, as for `site switch`. If SITE
-    is a location, the caches at that location are promoted, too.
+    To promote all databases, file shares and caches at a site, give a value
+    of the nodes' `site` field as SITE, such as `west`. To promote a single
+    database or share, give the name of its topology entry for that site, such
+    as `main-west`.
 
-    The command shows what SITE has received and how many seconds of writes are probably
-    missing. To confirm, you must type the name that the command shows.
+    The command shows which data SITE has received from the old site. It also
+    estimates how many seconds of the most recent writes never reached SITE.
+    To confirm, you must type the name that the command shows.
 
-    The old site must stop accepting writes. If the old site answers, the
-    command makes it read-only. If it does not answer and the topology has a
-    `witness` (a node at a third site), the command waits until the old site
-    stops accepting writes by itself. If the old site does not answer and
-    there is no witness, you must power off the old site before you confirm.
+    The two sites must never accept writes at the same time, so the old site
+    has to stop accepting them first. If the old site answers, the command
+    makes it read-only. If the old site does not answer and the topology has a
+    `witness` (a node at a third site), the old site stops accepting writes by
+    itself, and the command waits for that. If the old site does not answer
+    and there is no witness, you must power off the old site before you
+    confirm.
 
-    When the old site is back, `cluster site rejoin` saves the missing writes
-    to a file for you to review.
+    When the old site is running again, use `cluster site rejoin`. That
+    command finds the writes that never reached SITE, and stores them in a
+    file for you to review.
 
     \b
     cluster site promote west --dry-run    show the state, and what would be missing
@@ -81,19 +92,25 @@ def promote(site: str, **rest: Any) -> None:
 @click.option(
     "--clone",
     is_flag=True,
-    help="Always make a new copy of all data. Continue even if the unreplicated writes cannot be saved.",
+    help="Copy all data from the active site, even if SITE could catch up by replication. With this option, the "
+    "command continues even if it cannot store SITE's unreplicated writes in a file.",
 )
 @operation_options
 def rejoin(site: str, clone: bool, **rest: Any) -> None:
     """Make SITE a replica of the active site again, for example after a disaster.
 
-    SITE is a database, a share or a location, as for `site switch`. Caches and shares resume replication
-    automatically. For a share, the command waits until SITE has a complete copy of the files.
+    The active site is the site that accepts writes. To rejoin all databases
+    and file shares at a site, give a value of the nodes' `site` field as
+    SITE, such as `east`. To rejoin a single database or share, give the name
+    of its topology entry for that site, such as `main`.
+
+    Caches and shares resume replication without this command. For a share,
+    the command waits until SITE has a complete copy of the files.
 
     If a database at SITE has writes that the active site lacks, the command
     saves these writes to a file, and lists the affected tables. The command
     then moves the database's files aside, and copies all data from the active
-    site. If the command is interrupted, repeat it.
+    site. If the command is interrupted, run it again.
 
     \b
     cluster site rejoin east --dry-run     show the state, and the number of unreplicated writes
@@ -105,23 +122,26 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
     run_on_sites("site-rejoin", operation, shares, None, site, {"clone": clone}, **rest)
 
 
-@click.command(short_help="Show the unreplicated writes that `rejoin` saved.")
+@click.command(short_help="Show the unreplicated writes that `rejoin` exported.")
 @site_argument
 @click.option(
     "--sql",
     is_flag=True,
-    help="Print the latest saved writes as SQL. Lines that start with ### show the changed rows.",
+    help="Print the most recent file of saved writes as SQL. Lines that start with ### show the changed rows.",
 )
 @cluster_option
 @output_option
 def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
     """List SITE's writes that never reached the active site. `cluster site rejoin` saved them to a file.
 
-    Review the writes before you apply them. A saved UPDATE can overwrite newer data, and a saved
+    Review the writes before you apply them to the active site (the site that
+    now accepts writes). A saved UPDATE can overwrite newer data, and a saved
     INSERT fails if another row now has the same key.
 
-    For a share, the command lists the files that `cluster site rejoin` replaced or deleted on SITE.
-    Not every listed file is a lost write. Some are old versions of files that changed on the active site.
+    For a file share, the command lists the files that `cluster site rejoin`
+    replaced or deleted on SITE. Not every listed file contains changes that
+    the active site lacks. Some are merely old versions of files that changed
+    on the active site.
 
     \b
     cluster site writes main                                  list the tables and the number of rows

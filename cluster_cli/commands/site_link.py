@@ -20,10 +20,15 @@ if TYPE_CHECKING:
 def cut(cluster: Path, site: str) -> None:
     """Drop all packets between the nodes at SITE and the nodes at all other sites. This works only in a lab.
 
-    This machine, and any nodes without a site, can still reach every node. The cut lasts until
-    you run `cluster site reconnect`, even if nodes restart. It also applies to nodes that are
-    currently stopped. Sites that are already cut off stay cut off. `cluster status` shows a cut
-    as a problem. You do not need `lab.distance` in the topology to cut off a site.
+    This machine, and any nodes without a site, can still reach every node.
+    SITE stays disconnected until you run `cluster site reconnect`, even if
+    nodes restart. Nodes that are currently stopped are disconnected when they
+    start. Sites that you disconnected earlier stay disconnected.
+    `cluster status` reports a disconnected site as a problem.
+
+    A lab is a cluster of containers on this machine. The command works
+    whether or not the lab simulates latency between its sites (`lab.distance`
+    in the topology).
     """
     from cluster_cli.lab.cuts import current_cuts, set_cuts
     from cluster_cli.render.workspace import Workspace, command_line
@@ -48,7 +53,9 @@ def cut(cluster: Path, site: str) -> None:
 def reconnect(cluster: Path) -> None:
     """Reconnect every site that `cluster site cut` has cut off. This works only in a lab.
 
-    Stopped nodes are reconnected when they start. The latency and packet loss in `lab.distance` still apply.
+    Stopped nodes are reconnected when they start. If the topology simulates
+    latency or packet loss between the sites (`lab.distance`), that simulation
+    continues.
     """
     from cluster_cli.lab.cuts import set_cuts
     from cluster_cli.render.workspace import Workspace

@@ -16,8 +16,8 @@ from cluster_cli.commands.options import cluster_option, node_argument
 def command(context: click.Context, cluster: Path, node: str, words: tuple[str, ...]) -> None:
     """Open a shell on NODE, or run COMMAND there, through the SSH connection that Ansible uses.
 
-    The host key is checked. The command exits with the remote shell's exit code. The connection and the
-    command are recorded in `cluster history`.
+    The host key is checked. `cluster ssh` exits with the remote shell's exit
+    code. `cluster history` records the connection and COMMAND.
 
     \b
     cluster ssh lb1

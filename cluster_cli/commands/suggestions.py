@@ -14,7 +14,7 @@ WORD_PATTERN = re.compile(r"'[^']*'|[^\s`;,]+")
 
 
 def add_cluster_option(hint: str, cluster: str) -> str:
-    """Return the hint. Add `-C CLUSTER` if the suggested commands would otherwise act on the default cluster.
+    """Return the hint. If its commands would act on the wrong cluster, append a reminder to add `-C CLUSTER`.
 
     Args:
         cluster: The cluster's path as the user gave it; empty for the default cluster.

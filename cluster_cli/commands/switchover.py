@@ -14,10 +14,12 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 def command(database: str | None, to: str | None, **rest: Any) -> None:
     """Move the writes to another node, without losing any data. DATABASE can also name a cache.
 
-    The new node accepts writes only after it has all of the old node's data. If the
-    switchover is not possible, nothing changes and the command says why. Clients lose
-    their connections and must reconnect, which takes one or two seconds. DATABASE is
-    optional if the cluster has only one database, or only one cache and no database.
+    The node that takes over starts accepting writes only after it has
+    received all data from the previous node. If the switchover is not
+    possible, nothing changes and the command says why. During a switchover,
+    clients lose their connections and must reconnect, which takes one or two
+    seconds. You can omit DATABASE if the cluster has only one database. You
+    can also omit it if the cluster has no database and only one cache.
 
     \b
     cluster switchover main --to db2

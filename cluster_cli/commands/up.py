@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="STAGE",
     type=StageChoice(lambda: ["lab", *stage_names()]),
-    help="Run only this stage. Stages are the steps of `up`, such as `database`. Each entry under "
+    help="Run only this stage. Stages are the steps of `cluster up`, such as `database`. Each entry under "
     "`playbooks` in the topology is a stage, too. `--only lab` just creates the containers of a lab. "
     "Can be repeated.",
 )
@@ -50,8 +50,8 @@ if TYPE_CHECKING:
 @click.option(
     "--replace-services",
     is_flag=True,
-    help="Replace services that are already in use on the machines, without asking. If there is no terminal to "
-    "ask on, such a service makes the command fail unless you give this option or --yes.",
+    help="Do not ask before replacing services that are already in use on the machines. Without a terminal, the "
+    "command cannot ask, and fails if it finds such a service. To avoid that failure, use this option or --yes.",
 )
 @click.option(
     "--verify/--no-verify", "verifying", default=True, help="Test every node afterwards. Default: --verify."
@@ -66,13 +66,15 @@ if TYPE_CHECKING:
     "--start-empty",
     multiple=True,
     metavar="DATABASE",
-    help="Let a database start empty after you moved it to entirely new machines. Its old data is not copied.",
+    help="Allow DATABASE to start without any data. Use this option after you have replaced all of the database's "
+    "machines with new ones. The data on the old machines is not copied.",
 )
 @click.option(
     "-y",
     "--yes",
     is_flag=True,
-    help="Do not ask for confirmation. Implies --replace-services and --remove-nodes.",
+    help="Do not ask for confirmation. This option implies --replace-services. If you use neither --node nor "
+    "--only, it also implies --remove-nodes.",
 )
 @full_option
 @plain_option
@@ -98,9 +100,9 @@ def command(
 ) -> None:
     """Create the cluster, or update it to match its topology file. Then test every node, and write a report.
 
-    In a lab (a cluster of containers on this machine), missing nodes are created. You can run
-    the command at any time: it changes only what differs from the topology, and resumes an
-    interrupted run.
+    In a lab (a cluster of containers on this machine), the command also
+    creates any missing nodes. You can run the command at any time: it changes
+    only what differs from the topology, and resumes an interrupted run.
 
     \b
     Exit codes:
@@ -113,11 +115,13 @@ def command(
       75   another run is active on this cluster
       130  the run was interrupted
 
-    With --restore-from, the command rebuilds a lost cluster, and CLUSTER is a new directory.
-    The topology, the secrets (passwords and keys), the databases and the backed-up files are
-    restored from a backup repository. You need the recovery sheet, which is the list of keys
-    that `cluster backup keys --print` prints. A database that already has tables is not restored, and
-    existing files are kept. If the command is interrupted, repeat it to continue.
+    With --restore-from, the command rebuilds a lost cluster. In that case,
+    give a new directory as CLUSTER. The topology, the secrets (passwords and
+    keys), the databases and the backed-up files are restored from a backup
+    repository. You need the recovery sheet, which is the list of keys that
+    `cluster backup keys --print` prints. The command does not restore a
+    database that already has tables, and does not overwrite existing files.
+    If the command is interrupted, repeat it to continue.
 
     \b
     cluster up shop                        apply everything
@@ -227,7 +231,8 @@ def rebuild_cluster(
         )
     rebuilt = rebuild.restore_own_files(cluster, store, keys, credentials)
     workspace = rebuilt.workspace
-    data_machines.forget_databases(workspace, workspace.topology.databases)  # their data comes from the repository
+    # Allow the databases to start empty, because their data is restored from the repository afterwards.
+    data_machines.forget_databases(workspace, workspace.topology.databases)
     click.echo(
         f"topology, secrets and certificate authorities of {workspace.topology.name} are in {cluster}", err=True
     )

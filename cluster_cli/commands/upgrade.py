@@ -36,19 +36,22 @@ def command(context: click.Context, /, **options: Any) -> None:
     First, the command shows the plan: the current and new versions, the order of the
     nodes, and what clients will notice. You must type the cluster's name to start.
 
-    One node is upgraded at a time. The command takes the node out of the load balancers,
-    installs the updates, tests the node's services, and puts the node back. In each service,
-    the nodes that accept writes or hold a virtual IP are upgraded last, after another node
-    has taken over from them.
+    One node is upgraded at a time. The command takes the node out of the load
+    balancers, installs the updates, tests the node's services, and puts the
+    node back. Within each service, a node that accepts writes or holds a
+    virtual IP is upgraded last. Before that node is upgraded, another node
+    takes over its writes or its virtual IP.
 
-    The upgrade stops at the first failure. The failed node is rolled back to its previous
-    package versions if the mirrors still have them. To continue after a failure or an
-    interruption, repeat the command. Packages on hold (apt-mark hold) are not changed.
+    The upgrade stops at the first failure. The failed node is rolled back to
+    its previous package versions if the package mirrors still offer those
+    versions. To continue after a failure or an interruption, repeat the
+    command. Packages on hold (apt-mark hold) are not changed.
 
-    With --release, machines are upgraded in place. Alternatively, run
-    `cluster node replace` for each machine, in the order that the plan shows.
-    In a lab, --release re-creates each node's container, and the new node
-    copies its data from the other nodes.
+    With --release, machines are upgraded in place. If you prefer newly
+    installed machines, run `cluster node replace` for each node instead, in
+    the order that the plan shows. In a lab (a cluster of containers),
+    --release re-creates each node's container, and the new node copies its
+    data from the other nodes.
 
     \b
     cluster upgrade --dry-run              show the plan for security updates

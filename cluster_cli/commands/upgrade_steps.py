@@ -77,7 +77,9 @@ def upgrade(request: Request) -> int:
         try:
             change_nodes([upgrader.node_change(node_plan) for node_plan in plan.nodes], options, timeline)
             upgrader.finish()
-        finally:  # list the reboots even after a failure, because the next run skips the upgraded nodes
+        finally:
+            # List the nodes that need a reboot even after a failure. A repeated command would not list them,
+            # because it skips nodes that are already upgraded.
             show_reboots(workspace, upgrader.reboots)
     elif not options.dry and progress.tested_nodes(workspace):  # an upgrade was interrupted after its last node
         change_nodes([], options, timeline)

@@ -51,8 +51,9 @@ def command(
 ) -> None:
     """Test every node from a client's point of view, and change nothing.
 
-    For each node, the command runs the testinfra tests for that node's Ansible roles.
-    The nodes are tested in parallel. The exit code is 5 if a test fails.
+    For each node, the command runs the tests of every Ansible role that the
+    node has. The tests use the testinfra framework. The nodes are tested in
+    parallel. The exit code is 5 if a test fails.
     """
     import shutil
 

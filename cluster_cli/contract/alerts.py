@@ -8,7 +8,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.monitoring import Monitoring, Severity
 
 RUNBOOK = "docs/how-to/alerts.md#{}"
-NON_URGENT_FACTOR = 5  # a non-urgent alert's delay before firing, as a multiple of an urgent alert's delay
+NON_URGENT_FACTOR = 5  # before it fires, a non-urgent alert waits this many times as long as an urgent alert
 
 
 @dataclass(frozen=True)
@@ -62,12 +62,15 @@ def rate_window(monitoring: Monitoring) -> str:
     return f"{NON_URGENT_FACTOR * urgent_seconds(monitoring)}s"
 
 
-# Limits an alert to nodes that Prometheus can scrape. A failed node then causes only one alert.
+# Limits an alert to nodes that Prometheus can scrape. A failed node then causes only the alert NodeDown.
 ONLY_REACHABLE = "on (instance) max by (instance) (up) == 1"
 
 
 def absent_expr(metric: str, label: str, names: Iterable[str]) -> str:
-    """Return PromQL with one result for each name for which `metric{label=name}` is missing or is not 1."""
+    """Return PromQL that checks `metric{label=name}` for each of the names.
+
+    The query has one result for each name whose series is missing, or has a value other than 1.
+    """
     return " or ".join(
         f'label_replace(absent({metric}{{{label}="{name}"}} == 1), "{label}", "{name}", "", "")' for name in names
     )

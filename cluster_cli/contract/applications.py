@@ -1,4 +1,4 @@
-"""Find the ports of applications. An application is user-installed software that the cluster does not manage."""
+"""Find the ports of applications. An application is user-installed software that `cluster` does not manage."""
 
 from collections.abc import Iterator
 
@@ -42,7 +42,7 @@ def upstream_listeners(topology: Topology, managed: set[tuple[str, int]]) -> Ite
 
 
 def open_port_listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports that the topology opens for software that the cluster does not manage."""
+    """Yield the ports that the topology opens for software that `cluster` does not manage."""
     for i, opening in enumerate(topology.firewall.open):
         path: FieldPath = ("firewall", "open", i, "port")
         for node in opening.nodes or topology.nodes:

@@ -1,4 +1,4 @@
-"""The ports, certificates, secrets and metrics that services declare in addition to their roles."""
+"""The ports, certificates, secrets and metrics that services declare in addition to their Ansible roles."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -19,15 +19,15 @@ class Listener:
     Attributes:
         path: The field of the topology that sets the port.
         description: The name of the service, for messages.
-        process: The name of the process, as ss(8) shows it. It is empty for software that the cluster does not
+        process: The name of the process, as ss(8) shows it. It is empty for software that `cluster` does not
             manage; such software might not be running.
         sources: The networks that may connect to the port; empty if the port is only used over loopback.
         address: The address that the program listens on; None for all addresses of the node.
         rate_limited: Whether the firewall limits the rate of new connections from each source address.
         destination: For a program that listens on several addresses, the only address that `sources` may use.
-        needs_resets: Whether the program hangs on a stale connection until it learns that the connection is
-            closed. If so, the firewalls on the service's other nodes answer the packets of a stale connection with
-            a TCP reset.
+        needs_resets: Whether the program hangs on a connection that the other end has already dropped. If so, the
+            firewalls on the service's other nodes answer the packets of such a connection with a TCP reset, which
+            tells the program that the connection is closed.
     """
 
     path: FieldPath
@@ -44,13 +44,13 @@ class Listener:
 
     @property
     def is_managed(self) -> bool:
-        """Return whether the cluster manages the program."""
+        """Return whether `cluster` manages the program."""
         return self.process != ""
 
     def conflicts_with(self, other: "Listener") -> bool:
         """Return whether this listener and `other` conflict, because they use the same port and address.
 
-        The result is False for two load balancers on one node, because a separate rule reports that case.
+        Two load balancers on one node do not count here, because a separate validation rule reports that case.
         """
         same_port = (self.node, self.port, self.protocol) == (other.node, other.port, other.protocol)
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
@@ -86,7 +86,7 @@ class Certificate:
 
 @dataclass(frozen=True)
 class SecretDeclaration:
-    """A password or key that a service needs, or a family of them, such as one password for each account.
+    """A password or key that a service needs, or a family of such secrets, such as one password per account.
 
     The values are not part of the declaration: they are in the encrypted secrets file.
 

@@ -30,10 +30,11 @@ class DrillTarget:
             given, the service's drills need `--force`.
         not_survived: The faults that the service does not tolerate, as {name of the fault: reason}.
         only_process: Whether to skip the faults that affect a whole node or its network.
-        clients_wait: Whether clients queue their data until a node is back. If so, the service tolerates the
-            failure of all its nodes.
+        clients_wait: Whether the service's clients queue their data until one of its nodes is available again. If
+            so, the service tolerates the failure of all its nodes.
         data: The directory with the service's data; empty if it writes none.
-        self_contained: Whether all of a database server's files are in `data`. If so, a drill can hide them.
+        self_contained: Whether all of a database server's files are in `data`. If so, a drill can hide those
+            files to simulate lost or corrupted data.
         copies_data: Whether a node that has lost its data fetches a new copy automatically, and at least two
             other nodes still have the data.
         relays_messages: Whether two nodes that cannot reach each other can still communicate through a third node.

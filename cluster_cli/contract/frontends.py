@@ -11,7 +11,7 @@ from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 
 
 class ServiceFrontend(Frontend):
-    """A frontend for the clients of a service. The field `backend` names both the frontend and its backend.
+    """A frontend for the clients of a service. The frontend and its backend have the same name, `backend`.
 
     Attributes:
         balancer: The name of the load balancer that gets the frontend.
@@ -39,8 +39,9 @@ def with_service_frontends(topology: Topology, declared: Iterable[ServiceFronten
 def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBalancer:
     """Return the load balancer with a frontend and its backend.
 
-    If the load balancer has exactly one virtual IP, the frontend listens only on that address. This avoids a port
-    conflict if a load balancer node also runs the service: the service listens on the node's own address.
+    If the load balancer has exactly one virtual IP, the frontend listens only on that address. A load
+    balancer node can then also run the service without a port conflict, because the service listens on the node's
+    own address.
     """
     vips, name = balancer.virtual_ips, frontend.backend
     bound_frontend = frontend.model_copy(update={"address": vips[0].address if len(vips) == 1 else None})

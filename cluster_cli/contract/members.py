@@ -35,24 +35,26 @@ class Members:
         kind: The kind of service, for messages, for example "cache".
         name: The name of the service, for example "sessions".
         needed: How many nodes must be healthy for the service to be available. It is 0 if clients do not need
-            these nodes, or if `needed` of another group of the service already covers them.
+            these nodes, or if the nodes are also in another group of the service, which states how many it needs.
         is_healthy: Returns whether a node is healthy, according to the status document. By default, a node is
             healthy if it is reachable and all its units are active.
-        one_at_a_time: Whether only one node at a time may install security updates. If this is false, or the
-            group has more than 16 nodes, a short update window lets a quarter of the nodes update together.
+        one_at_a_time: Whether nodes must install security updates one at a time, even if the update window is too
+            short for that. If this is false and the window is too short, a quarter of the nodes update together.
+            In a group of more than 16 nodes, this attribute is treated as false.
         has_replicas: Whether each node has a full copy of the data.
         backlog: Returns how many items, such as files, have not yet been replicated to all nodes.
         state: The path of keys to the service's entry in the status document, for example ("databases", "main").
             Set `state` only for a service in which a single node accepts the writes. Such a service must support
-            `cluster switchover NAME`. Its entry names that node under `primary`, and can have the key `writable`.
-        addresses: The virtual IPs that the nodes share. A drained node releases them.
+            `cluster switchover NAME`. In the entry, the key `primary` names the node that accepts the writes. The
+            entry can also have the key `writable`.
+        addresses: The virtual IPs that the nodes share. A drained node (one taken out of service) releases them.
         balanced: Whether load balancers send requests to the nodes. A drained node gets no requests.
-        impact: For each node, a description of the effect on clients while the node is upgraded. It need not
-            mention that writes or virtual IPs move to another node.
+        impact: For each node, a description of the effect on clients while the node is upgraded. The
+            description need not mention that writes or virtual IPs move to another node.
         local_data: For each node, a description of the data that exists only on its disk.
         removal_hint: The hint to show if removing a node would make the topology invalid. "{node}" in the hint
             is replaced by the node's name. By default, the hint is to add another node.
-        leaves_first: Whether a lab node must leave the service before its container is deleted.
+        leaves_first: Whether a node that is a container (a lab node) must leave the service before it is deleted.
         leave_in_turn: If nodes must leave the service one at a time, the service's path in the topology.
             Otherwise empty.
     """

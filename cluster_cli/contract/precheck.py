@@ -13,7 +13,7 @@ ValidSecrets = Mapping[str, Collection[str]]  # the valid values of each secret;
 
 @dataclass(frozen=True)
 class Precheck:
-    """A program that runs on all nodes, and a function that reads its output and decides if the run can begin.
+    """A program that runs on all nodes, and a function that decides from its output whether a run can begin.
 
     Attributes:
         program: A module of `cluster_node` that imports no other module of that package. Its function `main`

@@ -67,7 +67,7 @@ def probes(topology: Topology) -> Iterator[Probe]:
 
 
 def node_probes(topology: Topology, node: str) -> tuple[Probe, ...]:
-    """Return the probes that a monitoring node runs. A node outside the `service` network runs no probes."""
+    """Return the probes that a monitoring node runs. A node that is not in the `service` network runs none."""
     unreachable = separate_network(topology, "service") is not None and node not in separate_addresses(
         topology, "service"
     )
@@ -93,8 +93,9 @@ def can_be_probed(frontend: Frontend, backend: Backend | None) -> bool:
 def accepts_empty_connections(backend: Backend | None) -> bool:
     """Return whether the servers of a backend tolerate connections that close without sending data.
 
-    Servers are assumed to tolerate such connections if the load balancer's health check makes them, too. A
-    database logs each such connection as a failed login (MariaDB's documentation, "log_warnings").
+    A TCP probe opens such a connection. Not every server tolerates that: a database logs each one as a failed
+    login (MariaDB's documentation, "log_warnings"). A server is assumed to tolerate such connections if the load
+    balancer's health check already opens them.
     """
     return backend is not None and backend.check.type in (None, "tcp") and backend.check.port is None
 
@@ -148,7 +149,7 @@ def tls_settings(frontend: Frontend, address: IPAddress) -> Vars:
 def max_probe_rate(topology: Topology) -> float:
     """Return the maximum number of requests per second that probes send to a backend.
 
-    Any requests above this rate come from clients.
+    If a backend gets more requests than this, the excess must come from real clients.
     """
     monitoring = topology.monitoring
     if monitoring is None:

@@ -89,7 +89,7 @@ class Service:
         stop_if_removed: The systemd units to stop on a node that no longer has the service.
         may_fail: Whether a run continues after this service's stage failed.
         starts_jointly: Whether the nodes decide jointly which of them starts first. If so, the stage can fail when
-            it is limited to a single node. Error hints therefore suggest repeating the stage on all nodes.
+            it is limited to a single node. Error messages therefore advise repeating the stage on all nodes.
     """
 
     name: str
@@ -141,7 +141,7 @@ class Cluster:
         return listeners(self.topology, self.services)
 
     def listeners_by_node(self) -> Mapping[str, Sequence[Listener]]:
-        """Return all ports by node. Nodes without ports are left out."""
+        """Return all ports by node. Nodes without ports are omitted."""
         return listeners_by_node(self.topology, self.services)
 
     def certificates(self, node: str) -> tuple[Certificate, ...]:
@@ -149,7 +149,7 @@ class Cluster:
         return certificates(self.topology, self.services, node)
 
     def members(self) -> tuple[Members, ...]:
-        """Return each service's groups of nodes. Services with a single writer come first."""
+        """Return each service's groups of nodes. Services in which only one node accepts writes come first."""
         declared = [tuple(service.members(self.topology)) for service in self.services]
         ordered = sorted(declared, key=lambda groups: not any(group.state for group in groups))
         return tuple(group for groups in ordered for group in groups)

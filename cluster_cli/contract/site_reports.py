@@ -1,4 +1,7 @@
-"""Read the reports that cluster-sites.service (cluster_node/sites) writes on the nodes of two paired sites."""
+"""Read the reports that cluster-sites.service (cluster_node/sites) writes on the nodes.
+
+The reports describe a database or a file share that is replicated between two sites.
+"""
 
 import json
 from collections.abc import Iterable, Mapping
@@ -79,7 +82,10 @@ class Reports:
         return sorted({node for node in members if node not in self.states})
 
     def latest_member(self, site: str) -> NodeState | None:
-        """Return the site's member with the latest position; None if the site has no node that could write."""
+        """Return the member of the site's replication group that has the newest data.
+
+        Return None if none of the site's nodes is eligible to accept writes.
+        """
         return (
             most_advanced(self.states_at(site)) if any(state.may_write for state in self.states_at(site)) else None
         )
@@ -100,11 +106,11 @@ class Reports:
         )
 
     def backlog(self, site: str) -> int | None:
-        """Return how many transactions the other site has reported that `site` lacks; None if that is unknown."""
+        """Return how many transactions `site` lacks, compared with the other site's report; None if unknown."""
         return min((state.backlog for state in self.states_at(site) if state.backlog is not None), default=None)
 
     def has_data(self, site: str) -> bool:
-        """Return whether a site has ever accepted writes, or has ever had a full copy of the other site."""
+        """Return whether a site has ever accepted writes, or has ever had a full copy of the other site's data."""
         return any(state.history or state.mark for state in self.states_at(site))
 
     def copy_seconds(self, site: str) -> float:
@@ -112,7 +118,10 @@ class Reports:
         return max((state.copy_seconds or 0.0 for state in self.states_at(site)), default=0.0)
 
     def saved_directories(self, site: str) -> list[str]:
-        """Return the directories with a share's old files, which transfers from the other site have replaced."""
+        """Return the directories in which a share's old files are kept.
+
+        These are the files that were replaced by a transfer from the other site.
+        """
         return sorted({name for state in self.states_at(site) for name in state.saved})
 
     @property

@@ -49,7 +49,7 @@ def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topolog
 
 
 def without_unknown_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return a copy of `snapshots` with only the nodes that are in the topology. Validation reports the rest."""
+    """Return a copy of `snapshots` without the nodes that are not in the topology. Validation reports those."""
     nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
     return snapshots.model_copy(update={"nodes": nodes})
 

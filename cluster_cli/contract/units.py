@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from cluster_cli.contract.service import Role
 
 # Units are sorted by their role's position here, both in configuration files on nodes and in `cluster status`.
-# Do not change the order: the Prometheus exporters would get a new configuration, and be restarted.
+# Keep this order. A new order would change the configuration of the Prometheus exporters, and restart them.
 ROLE_ORDER = (
     "ntp",
     "haproxy",

@@ -8,7 +8,7 @@ from cluster_cli.topology.site_pairs import pair_of
 
 
 def active_site(live: LiveDatabase) -> LiveDatabase:
-    """Return the database's site that accepts writes. If the database has only one site, return `live`."""
+    """Return the database at whichever of its two sites is active. If it has only one site, return `live`."""
     topology = live.workspace.topology
     if (pair := pair_of(topology, live.name)) is None:
         return live
@@ -17,15 +17,19 @@ def active_site(live: LiveDatabase) -> LiveDatabase:
 
 
 def wake_site(live: LiveDatabase, node: str) -> bool:
-    """Ask cluster-sites.service on a new primary to check the server now. Return whether the node is writable.
+    """Return whether a new primary is writable, without waiting for the next regular check of its server.
 
-    This waits for the check to finish. If the database has only one site, return True at once.
+    If a database has two sites, cluster-sites.service decides whether a server is writable. This function asks
+    that service to check the server now, and waits for the result. With only one site, it returns True at once.
     """
     return not pair_of(live.workspace.topology, live.name) or live.run(node, f"{PROGRAM} wake", seconds=30).rc == 0
 
 
 def delete_site_history(live: LiveDatabase, node: str) -> None:
-    """Keep the other site from replicating from restored data, by dropping the table with the site's history."""
+    """After a restore, prevent the other site from replicating from this site's restored data.
+
+    To do so, drop the table in which this site records its history.
+    """
     drop = "SET SESSION sql_log_bin = 0; DROP TABLE IF EXISTS mysql.cluster_site"
     drop_read_only = f"SET GLOBAL super_read_only = OFF; {drop}; SET GLOBAL super_read_only = ON"
     live.query(node, drop_read_only if live.database.engine == "mysql" else drop)

@@ -1,4 +1,4 @@
-"""Find out which node gets a database's writes from the load balancers, and redirect the writes.
+"""Ask the load balancers to which node they send a database's writes, and redirect the writes.
 
 The load balancers store this node as the only entry of a stick table (docs/adr/0021). The commands used here are
 described in haproxy's management guide, section 9.3.
@@ -47,7 +47,10 @@ def healthy_nodes(live: LiveDatabase) -> set[str]:
 
 
 def refuse_reachable(live: LiveDatabase, excluded: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if a load balancer still reaches an excluded node, which could then accept writes."""
+    """Raise ClusterError if a load balancer still sees a node in `excluded` as healthy.
+
+    Such a node is still running, so it could be accepting writes.
+    """
     if excluded and (running := sorted(set(excluded) & healthy_nodes(live))):
         reason = "the load balancers still reach it, so it could be accepting writes:"
         raise refusal_error(
@@ -59,9 +62,9 @@ def refuse_reachable(live: LiveDatabase, excluded: Sequence[str], lines: tuple[s
 def pause_writes(live: LiveDatabase, node: str) -> Iterator[None]:
     """Pause writes: close the sessions of a node, and queue new connections at the load balancers.
 
-    First, the node's health check for writes is made to fail; otherwise the next check would undo the pause. If
-    this process is killed, the check passes again after a short time. Raises ClusterError if the node does not
-    respond.
+    First, the node's health check for writes is made to fail. Otherwise the load balancers would mark the node as
+    up at their next check, which would end the pause. If this process is killed, the health check passes again
+    after a short time. Raises ClusterError if the node does not respond.
     """
     backend = write_backend(live)
     if (result := live.run(node, f"touch {LEAVING_FILE}")).rc != 0:

@@ -16,7 +16,7 @@ from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.caches import Cache
 
-TIMEOUT_SECONDS = 45.0  # Sentinel needs up to 10 seconds to notice a preferred replica, so allow well over that
+TIMEOUT_SECONDS = 45.0  # generous, because Sentinel needs up to 10 s to notice which replica is to be promoted
 
 
 @dataclass(frozen=True)

@@ -45,13 +45,13 @@ def run_step(
 
 
 def find_note(states: dict[str, DataState]) -> Note | None:
-    """Return the note about a whole-database restore, from any node that has it; None if there is no such note."""
+    """Return the note about a restore of the whole database, from any node that has it; None if no node does."""
     notes = [note for state in states.values() if (note := from_document(state["note"])) and not note.node]
     return notes[0] if notes else None
 
 
 def current_note(live: LiveDatabase, stored: Note) -> Note | None:
-    """Read the current note from the nodes that `stored` was written to. Return None if they have no note."""
+    """Read the note again from the nodes on which the note `stored` was saved. Return None if they have none."""
     return (
         from_document(run_step(live, stored.node, "look", seconds=60)["note"])
         if stored.node

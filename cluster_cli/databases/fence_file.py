@@ -16,7 +16,10 @@ FENCE_CONTENTS = {
 
 
 def refuse_during_restore(live: LiveDatabase) -> None:
-    """Raise ClusterError if the whole database is being restored, because all nodes must then stay read-only."""
+    """Refuse to remove the fence while the whole database is being restored, by raising ClusterError.
+
+    All nodes must stay read-only during such a restore.
+    """
     for result in live.on_all(live.nodes, lambda node: live.run(node, notes.READ_COMMAND)).values():
         note = notes.parse_output(result.out)
         if note and not note.node and note.phase in notes.NO_WRITE_PHASES:

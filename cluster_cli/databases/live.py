@@ -58,7 +58,7 @@ class NodeAccess:
 
 @dataclass(frozen=True)
 class LiveShare(NodeAccess):
-    """One site of a two-site share. The attributes correspond to those of `LiveDatabase`."""
+    """One site of a file share that has two sites. The attributes mean the same as in `LiveDatabase`."""
 
     name: str
     share: Share
@@ -68,7 +68,7 @@ class LiveShare(NodeAccess):
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """Return the nodes that hold a data brick, and the arbiter."""
+        """Return the share's nodes: those that store its files in a GlusterFS brick, and the arbiter."""
         return self.share.members
 
 
@@ -80,8 +80,8 @@ class LiveDatabase(NodeAccess):
         name: The name of the database in the topology.
         database: The database's settings in the topology.
         report: `report(node, text)` reports progress. `node` is "" for a message about the whole database.
-        apply: `apply(nodes, variables)` applies the stage `database` to these nodes, with additional role
-            variables. It raises ClusterError if that fails.
+        apply: `apply(nodes, variables)` applies the Ansible roles of the stage `database` to these nodes, with
+            additional role variables. It raises ClusterError if that fails.
     """
 
     name: str
@@ -119,7 +119,7 @@ class LiveDatabase(NodeAccess):
         )
 
     def balancers(self) -> tuple[Host, ...]:
-        """Return the database's load balancer nodes. If it has two sites, the nodes of both are included."""
+        """Return the database's load balancer nodes. For a database with two sites, both sites are included."""
         topology = self.workspace.topology
         balancers = (topology.load_balancers[name] for name in balancers_of(topology, self.name))
         return tuple(self.host(node) for balancer in balancers for node in balancer.nodes)

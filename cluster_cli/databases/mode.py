@@ -85,7 +85,8 @@ class ApplierState:
     Attributes:
         held: Whether an operator has paused the replica with `cluster db hold`.
         running: Whether its database server is running.
-        can_be_held: Whether the replica is delayed, and so may have received changes that it has not yet applied.
+        can_be_held: Whether the replica has a replication delay. Only then is `cluster db hold` useful, because
+            such a replica can have changes that it has received but not yet applied.
     """
 
     evidence: Evidence
@@ -148,7 +149,7 @@ class Outage:
 
     Attributes:
         states: The state of each node, in the mode's own format.
-        hint_if_running: What to do instead of a recovery if the group is still running, and "" otherwise.
+        hint_if_running: If the group is still running, a hint on what to do instead of a recovery. Otherwise "".
         unresponsive: The nodes that did not respond.
         hint_if_unresponsive: Advice on how to make the unresponsive nodes respond.
     """
@@ -181,8 +182,8 @@ class Preconditions:
     """The result of checking whether one node can be restored while the other nodes stay in use.
 
     Attributes:
-        no_source: A reason and a hint if no other node has the complete data, and None otherwise.
-        hint_if_in_use: What to do first if the node accepts writes, and "" otherwise.
+        no_source: None if another node has the complete data. Otherwise, a reason and a hint for the error.
+        hint_if_in_use: If the node accepts writes, a hint on what to do before the restore. Otherwise "".
         description: A description of what the restore will do.
         stake: A warning about what may be lost or interrupted.
     """
@@ -205,8 +206,9 @@ class Readmission:
         gtid_history: Returns the GTID history that matches the restored data, as binary logs would record it.
         carry_out: Starts the restored node, and lets it catch up.
         start_node: Starts the node with its current data.
-        check_joined: Tells the operator if the node received a full copy instead of only the changes. It raises
-            ClusterError if the GTIDs that the node assigns differ from those of the other nodes.
+        check_joined: Checks the node after it has joined. If the node received a full copy instead of only the
+            changes, this function tells the operator. It raises ClusterError if the node and the other nodes
+            assign different GTIDs to transactions.
     """
 
     preconditions: Callable[[LiveDatabase, str], Preconditions]
@@ -229,14 +231,14 @@ class Operation(Protocol):
 
 @dataclass(frozen=True)
 class Mode:
-    """A replication mode, with its functions for each command. None means that the mode lacks the command.
+    """A replication mode, with its functions for each command. A field is None if the mode lacks that command.
 
     Attributes:
         missing_commands: For each command that this mode lacks, the reason and what to do instead.
         recovery_command: The command to suggest when no node accepts writes.
         peer_port: The port on which the other nodes reach a running server.
-        writable_with_two_nodes: Whether applications may write as soon as two nodes have the restored data. If
-            false, all nodes must have the data first.
+        writable_with_two_nodes: Applies when the whole database is restored from a backup. If true, writes are
+            allowed as soon as two nodes have the restored data. If false, all nodes must have the data first.
     """
 
     switchover: Switchover

@@ -21,6 +21,6 @@ done | { echo prompt; cat; echo quit; } | ask
 
 
 def close_old_connections(balancers: Iterable[Host], backend: str, server: str) -> None:
-    """Close all connections from old haproxy processes on these nodes to one backend server."""
+    """On these load balancers, close all connections that old haproxy processes have to one backend server."""
     command = COMMAND.replace("BACKEND", backend).replace("SERVER", server)
     ssh.on_all(balancers, lambda host: ssh.run(host, command, timeout=TIMEOUT_SECONDS))

@@ -67,7 +67,9 @@ class Result:
 
 
 def run_operation(cluster: Path, request: Request, module: Operation | None = None) -> Result:
-    """Execute a command on a database, and return its result. Pass `module` for a command outside this package.
+    """Execute a command on a database, and return the result.
+
+    If the command is not implemented in this package, `module` must be the module that implements it.
 
     Raises ClusterError. Its exit code is 2 if the database is unknown, 1 if the command is refused (nothing was
     changed), and 75 if another run is active.
@@ -121,8 +123,9 @@ def locked_run(live: LiveDatabase, request: Request, title: str) -> Iterator[Liv
 def refuse_changed_risk(plan: Plan, current: Plan, *, yes: bool) -> None:
     """Raise ClusterError if the risk of the current plan differs from the risk that the user confirmed.
 
-    A plan's risk is its `stake`. If the first plan had no risk, `yes` accepts a new risk. If the first plan
-    already had a risk, a different risk is refused even with `yes`.
+    `plan` was shown to the user, and `current` was made after the cluster was locked. The risk of a plan is the
+    warning in its `stake`. If `plan` had no risk and the user passed --yes (`yes`), a new risk is accepted. If
+    `plan` already had a risk, a different risk is refused even with --yes.
     """
     if current.stake and (current.node, current.stake) != (plan.node, plan.stake) and (plan.stake or not yes):
         reason = f"the plan was: {plan.will}; now it is: {current.will}. At stake: {current.stake}"
@@ -153,7 +156,7 @@ def progress_reporter(run: Run, verb: str) -> ProgressReporter:
 
 
 def role_applier(run: Run) -> RoleApplier:
-    """Return a function that applies the stage `database` to some nodes, as part of the run."""
+    """Return a function that applies the Ansible roles of the stage `database` to nodes, as part of the run."""
 
     def apply(nodes: Sequence[str], variables: Mapping[str, Any]) -> None:
         inventory = run.workspace.render().with_vars(variables)
@@ -168,7 +171,11 @@ def role_applier(run: Run) -> RoleApplier:
 
 
 def database_name(workspace: Workspace, request: Request) -> str:
-    """Return the database that the user named. The default is the given node's database, or the only database."""
+    """Return the database that the user named.
+
+    If the user named a node but no database, return the database on that node. If the user named neither, the
+    topology must have exactly one database, which is returned.
+    """
     databases = workspace.topology.databases
     if request.database in databases:
         return str(request.database)

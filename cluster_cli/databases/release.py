@@ -1,4 +1,4 @@
-"""Let a delayed node resume applying changes after `cluster db hold`."""
+"""Let a delayed replica resume applying changes after `cluster db hold` has paused it."""
 
 from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.modes import hold_functions

@@ -37,8 +37,8 @@ def make_plan(live: LiveDatabase, node: str, by: str | None) -> Plan:
     if row["primary"] == node:
         hint = f"move the writes first: cluster switchover {live.name}"
         raise refusal_error(f"{node} accepts writes for {live.name}", "it cannot be replaced now:", hint, lines)
-    # The database also counts as not working if the primary's writes are blocked, waiting for the failed node.
-    # Continue in that case, because the primary's data can still be copied.
+    # `is_working` is also false if there is a primary whose writes hang because they wait for the failed node.
+    # Do not refuse in that case, because the spare can still copy the data from the primary.
     if not is_working(row) and not row.get("writers"):
         hint = (
             f"{get_mode(live).recovery_command} {live.name}; "
@@ -63,7 +63,7 @@ def describe_no_response(result: CommandResult) -> str:
 
 
 def refuse_running(live: LiveDatabase, node: str, others: Sequence[str], lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if other nodes can reach a server that is unreachable from this machine.
+    """Raise ClusterError if other nodes can reach the database server of `node`, which this machine cannot reach.
 
     Such a server could still vote or acknowledge writes after it has been replaced.
     """

@@ -42,7 +42,7 @@ def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
 
 
 def find_writer(live: LiveDatabase) -> str:
-    """Return the node that accepts writes, according to the servers. With two sites, the active site is asked."""
+    """Ask the servers which node accepts writes, and return it. With two sites, ask only the active site."""
     live = active_site(live)
     results = collect_outcomes(live, live.nodes, state_command(live.database))
     row = describe_database(live.workspace.topology, live.name, results, balancers.current_writer(live))

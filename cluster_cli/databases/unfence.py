@@ -10,7 +10,7 @@ from cluster_cli.databases.plan import Plan, refusal_error
 
 
 def make_plan(live: LiveDatabase) -> Plan:
-    """Return the plan. Raises ClusterError during a restore, or if it is unclear which node has all writes."""
+    """Return the plan. Raises ClusterError if a restore is running, or if no node is known to have all writes."""
     refuse_during_restore(live)
     state = get_mode(live).writes.check_allow(live)
     if set(live.nodes) <= set(state.unresponsive):

@@ -36,7 +36,7 @@ def host_sources(suite: str, apt: Path = APT_DIR) -> list[str]:
 
 
 def translate_sources(texts: list[tuple[str, str]], codename: str, suite: str) -> list[str]:
-    """Return the Debian sources in the texts, with the host's codename replaced by the suite.
+    """Return the Debian apt sources from `texts`, with the host's release (`codename`) replaced by `suite`.
 
     Third-party repositories are left out. A repository counts as third-party if it is not signed by Debian's key,
     or if its suite is not a Debian suite.

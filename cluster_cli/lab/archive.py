@@ -10,8 +10,8 @@ def tar_archive(files: Mapping[str, str], links: Mapping[str, str]) -> str:
     """Return a tar archive as a string. Its files belong to root. All paths and contents must be ASCII.
 
     Args:
-        files: The content of each file, by its absolute path.
-        links: The target of each symbolic link, by its absolute path.
+        files: Maps the absolute path of each file to the file's content.
+        links: Maps the absolute path of each symbolic link to the link's target.
     """
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w", format=tarfile.USTAR_FORMAT) as tar:

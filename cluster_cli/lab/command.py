@@ -22,7 +22,8 @@ def run_unchecked(argv: Sequence[str], *, timeout: float, stdin: str | None = No
             capture_output=True,
             timeout=timeout,
             check=False,
-            start_new_session=True,  # shield it from Ctrl-C, or podman or docker would leave incomplete objects
+            # Shield the program from Ctrl-C. An interrupted podman or docker would leave incomplete objects.
+            start_new_session=True,
         )
     except FileNotFoundError as error:
         raise ClusterError(

@@ -1,7 +1,8 @@
 """Simulate a network partition between the sites of a lab, with an nftables table on each node.
 
-The rules are copied with the container engine, so that stopped nodes get them too. A systemd unit loads the
-rules at boot. The files are outside /etc and /usr/local, so `cluster up` does not mistake them for manual changes.
+The rules are copied to the nodes with podman or docker, so that stopped nodes get them too. A systemd unit loads
+the rules at boot. The rules and the unit are stored outside /etc and /usr/local, so that `cluster up` does not
+mistake them for manual changes.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -36,7 +37,7 @@ PRIORITY = -310  # runs before connection tracking, the firewall, and the delay 
 
 
 def nft_script(topology: Topology, node: str, isolated_sites: Collection[str]) -> str:
-    """Return an nft(8) script that replaces a node's table, or only deletes it if there is nothing to drop.
+    """Return an nft(8) script that replaces a node's table. If no packets must be dropped, it deletes the table.
 
     Args:
         isolated_sites: All sites that are cut off.

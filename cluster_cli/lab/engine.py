@@ -24,7 +24,7 @@ SUBNETS_FORMAT = "{{range .IPAM.Config}}{{.Subnet}} {{end}}"  # a format for doc
 RUNNING_STATES = ("running", "paused")
 # The state of a container that the engine reports as running, but that has no processes. It can only be removed.
 DEAD = "dead"
-ATTEMPTS = 5  # `inspect` is retried, because other processes may remove the listed objects meanwhile
+ATTEMPTS = 5  # how often `inspect` is tried; it fails if another process has just removed an object to inspect
 # If keepalived gets no processor time for 0.3 s, another node takes over its virtual IP. To prevent that, nodes
 # that can hold a virtual IP get eight times the usual share of processor time.
 HIGH_PRIORITY_FLAG = "--cpu-shares=8192"
@@ -99,8 +99,8 @@ class Engine:
         """Run a program as root in a running container, and return the result.
 
         Args:
-            pid: The ID of the container's first process, if known. With it, the program runs through nsenter,
-                which is ten times as fast as the engine's `exec`.
+            pid: The ID of the container's first process, or 0 if it is unknown. If the ID is known, the program
+                runs through nsenter, which is ten times as fast as the engine's `exec`.
         """
         if pid and (self.sudo or os.geteuid() == 0) and host.program_path("nsenter"):
             nsenter = [*self.sudo, "nsenter", f"--target={pid}", "--all", "env", "--ignore-environment", PATH]
@@ -191,12 +191,12 @@ class Engine:
         return self.run_unchecked("image", "inspect", "--format", "{{.Id}}", reference).returncode == 0
 
     def _no_wait_flags(self) -> list[str]:
-        """Return the option that keeps podman from waiting ten seconds for systemd to stop. Docker needs none."""
+        """Return the option that keeps podman from waiting ten seconds for systemd to stop, or [] for docker."""
         return [] if self.dialect.needs_daemon else ["--time", "0"]
 
 
 def sudo_prefix() -> tuple[str, ...] | None:
-    """Return the prefix that runs a command as root: () for root, otherwise `sudo -n`.
+    """Return the prefix that runs a command as root: `sudo -n`, or () if this process already runs as root.
 
     Return None if sudo does not work without a password.
     """

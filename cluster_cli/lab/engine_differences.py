@@ -34,7 +34,7 @@ class Dialect:
     install_hint: str  # how to install it
     storage_dir: str  # directory of its images and containers
     needs_daemon: bool  # whether it needs a daemon
-    multiple_networks: bool  # whether `run` accepts several networks; if not, connect them before `start`
+    multiple_networks: bool  # whether `run` accepts several networks; if not, `network connect` must add them
     runtimes: Mapping[str, tuple[str, ...]]  # OCI runtimes to try, by cgroup layout; empty if the daemon chooses
     node_flags: tuple[str, ...]
     cgroup_flags: Mapping[str, tuple[str, ...]]  # by cgroup layout
@@ -45,8 +45,8 @@ class Dialect:
 
 
 _TMPFS_FLAGS = ("--tmpfs=/run:mode=755", "--tmpfs=/tmp:exec,mode=1777")
-# systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host also has a v2 hierarchy,
-# so the node mounts that hierarchy.
+# systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host has both the v1 hierarchies and a v2
+# hierarchy. These flags give the node only the v2 hierarchy.
 _CGROUP_V2_FLAGS = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/cgroup:rw")
 
 PODMAN = Dialect(
@@ -55,9 +55,9 @@ PODMAN = Dialect(
     storage_dir="/var/lib/containers",
     needs_daemon=False,
     multiple_networks=True,
-    # On a hybrid host, runc is tried first, because crun could work at first but fail after a reboot. On such a
-    # host, crun works only while no cgroup controller is in v2. A running lab can move the last v2 controller to
-    # v1, but a reboot moves that controller back.
+    # On a hybrid host, runc is tried first, because crun is unreliable there. crun fails on such a host if any
+    # cgroup controller is attached to the v2 hierarchy. A running lab can cause the last such controller to move
+    # to v1, so that crun works for a while. But a reboot moves the controller back to v2, and crun fails again.
     runtimes={"v2": ("crun", "runc"), "v1": ("crun", "runc"), "hybrid": ("runc", "crun"), "none": ("runc",)},
     node_flags=("--systemd=always", "--security-opt=label=disable"),
     cgroup_flags={},
@@ -68,8 +68,8 @@ PODMAN = Dialect(
     cpu_share_flags=("--cgroup-parent=/",),
 )
 
-# On v1 and hybrid hosts, only systemd's hierarchy is mounted. If all of /sys/fs/cgroup were mounted, the node's
-# systemd would remount the host's tmpfs read-only and mount new hierarchies.
+# On v1 and hybrid hosts, a docker node mounts only systemd's cgroup hierarchy. If it mounted all of
+# /sys/fs/cgroup, the node's systemd would remount the host's tmpfs read-only and mount new hierarchies.
 _SYSTEMD_HIERARCHY = ("--cgroupns=host", "--volume=/sys/fs/cgroup/systemd:/sys/fs/cgroup/systemd:rw")
 _ALL_HIERARCHIES = ("--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw")
 

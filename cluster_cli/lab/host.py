@@ -32,10 +32,11 @@ def cgroup_layout(mounts: str | None = None) -> str:
 
 
 def schedules_by_session() -> bool:
-    """Return whether the scheduler gives each process session as much processor time as all containers together.
+    """Return whether the scheduler divides processor time by session (setsid(2)), which would starve the nodes.
 
-    That is the case with autogroups (sched(7)) on a host without systemd. Each Ansible worker has its own
-    session, so an Ansible run would leave the nodes little processor time.
+    That is the case with autogroups (sched(7)) on a host without systemd. All containers together then get only
+    as much processor time as a single session. Each Ansible worker has its own session, so an Ansible run would
+    take most of the processor time.
     """
     autogroups = _read("/proc/sys/kernel/sched_autogroup_enabled").strip() == "1"
     return autogroups and cgroup_layout() in ("v1", "hybrid") and not Path("/run/systemd/system").exists()

@@ -182,7 +182,7 @@ def _run_builder(argv: Sequence[str], notify: Notify) -> None:
 
 def _stop(builder: subprocess.Popen[str]) -> None:
     """Send SIGTERM to a builder and its child processes."""
-    with suppress(ProcessLookupError, PermissionError):  # the builder has exited, or runs under sudo
+    with suppress(ProcessLookupError, PermissionError):  # raised if the builder has exited or runs under sudo
         os.killpg(builder.pid, signal.SIGTERM)
 
 

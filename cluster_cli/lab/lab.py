@@ -22,8 +22,9 @@ __all__ = ["Lab", "LabNode", "NodeState", "Notify"]
 Notify = Callable[[str, str], None]
 PARALLEL_NODES = 8
 CREATE_STEPS = (Step.CREATE, Step.RECREATE)
-# This script runs on a node. For each of the node's links, it prints the interface index of the link's peer on the
-# host. If $1 is one of the node's addresses, only the link with that address is used.
+# This script runs on a node. Each network link of a node is a pair of interfaces: one in the node and one on the
+# host. For each link, the script prints the index of the interface on the host. If $1 is one of the node's
+# addresses, only the link with that address is printed.
 PEER_LINKS_SCRIPT = r"""[ -z "$1" ] || set -- $(ip -4 -o address show to "$1" | awk '{print $2}')
 for link in ${1:-eth0 eth1 eth2 eth3}; do
   if [ -e "/sys/class/net/$link/iflink" ]; then cat "/sys/class/net/$link/iflink"; fi
@@ -229,7 +230,7 @@ class Lab:
         self.engine.run("unpause", self._container_name(node))
 
     def set_link(self, node: str, up: bool, purpose: str = "") -> None:
-        """Enable or disable the node's network links on the host. The node keeps its addresses.
+        """Enable or disable the host's end of the node's network links. The node keeps its addresses.
 
         Args:
             purpose: The network whose link changes (cluster, management, service or storage). If it is
@@ -251,7 +252,7 @@ class Lab:
             command.run([*(sudo_prefix() or ()), "ip", "link", "set", name, "up" if up else "down"], timeout=10)
 
     def _pin_mac_addresses(self) -> None:
-        """Pin this machine's MAC address in each network, so that it does not change when nodes stop."""
+        """Pin this machine's MAC address in each network, so that the address does not change when nodes stop."""
         for subnet in self.subnets.values():
             network.pin_mac_address(subnet)
 

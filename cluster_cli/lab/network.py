@@ -41,7 +41,8 @@ def network_purpose(lab: str, bridge: str) -> str:
 def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]) -> dict[str, Bridge]:
     """Create the lab's networks. Raises ClusterError if a subnet overlaps with one that this machine uses.
 
-    Network names are never reused, because podman 4 remembers a name's reserved addresses until the next boot.
+    Each network gets a new name with a random suffix. If a name were reused, podman 4 would still consider the
+    addresses of the removed network as reserved, until the next boot.
     """
     with FileLock(cache_dir() / f"network-{engine.name}.lock"):  # only one lab at a time may create networks
         used_subnets = parse_routes(command.run(["ip", "-json", "-4", "route", "show"], timeout=10))

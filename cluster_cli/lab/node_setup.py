@@ -20,10 +20,11 @@ BOOT_SECONDS = 90
 SSH_SECONDS = 20
 
 # Waits for the boot. $1: the node's name, $2: its address, $3: the time limit in seconds.
-# While a database server is waiting for its peers, the boot does not finish. The script does not wait for such a
-# server, because `up` needs access to the node in order to recover the database.
+# While a database server is waiting for its peers, the boot does not finish. If only such a server is still
+# starting, the script stops waiting, because `up` needs access to the node in order to recover the database.
 # At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
-# both. Otherwise Ansible roles could not write them, because a rename cannot replace a mounted file.
+# both. Otherwise Ansible roles would be unable to write them: Ansible replaces a file by renaming a new file to
+# its path, and that fails for a mounted file.
 BOOT_SCRIPT = r"""set -eu
 end=$(($(date +%s) + $3))
 only_a_database_starts() {
@@ -48,8 +49,8 @@ done
 
 # Gives a user SSH access and sudo. $4: the user, $5: the public key.
 # If authorized_keys already contains the key, the file is not changed, because a role may manage it.
-# If the key is missing while another account is running `cluster` on the node (it holds the node's lock), the
-# script exits with 75. Replacing authorized_keys would take away that account's SSH access.
+# If the key is missing, the script replaces authorized_keys. That would lock out any other account that is
+# running `cluster` on this node. So if such a run holds the node's lock, the script exits with 75 instead.
 ACCESS_SCRIPT = r"""id "$4" >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --password '*' "$4"
 rule="$4 ALL=(ALL) NOPASSWD: ALL"
 if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then

@@ -82,7 +82,10 @@ class NodesWithDataError(ClusterError):
 
 
 def require_consent(containers: Mapping[str, Container], reason: str, alternative: str, *, agreed: bool) -> None:
-    """Raise NodesWithDataError if the user has not `agreed` and any of these containers was ever started."""
+    """Raise NodesWithDataError if a container may have data, and the user has not `agreed` to its deletion.
+
+    A container may have data if it was ever started.
+    """
     if not agreed and (
         with_data := [name for name, container in containers.items() if container.state != NEVER_STARTED]
     ):
@@ -155,7 +158,7 @@ def refuse_address_changes(nodes: Sequence[LabNode], containers: Mapping[str, Co
 
 
 def current_addresses(nodes: Iterable[LabNode], containers: Mapping[str, Container]) -> str:
-    """Return the current address of each node whose address would change, in topology syntax."""
+    """Return the current address of each node whose address would change, as text for the topology file."""
     current = {
         node.name: containers[node.name].labels.get(ADDRESS_LABEL) for node in nodes if node.name in containers
     }

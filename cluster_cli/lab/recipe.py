@@ -39,8 +39,9 @@ COMMON_PACKAGES = (
     "rsyslog",
     "rsyslog-relp",
 )
-# Web servers and load balancers. They stay disabled until a role configures them. Installing them on each node
-# would take a quarter of the first run's time, because all nodes share the processors of one machine.
+# Web servers and load balancers. They stay disabled until a role configures them. They are in the image to save
+# time: all nodes share one machine's processors, so installing them node by node would take a quarter of the first
+# `cluster up`.
 SERVER_PACKAGES = ("haproxy", "keepalived", "nginx-light", "socat")
 # These packages double the size of the image, so they are only included for labs with Galera databases.
 MARIADB_PACKAGES = ("galera-4", "mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql")
@@ -59,17 +60,17 @@ DPKG_OPTIONS = (
 #   because generating an RSA key takes about one second.
 # - /etc/machine-id is emptied, so systemd sets it to the container's uuid. The file is not deleted, because a
 #   missing file triggers systemd's "first boot", which enables all presets.
-# - The engine mounts /proc/sys read-only, because vm.* and kernel.* belong to the host. net.* belongs to the node,
-#   so a systemd unit makes /proc/sys/net writable.
+# - The engine mounts /proc/sys read-only, because the settings vm.* and kernel.* would affect the host. The
+#   settings net.* affect only the node, so a systemd unit makes /proc/sys/net writable.
 # - /etc/hosts and /etc/hostname are emptied, because they contain the values of the build environment.
 # - Updates and services are disabled until roles enable them. The unattended-upgrades service would do nothing
 #   but delay a shutdown.
-# - Most systemd generators are masked, because a container has no disk or TPM to detect. The generators would run
-#   at every reload of systemd, and installing packages triggers such reloads.
-# - The scripts for the message of the day are removed, because they run at every SSH login.
+# - Most systemd generators are masked to save time. They would run at every reload of systemd, for example when
+#   a package is installed. They are not needed, because a container has no disk or TPM for them to detect.
+# - The scripts for the message of the day are removed, because they would slow down every SSH login.
 # - apt's cache is generated here once, not on every node. The cache is valid only while the index files keep their
-#   modification times. mmdebstrap resets every modification time that is later than the start of the build. To
-#   prevent that reset, the script backdates the index files.
+#   modification times. But mmdebstrap changes the modification time of every file that is newer than the start
+#   of the build. So the script backdates the index files before it generates the cache.
 # - wait-online is masked, because it can delay the boot by two minutes.
 # - Path units are masked, because each uses one of the host's 128 inotify instances.
 # - /usr/share/man/man1 is created, because Debian's Java packages cannot be installed without it.

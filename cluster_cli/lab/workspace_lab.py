@@ -70,9 +70,10 @@ def node_suite(topology: Topology, node: str) -> str:
 
 
 def suites_with_mariadb(topology: Topology) -> set[str]:
-    """Return the suites whose image includes MariaDB. A suite qualifies only if all its databases use Galera.
+    """Return the Debian suites whose node image includes MariaDB.
 
-    The reason: all nodes of a suite share one image, and MySQL cannot be installed on an image that has MariaDB.
+    All nodes with the same suite share one image, and MySQL cannot be installed on an image that has MariaDB. So
+    the image includes MariaDB only if all databases on those nodes use Galera.
     """
     modes: dict[str, set[str]] = {}
     for database in topology.databases.values():
@@ -111,7 +112,8 @@ def build_images(workspace: Workspace, nodes: Sequence[str], release: str | None
     """
     lab, topology = open_lab(workspace), workspace.topology
     recipes = {}
-    # Whether a suite's image has MariaDB depends on which nodes use the suite. So simulate the upgrades in order.
+    # Whether a suite's image has MariaDB depends on which nodes use the suite, and each upgraded node changes
+    # that. So simulate the upgrades in order, to find the image that each node will need.
     for name in nodes:
         if release:
             changed = {name: topology.nodes[name].model_copy(update={"release": release})}

@@ -16,7 +16,7 @@ SOURCE = Path(collector.__file__).read_text()
 
 @dataclass(frozen=True)
 class Program:
-    """A Python program for a node, with its arguments. It relies on the standard library."""
+    """A Python program for a node, with its arguments. It cannot rely on third-party packages."""
 
     source: str
     arguments: tuple[str, ...] = ()

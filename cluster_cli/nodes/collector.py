@@ -3,9 +3,11 @@
 The request is {"commands": {name: text}, "programs": {name: [source, argument, ...]}, "seconds": timeout}.
 The timeout applies to each command and each program.
 
-Starting a process takes longer than running most commands. So one shell runs all commands in parallel, and this
-process runs the Python programs one after the other. Each program can import its own copy of the package
-`cluster_node`, from the directory where an Ansible role installed that copy.
+Starting a process takes longer than running most commands, so this file starts few processes. One shell runs all
+commands in parallel, and this process runs the Python programs one after the other.
+
+Ansible roles install separate copies of the package `cluster_node` in different directories. Each program can
+import a different copy.
 """
 
 import io

@@ -47,7 +47,7 @@ class Contact:
 
 
 def pin_host_keys(workspace: Workspace, keys: Mapping[str, tuple[str, ...]]) -> bool:
-    """Add host keys from a trusted source to known_hosts. Return whether that changed the file.
+    """Write host keys to known_hosts, and return whether the file changed. The keys must be from a trusted source.
 
     Keys of other nodes and of certificate authorities are kept.
 
@@ -187,7 +187,7 @@ def fingerprint(key: str) -> str:
 
 
 def refuse_changed_keys(contacts: Mapping[str, Contact]) -> None:
-    """Raise ClusterError if a node's host key is not the stored key, because another machine may be answering."""
+    """Raise ClusterError if a node's host key is not the stored key. Another machine may be at that address."""
     changed = [contact for contact in contacts.values() if contact.verdict in ("key-changed", "key-unknown")]
     if not changed:
         return

@@ -171,7 +171,10 @@ def run(
 
 @contextmanager
 def suspended(hosts: Sequence[Host]) -> Iterator[None]:
-    """Close these nodes' sessions during a `with` block. If the block succeeds, they are reopened on demand."""
+    """Keep these nodes' sessions closed during a `with` block.
+
+    If the block succeeds, each session is reopened when the next program for its node runs.
+    """
     closed = {
         session_key(host): host
         for host in hosts

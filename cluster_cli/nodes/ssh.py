@@ -105,9 +105,9 @@ def on_all(hosts: Iterable[Host], work: Callable[[Host], T]) -> dict[str, T]:
 
 
 def close_all(hosts: Iterable[Host]) -> None:
-    """Stop the shared SSH connections from accepting commands, so that the next command checks the host key again.
+    """Make the next command open a new SSH connection, which checks the host key again.
 
-    Running commands continue.
+    The shared connections stop accepting new commands. Commands that are already running continue.
     """
     folders = {Path(str(host.vars["ansible_control_path_dir"])) for host in hosts}
     sockets = [socket for folder in folders if folder.is_dir() for socket in folder.iterdir()]

@@ -1,7 +1,8 @@
 """Query systemd through D-Bus. Programs that run on nodes import this module (see sessions.bundle_module).
 
-`systemctl show` makes systemd compute all properties of each unit, which takes ten times as long as querying
-only the few properties that are needed.
+This is faster than `systemctl show`. That command makes systemd compute all properties of each unit, which takes
+ten times as long as querying only the few properties that are needed.
+
 The protocol is described at https://dbus.freedesktop.org/doc/dbus-specification.html
 """
 

@@ -1,4 +1,4 @@
-"""Order frontend certificates from an ACME service when they are due."""
+"""Order the certificates of load balancer frontends from an ACME service, if they are missing or need renewal."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -19,7 +19,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.walks import server_certificates
 
 STAGE = "acme"
-EXPIRY_MARGIN = timedelta(days=14)  # if a certificate expires sooner than this, a renewal error stops the run
+EXPIRY_MARGIN = timedelta(days=14)  # a failed renewal stops the run if the old certificate has less time left
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,10 @@ def requested_certificates(topology: Topology) -> tuple[RequestedCertificate, ..
 
 
 def is_due(current: ExternalCertificate | None, names: Sequence[str], moment: datetime) -> bool:
-    """Return whether a certificate is missing, lacks one of `names`, or is in its lifetime's last third."""
+    """Return whether a certificate must be ordered.
+
+    That is the case if it is missing, does not cover all of `names`, or is in the last third of its lifetime.
+    """
     if current is None:
         return True
     certificate = describe(read_chain(current.chain)[0])

@@ -1,4 +1,4 @@
-"""Remove a lab, or uninstall the cluster from real machines (`provider: existing`)."""
+"""Remove a lab (a cluster of containers), or uninstall a cluster from real machines (`provider: existing`)."""
 
 import json
 from collections.abc import Callable, Mapping, Sequence
@@ -47,8 +47,8 @@ class UninstallReport:
 def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[UninstallReport]]:
     """Undo all recorded changes on `nodes`, by default on all nodes. The outcome lists the unreachable nodes.
 
-    A node may have run services before the cluster was set up. These services are started again only if the whole
-    cluster is removed.
+    A node may have run other services before the cluster was installed on it. Those earlier services are started
+    again only if the whole cluster is removed, not if single nodes are removed.
     """
     outcome, reports = Outcome(), []
 

@@ -25,8 +25,8 @@ def refuse_undrainable(topology: Topology, nodes: Sequence[str]) -> None:
 def refuse_primaries(workspace: Workspace, nodes: Sequence[str], *, removing: bool) -> None:
     """Raise ClusterError if one of the nodes is the primary of a database or cache.
 
-    With `removing`, the error is also raised if no node accepts writes, because one of these nodes may then have
-    the last copy of the data.
+    With `removing`, the error is also raised if no node of that database or cache accepts writes. In that state,
+    a node in `nodes` might have the last copy of the data.
     """
     members = cluster_of(workspace.topology).members()
     affected = [group for group in members if group.state and set(nodes) & set(group.nodes)]
@@ -49,7 +49,7 @@ def refuse_primaries(workspace: Workspace, nodes: Sequence[str], *, removing: bo
 
 
 def refuse_backup_nodes(workspace: Workspace, nodes: Sequence[str]) -> None:
-    """Raise ClusterError if the nodes have the only tested backups."""
+    """Raise ClusterError if these nodes store backups, and no other node has backups that passed restore tests."""
     backup = workspace.topology.backup
     if backup and {*nodes} & {*backup.nodes}:
         refuse_removed_backups(gather(workspace.topology, workspace.inventory), nodes)

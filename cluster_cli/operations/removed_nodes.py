@@ -20,7 +20,7 @@ NO_BACKUPS = '{"databases": {}}'
 
 
 def removed_nodes(workspace: Workspace) -> list[str]:
-    """Return the lab's nodes that are not in the topology. Return [] without a lab or container engine.
+    """Return the lab's nodes that are not in the topology. Return [] if there is no lab or no container engine.
 
     Raises ClusterError if removing nodes from the topology has changed the automatic addresses of other nodes, or
     if a lab with this name was created from another topology file.

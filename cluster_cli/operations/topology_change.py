@@ -92,7 +92,11 @@ def parse_or_refuse(text: str, refusal: Refusal) -> Topology:
 
 
 def addresses_to_pin(before: Topology, after: Topology, nodes: Sequence[str]) -> dict[str, str]:
-    """Return the current address of each node whose automatic lab address would change, except for `nodes`."""
+    """Return the addresses to write into the topology, so that nodes other than `nodes` keep their addresses.
+
+    A lab assigns addresses automatically, so an edit can change the addresses of other nodes. The result maps each
+    such node to its current address.
+    """
     new = cluster_addresses(after)
     return {
         name: str(address)

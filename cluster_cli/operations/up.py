@@ -90,8 +90,8 @@ def up(
         to_remove: Nodes that are no longer in the topology. They are removed after the remaining nodes have taken
             over their work.
         full: Whether to apply every role, even those whose inputs have not changed since the last run.
-        may_delete: Whether to re-create a stopped lab node if it cannot be started again. This deletes the node's
-            data.
+        may_delete: Whether to re-create a stopped lab node if it cannot be started again. Re-creating a node
+            deletes its data.
     """
     workspace = run.workspace
     make_secrets(run)
@@ -136,8 +136,8 @@ def up(
         contact.trust_authority(workspace, ssh_authority_of(workspace).public_keys("host"))
     if not only or "backup" in {stage.name for stage in stages}:
         back_up_own_files(run, reachable)
-    # Ansible aborts a playbook if all nodes of one play become unreachable. After the loss of a node, other nodes
-    # may therefore lack roles too, and it is not safe to remove any node.
+    # If a node became unreachable during the run, remove no node. Ansible aborts a playbook when all nodes of one
+    # play are unreachable. So the remaining nodes may lack roles, and may not have taken over the work yet.
     lost_nodes = outcome.converged.unreachable
     if not lost_nodes:
         remove(run, to_remove)
@@ -151,7 +151,8 @@ def up(
     if outcome.converged.failed or lost_nodes or (outcome.verified and not outcome.verified.ok):
         delete_records(run, [name for name in reachable if name not in lost_nodes])
     else:
-        # New certificates and replicated database changes also reach nodes that had no role to apply.
+        # New certificates and replicated database changes also alter nodes that had no role to apply. In these
+        # cases, the records of applied roles must be renewed on all nodes.
         replicated = bool(workspace.topology.databases) and outcome.converged.changed > 0
         record_applied_roles(run, work, stages, reachable, on_all_nodes=has_new_certificates or replicated)
     return outcome
@@ -160,8 +161,9 @@ def up(
 def nodes_with_user_playbooks(work: Work, stages: Sequence[Stage], nodes: Sequence[str]) -> list[str]:
     """Return the nodes on which one of the user's playbooks was due to run.
 
-    Each node stores a record of the roles that were applied, but the record does not show what a user's playbook
-    has changed. So after a run that stopped early, the records on the returned nodes must be deleted.
+    Each node stores a record of the roles that were applied, so that later runs can skip those roles. The record
+    does not show what a user's playbook has changed. So after a run that stopped early, the records on the
+    returned nodes may be wrong, and must be deleted.
     """
     playbooks = {stage.name for stage in stages if stage.file is not None}
     return [host.name for host in work.inventory.hosts if host.name in nodes and playbooks & set(host.groups)]
@@ -226,7 +228,7 @@ def roles_to_verify(
 def back_up_own_files(run: Run, reachable: Sequence[str]) -> None:
     """Back up the topology, secrets and keys to the reachable nodes that should keep them.
 
-    If a new version was stored, old copies are deleted from the nodes that should no longer keep one.
+    If a new version was stored, the old backups are deleted from the nodes that should no longer keep any.
     """
     workspace = run.workspace
     copy_nodes = all_copy_nodes(workspace.topology)

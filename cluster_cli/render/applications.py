@@ -1,4 +1,7 @@
-"""Find the backends that depend on an application: software that users install and `cluster` does not manage."""
+"""Find the backends that depend on an application.
+
+An application is software that the user installs and that `cluster` does not manage.
+"""
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.backends import Backend
@@ -22,7 +25,7 @@ def application_backends(topology: Topology) -> frozenset[str]:
 
 
 def is_managed(topology: Topology, url: str) -> bool:
-    """Return whether the URL of an `upstream` points to a service that the cluster manages."""
+    """Return whether the URL of an `upstream` points to a service that `cluster` manages."""
     host, port = host_and_port(url)
     return any(
         listener.port == port and host in names_of(topology, listener.node)

@@ -34,7 +34,7 @@ def revoke(path: Path, entries: Iterable[str]) -> None:
 
 
 def swap_with_spare(path: Path, node: str, spare: str) -> str:
-    """Swap a database node with a spare node, and return the changed lines as a diff.
+    """Swap the names of a database node and a spare node under `databases`. Return the changed lines as a diff.
 
     Raises ClusterError if the result would not be a valid topology; the file then stays unchanged.
     """
@@ -80,7 +80,10 @@ def rename_entries(names: CommentedSeq | CommentedMap, renames: Mapping[str, str
 
 
 def renamed_entries(text: str, renames: Mapping[str, str]) -> list[str]:
-    """Return the entries that replace one name or range. A range is split around a name that changes."""
+    """Return the entries that result from applying `renames` to `text`, which is a node name or a range of names.
+
+    If a range contains a renamed node, the range is split into the names before it, the new name and the rest.
+    """
     if renames.keys().isdisjoint(expand(text)):
         return [text]
     runs = groupby(expand(text), key=lambda name: name in renames)
@@ -110,7 +113,7 @@ def load_round_trip(text: str) -> tuple[YAML, Any]:
 
 
 def make_writer(indentation: tuple[int, int, int]) -> YAML:
-    """Return a YAML writer that keeps quotes and long lines."""
+    """Return a YAML writer that preserves quotes and does not wrap long lines."""
     yaml = YAML()
     yaml.preserve_quotes = True
     yaml.width = 4096

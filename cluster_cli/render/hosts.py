@@ -19,8 +19,8 @@ from cluster_cli.topology.walks import networks
 def render(topology: Topology, access: Access) -> Inventory:
     """Return the inventory of a topology.
 
-    All values that depend on other nodes are computed here, such as peers, VRRP priorities and backends. A role
-    can therefore be applied to a single node.
+    An Ansible role must work even when it is applied to a single node. All values that depend on other nodes are
+    therefore computed here, such as peers, VRRP priorities and backends.
     """
     address_of, cluster = traffic_addresses(topology, "management"), cluster_of(topology, access)
     inventory = Inventory(
@@ -30,7 +30,7 @@ def render(topology: Topology, access: Access) -> Inventory:
 
 
 def with_status_pages(topology: Topology, inventory: Inventory) -> Inventory:
-    """Return the inventory with the status page for each monitoring node."""
+    """Return the inventory with the status page added to the variables of each monitoring node."""
     from cluster_cli.render.page import render_pages  # slow to import, and needed only with monitoring
 
     assert topology.monitoring

@@ -14,9 +14,9 @@ LONG_LIST_LENGTH = 100  # a list with at least this many entries is written only
 def build_document(inventory: Inventory) -> Vars:
     """Return the inventory for Ansible's YAML inventory plugin.
 
-    Variables with the same value on all nodes become variables of the group `all`. Each long list, such as the
-    addresses that may connect to a port, is also stored only once, in that group. Host variables refer to these
-    lists through Jinja templates.
+    Variables with the same value on all nodes become variables of the group `all`. Long lists, such as the
+    addresses that are allowed to connect to a port, are also moved to the group `all`, so that each is stored only
+    once. Host variables refer to these lists through Jinja templates.
     """
     shared, long_lists = inventory.shared_vars, LongLists()
     hosts = {

@@ -43,7 +43,7 @@ class TopologyError(ClusterError):
 
 
 def find_topology(cluster: str | Path) -> Path:
-    """Return the topology file's path. `cluster` is a directory with a topology.yml, or the file itself."""
+    """Return the topology file's path. The argument is a directory with a topology.yml, or the file itself."""
     path = Path(cluster)
     file = path / FILE_NAME if path.is_dir() else path
     if file.is_file():
@@ -55,7 +55,7 @@ def find_topology(cluster: str | Path) -> Path:
 
 
 def load(path: Path) -> Topology:
-    """Return the valid topology in `path`, after checking that the files it names exist.
+    """Return the valid topology in `path`, after checking that all files named in the topology exist.
 
     Raises TopologyError with all problems, or ClusterError if the file cannot be read.
     """
@@ -68,7 +68,7 @@ def load(path: Path) -> Topology:
 
 
 def parse(text: str, path: Path = Path(FILE_NAME)) -> Topology:
-    """Return the valid topology in `text`, without reading the files it names. `path` appears in messages."""
+    """Return the valid topology in `text`. Files named in the topology are not read; `path` is for messages."""
     return parse_and_validate(text, path, lambda _: iter(()))
 
 
@@ -136,8 +136,9 @@ def in_file_order(
 def common_path(path: FieldPath) -> FieldPath:
     """Return the path of a node's setting without the node's name.
 
-    One line can give a setting to many nodes, through a range or node_defaults. A problem in that line should be
-    shown only once. Without the node names, the paths of these problems are equal, so they can be merged.
+    One line can give a setting to many nodes, through a range or node_defaults. A mistake in that line causes one
+    problem per node, but should be shown only once. Without the node names, these problems have equal paths, so
+    they can be merged.
     """
     if path[:1] == ("node_defaults",):
         return ("nodes", *path[1:])

@@ -1,7 +1,8 @@
 """Generate a monitoring node's status page. It is a console template, which Prometheus evaluates for each request.
 
-Template actions are written as `[[ ... ]]`, because Ansible would evaluate Prometheus's own `{{ ... }}`. The role
-`prometheus` turns the brackets into braces. Prometheus escapes the results of actions (Go's html/template).
+Prometheus evaluates the template's actions, which have the form `{{ ... }}`. Ansible would try to evaluate such
+braces too, so this module writes `[[ ... ]]` instead. The role `prometheus` turns the brackets into braces.
+Prometheus escapes the results of actions (Go's html/template).
 """
 
 import re
@@ -28,7 +29,7 @@ from cluster_cli.topology.monitoring import CRITICAL, Monitoring
 
 PATH = "/consoles/index.html"
 ANY_NODE = "ANY-NODE"  # a placeholder; it cannot clash with node names, which are in lower case
-HOUR, BAR_SECONDS = 3600, 120  # the time that a chart covers, and that one bar covers
+HOUR, BAR_SECONDS = 3600, 120  # the seconds that a whole chart covers, and the seconds that one bar covers
 MIN_REFRESH_SECONDS = 5  # browsers reload the page no more often than this
 # The format and the query of each number in a node's row. In the queries, % stands for the node's label selector.
 FIGURES = (
@@ -39,8 +40,8 @@ FIGURES = (
 )
 RUN_STARTS = "max by (run, verb, about, who, result) (cluster_run_started_timestamp_seconds)"
 RUNS_QUERY = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
-# Maps each kind of backup job to its column in the backup table. "fetch" is for binary logs, and "proof" for the
-# restore test.
+# Maps each kind of backup job to its column in the backup table. The column "copy" is for the backups themselves,
+# "fetch" for binary logs, and "proof" for the restore test.
 COLUMNS = {"copies": "copy", "files": "copy", "own": "copy", "binlogs": "fetch", "proof": "proof"}
 Row = dict[str, Any]
 
@@ -166,7 +167,10 @@ def database_rows(topology: Topology) -> Iterator[Row]:
 
 
 def writers_query(name: str, database: Database) -> str:
-    """Return the query for the nodes that accept writes. For Galera, the load balancers choose that node."""
+    """Return the query for the nodes that accept writes.
+
+    For a Galera database behind load balancers, only the node that the load balancers send writes to counts.
+    """
     writable = f'cluster_database_writable{{database="{name}"}} == 1'
     if database.mode != "galera" or not database.through:
         return writable
@@ -175,7 +179,7 @@ def writers_query(name: str, database: Database) -> str:
 
 
 def backup_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each backup on each backup node, with the labels of its metrics by column."""
+    """Yield a row for each backup on each backup node. The row has a metric label selector for each column."""
     for name, kinds in state.kinds_by_backup(topology).items():
         for node in backup_nodes_of(topology, name):
             selector = f'database="{name}",instance="{node}"'
@@ -187,7 +191,7 @@ def backup_rows(topology: Topology) -> Iterator[Row]:
 
 
 def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
-    """Yield each alert of a monitoring node, with a query that returns its value and start time while it fires."""
+    """Yield each alert of a monitoring node. While an alert fires, its query returns its value and start time."""
     for rule in alerts.alerting_rules(cluster_of(topology), node):
         added_labels = ", ".join(("alertname", "alertstate", *rule["labels"]))
         series = ",".join(
@@ -206,7 +210,7 @@ def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
 
 
 def request_rate_query(topology: Topology, bar_seconds: int) -> str:
-    """Return the query for haproxy's request rate, scaled so that its maximum is 10; empty without haproxy."""
+    """Return the query for haproxy's request rate, scaled to a maximum of 10, or "" if haproxy is not used."""
     if not any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
         return ""
     rate = f"sum(rate(haproxy_frontend_http_requests_total[{bar_seconds}s]%s))"
@@ -215,7 +219,7 @@ def request_rate_query(topology: Topology, bar_seconds: int) -> str:
 
 
 def possible_holders(topology: Topology) -> list[str]:
-    """Return the nodes that can hold a virtual IP or accept writes. The page gives each node a colour."""
+    """Return the nodes that can hold a virtual IP or accept writes. The page gives each of them a colour."""
     node_lists = [service.nodes for service in topology.load_balancers.values() if service.virtual_ips]
     node_lists += [service.nodes for service in topology.databases.values()]
     return list(dict.fromkeys(name for names in node_lists for name in names))

@@ -18,8 +18,8 @@ class Endpoint:
 
     Attributes:
         served_by: The nodes behind the address, in order of preference.
-        tls_only: Whether the address belongs to a database or a cache. Both accept only TLS connections, although
-            the URL does not show this.
+        tls_only: Whether the address belongs to a database or a cache. Databases and caches accept only TLS
+            connections, although the URL does not show this.
     """
 
     name: str
@@ -33,7 +33,10 @@ ROLE_NAMES = {"haproxy": "haproxy", "nginx": "nginx", "keepalived": "keepalived"
 
 
 def build_picture(topology: Topology, inventory: Inventory) -> Picture:
-    """Return the diagram's tiers and connections. The tiers are in the order in which requests pass them."""
+    """Return the diagram's tiers (groups of nodes) and connections.
+
+    The tiers are in the order in which a request passes through them.
+    """
     return Picture(
         cluster=topology.name,
         virtual_ips=tuple(

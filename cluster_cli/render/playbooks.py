@@ -1,4 +1,4 @@
-"""Insert the user's playbooks as stages between the built-in stages."""
+"""Insert the user's playbooks between the built-in stages (steps) of `cluster up`, each as a stage of its own."""
 
 import re
 from collections.abc import Iterator
@@ -39,7 +39,7 @@ def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
 
 
 def with_playbooks(inventory: Inventory, topology: Topology) -> Inventory:
-    """Return the inventory with a role for each playbook, added to the nodes on which the playbook may run."""
+    """Return the inventory with a role for each playbook, added to the nodes that the playbook is allowed on."""
 
     def playbooks_for(node: str) -> tuple[str, ...]:
         return tuple(

@@ -20,8 +20,8 @@ RULES_ON_ALL = tuple(rule for service in SERVICES for rule in service.cluster_ru
 def complete_topology(topology: Topology) -> Topology:
     """Return the topology with inherited fields and the services' additions filled in.
 
-    A second site inherits fields from its first site. Services add frontends to the load balancers, and add
-    snapshots to the backups.
+    If a service has two sites, the second site inherits fields from the first site. Services add frontends to the
+    load balancers, and add snapshots to the backups.
     """
     return with_all_snapshots(with_all_frontends(with_inherited_fields(topology)))
 
@@ -53,7 +53,10 @@ def declared_snapshots(topology: Topology) -> tuple[Snapshots, ...]:
 
 
 def with_all_snapshots(topology: Topology) -> Topology:
-    """Return the topology with all services' snapshots in its backups. If there are none, it is not copied."""
+    """Return the topology with all services' snapshots in its backups.
+
+    If there are no snapshots, return the same object.
+    """
     return copy_with_snapshots(topology) if declared_snapshots(topology) else topology
 
 

@@ -39,14 +39,17 @@ def site_risks(topology: Topology) -> list[SiteRisk]:
     sites = sorted({node.site for node in topology.nodes.values() if node.site})
     if len(sites) < 2:
         return []
-    # A service can have several groups of nodes. Keep only the last group's risk. That group has the nodes that
-    # vote in the service's quorum, so its risk best explains why the service stops.
+    # A service can have several groups of nodes, each with its own risk. Keep only the risk of the last group. The
+    # last group has the nodes that vote in the service's quorum, so its risk best explains why the service stops.
     risks = {(risk.site, risk.service): risk for site in sites for risk in risks_of_site(topology, site)}
     return list(risks.values())
 
 
 def risks_of_site(topology: Topology, site: str) -> Iterator[SiteRisk]:
-    """Yield a risk for each group that is too small without this site, unless a second site can take over."""
+    """Yield a risk for each group of a service's nodes that would have too few nodes if this site failed.
+
+    Skip a service if its counterpart at another site can take over.
+    """
     lost = {name for name, node in topology.nodes.items() if node.site == site}
     risks = [
         SiteRisk(site, group.title, remaining, group.needed)
@@ -61,8 +64,9 @@ def risks_of_site(topology: Topology, site: str) -> Iterator[SiteRisk]:
 def counterparts(topology: Topology) -> Iterator[tuple[str, str]]:
     """Yield (service, counterpart) for each service whose counterpart at another site can take over.
 
-    The two sites of a database or a share are counterparts. The load balancers of these sites are counterparts
-    too, but only if they serve nothing except databases and shares with two sites.
+    If a database or a share has two sites, its instances at the two sites are counterparts. A load balancer at one
+    of these sites has the load balancer at the other site as its counterpart, but only if every service behind it
+    is a two-site database or a two-site share.
     """
     two_site_frontends = {f"{name}-{kind}" for name in pairs(topology) for kind in (WRITE, READ)}
     for pair in all_pairs(topology):

@@ -14,12 +14,12 @@ LAB = "lab"  # the step that creates a lab's nodes; it is not a Stage, but `--on
 
 @dataclass(frozen=True)
 class Stage:
-    """One step of a run. Its playbook has the same name, and applies each role to the nodes that need it.
+    """One step of a run. A playbook of the same name applies each of the stage's roles to the nodes that need it.
 
     Attributes:
         title: The prefix that the names of the stage's plays must have. All stages run in one Ansible process, so
-            events are assigned to stages by this prefix.
-        may_fail: Whether the run continues after a failure in this stage. The run still ends as failed.
+            the prefix is needed to tell which stage an Ansible event belongs to.
+        may_fail: Whether the run continues after a failure in this stage. Even then, the run counts as failed.
         together: Whether the stage's nodes decide jointly which of them starts first.
         file: The playbook's path if the stage runs one of the user's playbooks, and None otherwise.
     """
@@ -46,7 +46,7 @@ CERTIFICATE_STAGES = tuple(
     service.name for service in SERVICES if service.name == "certificates" or service.certificates is not no_items
 )
 REMOVE_STAGE = Stage("remove", "Remove what was installed", ())  # only for `cluster down`
-# Like REMOVE_STAGE, but for individual nodes. It has the same title, so its events are shown under REMOVE_STAGE.
+# Like REMOVE_STAGE, but for individual nodes. Both have the same title, so all events appear under REMOVE_STAGE.
 RETIRE_STAGE = Stage("retire", REMOVE_STAGE.title, ())
 STAGES_THAT_MAY_FAIL = frozenset(stage.name for stage in STAGES if stage.may_fail)
 COORDINATED_STAGES = frozenset(stage.name for stage in STAGES if stage.together)
@@ -71,7 +71,7 @@ def selected_stages(
 ) -> tuple[Stage, ...]:
     """Return the stages from `all_stages` that `--only` selects. If `only` is empty, return all needed stages.
 
-    Raises ClusterError (exit 2) if a selected stage does not exist, or if the topology needs none of them.
+    Raises ClusterError (exit 2) if a selected stage does not exist, or if none of the selected stages is needed.
     """
     names = [LAB, *(stage.name for stage in all_stages)]
     if unknown := next((name for name in only if name not in names), None):

@@ -32,13 +32,13 @@ class Workspace:
 
     @classmethod
     def open(cls, cluster: str | Path) -> Workspace:
-        """Find and read the topology of `cluster`. Raises ClusterError (exit 2) if the topology is invalid."""
+        """Read the topology from a directory or file. Raises ClusterError (exit 2) if the topology is invalid."""
         path = find_topology(cluster).absolute()
         topology = load(path)
         return cls(topology, ClusterPaths(path, topology.name))
 
     def render(self) -> Inventory:
-        """Return the inventory. In a lab, it authorises the operator's key (if any) for the admin user."""
+        """Return the inventory. In a lab, the operator's SSH key (if any) is authorised for the admin user."""
         from cluster_cli.contract.connection import Access
         from cluster_cli.render.hosts import render
 

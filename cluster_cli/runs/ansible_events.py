@@ -1,4 +1,4 @@
-"""Translate the events of ansible-runner into the events of this program."""
+"""Translate the events of ansible-runner into the events of `cluster`."""
 
 import difflib
 import re
@@ -31,7 +31,7 @@ class Translator:
         emit: Receives the translated events.
         clock: Returns the time of a monotonic clock, in seconds.
         redact: Removes secrets from a string. It is called before the string is truncated.
-        playbook: The stage to which all plays belong if one of the user's playbooks is running. Otherwise None.
+        playbook: If one of the user's playbooks is running, the stage to which all its plays belong; else None.
     """
 
     def __init__(
@@ -135,7 +135,7 @@ def short_task_name(name: str) -> str:
 
 
 def result_message(status: TaskStatus, module: str, res: RawData) -> str:
-    """Return the error message of a failed task, or the effect on services of a changed task."""
+    """Return a failed task's error message. For a task that changed something, return how it affected services."""
     if status in ("failed", "unreachable"):
         return error_message(res)
     return describe_effect(module, res) if status == "changed" else ""

@@ -1,6 +1,6 @@
 """Speed Ansible up: use Mitogen's strategy if it is compatible, and load only the required collection.
 
-Mitogen keeps one Python process per node instead of starting one per task. It does not change what tasks do.
+Mitogen reuses one Python process per node instead of starting a process per task. Tasks behave the same with it.
 """
 
 from __future__ import annotations
@@ -52,10 +52,10 @@ def with_one_python(inventory: Inventory) -> Inventory:
 
 
 def collections() -> dict[str, str]:
-    """Return the environment variables that limit Ansible to the collection of this program.
+    """Return the environment variables that limit Ansible to the collection that comes with `cluster`.
 
-    The PyPI package `ansible` contains a hundred collections. Mitogen searches all of them before it runs a module
-    of a collection, which takes a third of a second for each node and task.
+    The PyPI package `ansible` contains a hundred collections. Without this limit, Mitogen searches all of them
+    before it runs a module from any collection. The search takes a third of a second for each node and task.
     """
     return {"ANSIBLE_COLLECTIONS_PATH": str(BUNDLED_COLLECTIONS), "ANSIBLE_COLLECTIONS_SCAN_SYS_PATH": "False"}
 

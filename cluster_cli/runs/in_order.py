@@ -15,7 +15,7 @@ from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.run import Run
 from cluster_cli.runs.runner import ConvergeResult, converge
 
-LOCALHOST = "localhost"  # without this host, `--limit` would exclude plays for the control machine
+LOCALHOST = "localhost"  # added to `--limit`, which would otherwise exclude plays for the control machine
 
 
 def converge_in_order(

@@ -46,7 +46,10 @@ def interrupt(number: int, _frame: FrameType | None) -> None:
 
 
 def children_in_group() -> list[int]:
-    """Return the children in this process's group. Children in other groups are allowed to finish."""
+    """Return the child processes that an interruption terminates: those in the process group of this process.
+
+    Children in other process groups are allowed to finish.
+    """
     children = [pid for pid, parent in process_parents() if parent == os.getpid()]
     return [pid for pid in children if process_group(pid) == os.getpgrp()]
 
@@ -59,7 +62,7 @@ def process_group(pid: int) -> int:
 
 
 def redirect_terminal_output() -> None:
-    """Redirect output from a closed terminal to /dev/null, because every write would otherwise fail."""
+    """After the terminal was closed, redirect its output to /dev/null. Otherwise every write would fail."""
     devnull = os.open(os.devnull, os.O_RDWR)
     for stream in (sys.stdout, sys.stderr):
         if stream.isatty():

@@ -50,10 +50,10 @@ class SupervisedCommand:
 
 
 def kill_leftovers(state: Path) -> list[int]:
-    """Kill local processes left behind by runs that were killed. Return their process IDs.
+    """Kill the local processes that remain from killed runs. Return the process IDs.
 
     Normally, the supervisor stops the processes of a run, even if `cluster` was killed. This function handles the
-    cases in which the supervisor has not done so yet, or was killed itself.
+    cases in which the supervisor has not stopped them yet, or was itself killed.
 
     Args:
         state: The cluster's state directory. The caller must hold the cluster's lock.

@@ -46,7 +46,7 @@ class Outcome:
 
     @property
     def done(self) -> bool:
-        """Whether the run finished on all nodes. A failure in a stage with `may_fail` does not count."""
+        """Whether the run finished on all nodes. This can be true after a failure in a stage with `may_fail`."""
         return not (self.converged.stopped or self.unreachable or self.converged.unreachable)
 
 
@@ -129,7 +129,7 @@ def task_error(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
 
 
 def check_error(finding: Finding, cluster: str) -> ClusterError:
-    """Return the error for a failed check, with the number of checks that fail for the same reason."""
+    """Return the error for a failed check, with the number of other checks that fail for the same reason."""
     check, nodes = finding.check, " and ".join(finding.nodes) or "the cluster"
     return ClusterError(
         f"{nodes}: check failed: {check.test}",

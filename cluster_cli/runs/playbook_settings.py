@@ -51,7 +51,10 @@ class PlaybookSettings:
         return f"{self.topology.parent / kind}:{os.environ.get(f'ANSIBLE_{kind.upper()}_PATH', default)}"
 
     def inventory_folder(self, parent: Path) -> Path:
-        """Create a directory for the inventory, with links to the variable directories next to the topology."""
+        """Create a directory for the inventory, and return it.
+
+        It gets links to the directories of Ansible variables (such as group_vars) that are next to the topology.
+        """
         (folder := parent / "beside").mkdir()
         for name in VARIABLE_DIRECTORIES:
             if (variables := self.topology.parent / name).is_dir():

@@ -30,7 +30,7 @@ from cluster_cli.security.secrets.store import Secrets
 
 KEEP_DAYS, KEEP_RUNS = 90, 20
 CONTACT_STAGE = "contact"  # the stage in which a run contacts and locks the nodes
-READ_ONLY_VERBS = ("plan", "verify")  # these commands check the nodes' locks, but do not take them
+READ_ONLY_VERBS = ("plan", "verify")  # these commands check that the nodes are not locked, but do not lock them
 
 
 @dataclass
@@ -40,7 +40,7 @@ class Run:
     Attributes:
         listener: Receives the events.
         head: The history record of this run's start.
-        lease: The run's lock on the nodes.
+        lease: The locks that the run holds on the nodes.
         redact: Removes secrets from output.
         code: The exit code. The command sets it before the run ends.
         summary: Additional data for the RunEnded event. The command sets it before the run ends.
@@ -56,7 +56,7 @@ class Run:
     summary: dict[str, object] = field(default_factory=dict)
 
     def emit(self, event: Event) -> None:
-        """Pass an event to the listeners, without secrets."""
+        """Remove secrets from an event, and pass the event to the listeners."""
         self.listener(self.redact.clean_event(event))
 
     def load_secrets(self) -> None:
@@ -180,7 +180,7 @@ def store_run_afterwards(workspace: Workspace) -> Iterator[None]:
     try:
         yield
     finally:
-        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, the next run stores the result
+        if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, storing is left to the next run
             for node, reason in last_runs.store_on_nodes(workspace).items():
                 click.echo(f"{node or 'monitoring'}: this run was not recorded: {reason}", err=True)
 

@@ -31,11 +31,11 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
 MAX_OUTPUT_LINES = 200
-# Ansible checks the variables of each role in a task with the tag `always`. These checks make up a fifth of all
-# tasks. They can be skipped, because the variables come from a validated topology. Facts are still gathered,
-# because fact gathering has the tags of its play.
+# To save time, skip the task in which Ansible checks the variables of each role. That task has the tag `always`.
+# The checks make up a fifth of all tasks. They are not needed, because the variables come from a valid topology.
+# Facts are still gathered, because the task that gathers them has the tags of its play instead of `always`.
 WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
-ONE_INVENTORY_PLUGIN = {"ANSIBLE_INVENTORY_ENABLED": "yaml"}  # it also reads JSON; loading the others takes time
+ONE_INVENTORY_PLUGIN = {"ANSIBLE_INVENTORY_ENABLED": "yaml"}  # also reads JSON; loading more plugins takes time
 
 
 @dataclass(frozen=True)
@@ -59,7 +59,10 @@ class ConvergeResult:
 
     @property
     def stopped(self) -> bool:
-        """Whether the run must stop after an interruption, an Ansible error, or a failure without `may_fail`."""
+        """Whether the run must stop.
+
+        It must stop after an interruption, an Ansible error, or a failure in a stage without `may_fail`.
+        """
         fatal = [task for task in self.failures if task.stage not in STAGES_THAT_MAY_FAIL]
         return bool(self.interrupted or self.error or fatal)
 
@@ -82,7 +85,7 @@ def converge(
     Raises ClusterError (exit 75) if the run lost its lock on the nodes.
 
     Args:
-        folder: The run's directory. It receives the inventory and, with `debug`, Ansible's output.
+        folder: The run's directory. The inventory is written there and, with `debug`, also Ansible's output.
         limit: The nodes to run on. If it is empty, all nodes are used.
         untouched: The nodes on which the stages have no tasks. The SSH sessions to these nodes stay open.
         check: Whether to use Ansible's check mode, which changes nothing.
@@ -109,7 +112,7 @@ def converge(
         def handle_event(raw: dict[str, Any]) -> bool:
             output(raw)
             translator(correct_check_mode(raw) if check else raw)
-            return False  # ansible-runner keeps no artifacts; the journal has the events
+            return False  # tells ansible-runner not to store the event; the journal already has the events
 
         with stopper.handling_signals():
             run_variables = {RUN_FOLDER_VARIABLE: str(folder), **lease_environment(folder)}
@@ -130,7 +133,7 @@ def converge(
 
 
 class AnsibleOutput:
-    """Redacts Ansible's output and keeps its last lines. If a path is given, all output is also written there."""
+    """Redacts Ansible's output and remembers the last lines. With a path, it also writes all output there."""
 
     def __init__(self, path: Path | None, redact: Redactor) -> None:
         self._redact = redact

@@ -1,7 +1,8 @@
 """Derive the effects of tasks on services from the results of the Ansible modules.
 
-Check mode writes no files. A service task therefore sees the old configuration file, and reports no change.
-`CheckModeCorrector` corrects that result by remembering which files would change on each node.
+In check mode, Ansible writes no files. The task that restarts or reloads a service therefore sees the old
+configuration file, and wrongly reports no change. `CheckModeCorrector` corrects that result by remembering which
+files would change on each node.
 """
 
 from collections.abc import Iterator, Mapping

@@ -1,4 +1,7 @@
-"""Stop Ansible on signals. The first Ctrl-C lets the current task finish. The second stops Ansible at once."""
+"""Stop Ansible on signals.
+
+The first Ctrl-C lets the current task finish. A second Ctrl-C stops Ansible at once.
+"""
 
 import signal
 from collections.abc import Callable, Iterator
@@ -11,12 +14,14 @@ from types import FrameType
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_handler
 
-UNATTENDED_SECONDS = 20  # time limit for the current task after SIGTERM or SIGHUP; no second signal follows
+# The time limit for the current task after SIGTERM or SIGHUP. Unlike after Ctrl-C, no user is there to send a
+# second signal.
+UNATTENDED_SECONDS = 20
 
 
 @dataclass
 class StopController:
-    """Stops Ansible. The first signal lets the current task finish; a second signal or a timeout does not."""
+    """Stops Ansible: after the current task on the first signal, or at once on a second signal or a timeout."""
 
     stop_file: Path
     emit: Callable[[Event], None]

@@ -2,9 +2,10 @@
 
 Usage: python supervise.py PARENT PROGRAM [ARGUMENT...], where PARENT is the ID of the parent process.
 
-Ansible's workers and Mitogen create their own process sessions. They are therefore outside the program's process
-group, and outlive the program. The kernel reparents such orphans to this process (PR_SET_CHILD_SUBREAPER,
-prctl(2)). This process stops them in three cases: the program exits, SIGTERM arrives, or PARENT dies.
+Ansible's workers and Mitogen create their own process sessions. They are therefore outside the process group of
+PROGRAM, and can outlive PROGRAM. The kernel makes this supervisor the parent of such orphans
+(PR_SET_CHILD_SUBREAPER, prctl(2)). The supervisor stops them in three cases: PROGRAM exits, SIGTERM arrives, or
+PARENT dies.
 
 Shared SSH connections are not stopped, because other programs might be using them. They exit by themselves.
 
@@ -22,7 +23,7 @@ from time import monotonic, sleep
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36  # linux/prctl.h
 GRACE_SECONDS = 5  # time for the remaining processes to exit by themselves
-POLL_SECONDS = 0.1  # polling is needed, because only a direct child sends SIGCHLD when it exits
+POLL_SECONDS = 0.1  # descendants must be polled, because SIGCHLD reports only the exit of a direct child
 KILL_SECONDS = 10  # give up after this time, because a process that waits for a failed disk cannot be killed
 SHARED_CONNECTION = b"[mux]"  # in the process title of OpenSSH's ControlMaster
 
@@ -83,8 +84,8 @@ def wait_for_child(child: int) -> int:
 def wait_for_descendants(seconds: float) -> None:
     """Wait for the remaining processes to exit by themselves.
 
-    The process list is read again only when a child exits or after a pause, because reading it is slow on a
-    machine that runs a lab (a test cluster in local containers).
+    Reading the process list is slow on a machine that runs a lab (a test cluster in local containers). The list is
+    therefore read again only when a child exits, or after POLL_SECONDS.
     """
     deadline = monotonic() + seconds
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])

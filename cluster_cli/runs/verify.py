@@ -1,4 +1,4 @@
-"""Run the testinfra tests against a cluster in this process, and report each result as an event."""
+"""Run the testinfra tests against a cluster, and report each result as an event. pytest runs in this process."""
 
 import os
 import sys
@@ -25,7 +25,7 @@ DISABLE_SLOW_PLUGINS = (
     "no:unraisableexception",
     "-p",
     "no:logging",
-)  # these plugins take as long as the tests
+)  # these plugins cost as much time as the tests themselves
 NOTE_PROPERTY = "note"  # the pytest user property in which a passed test can leave a remark
 hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
@@ -62,7 +62,7 @@ class Reporter:
         early_config.cluster_nodes = tuple(self.nodes) or None
 
     def pytest_configure(self, config: Any) -> None:
-        """Omit source code from tracebacks, because looking it up takes longer than most tests take to run."""
+        """Omit source code from tracebacks, because looking up the source takes longer than most tests do."""
         config.option.tbstyle = "native"
 
     def pytest_collection_modifyitems(self, items: list[Any]) -> None:
@@ -73,7 +73,7 @@ class Reporter:
             case = item.callspec.id.removeprefix(node).strip("-") if params else ""
             item.user_properties += [("node", node), ("case", case)]
 
-    @hook(tryfirst=True)  # other plugins, such as for JUnit, must not get secrets
+    @hook(tryfirst=True)  # runs first, to remove secrets before other plugins (such as JUnit) see the report
     def pytest_runtest_logreport(self, report: Any) -> None:
         """Report the end of a test, or a failed set-up."""
         redact_report(report, self.redact)
@@ -154,8 +154,8 @@ def verify(
 def unload_tests(folder: Path) -> None:
     """Make the next verification in this process import the tests again.
 
-    Some tests choose a random marker on import. With the old marker, they would find the log records that the
-    previous verification wrote.
+    Some tests write a random marker to a log and then search for it. They choose the marker on import. Without a
+    new import, they would reuse the old marker, and find the log records that the previous verification wrote.
     """
     for name, module in list(sys.modules.items()):
         path = str(getattr(module, "__dict__", {}).get("__file__") or "")

@@ -46,14 +46,17 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the port of each collector. It is open to all nodes of the cluster."""
+    """Yield the port of each collector. The port is open to all nodes of the cluster."""
     for i, name in enumerate(topology.audit.collectors if topology.audit else ()):
         path: FieldPath = ("audit", "collectors", i)
         yield Listener(path, name, AUDIT_PORT, "records of logins", "rsyslogd", all_node_sources(topology))
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the collectors as a group. None of them has to be up, because the senders queue their records."""
+    """Yield the collectors as a group.
+
+    All collectors can be down at once, because the other nodes queue their records until a collector is back.
+    """
     if topology.audit:
         yield Members("audit", "collectors", topology.audit.collectors, needed=0)
 

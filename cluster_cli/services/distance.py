@@ -60,7 +60,7 @@ def cut_sites(rules: str) -> list[str]:
 
 
 def queries(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the command that lists the nftables rules for cut-off sites. Only lab nodes with a site have any."""
+    """Return the command that lists the nftables rules that cut sites off. Only lab nodes with a site run it."""
     return {"cuts": LIST_CUTS_COMMAND} if topology.is_lab and topology.nodes[host.name].site else {}
 
 

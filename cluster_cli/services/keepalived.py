@@ -16,7 +16,9 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.virtual_ips import prefix_length, virtual_router_id, vrrp_network
 
 TOP_PRIORITY = 150  # RFC 5798 section 5.2.4 reserves 255 for the address owner; backup routers default to 100
-DRAINED_DIVISOR = 12  # scales the priorities of drained nodes to between 3 and 14; other nodes have at least 15
+# A drained node (one that was taken out of service) must rank below the other nodes, whose priorities are at least
+# 15. This divisor is used to scale the priority of a drained node to between 3 and 14.
+DRAINED_DIVISOR = 12
 WATCH_UNIT = "cluster-vip-watch"
 
 
@@ -80,9 +82,9 @@ def watch_vars(topology: Topology, balancer: LoadBalancer, name: str) -> dict[st
 def checked_servers(topology: Topology, balancer: LoadBalancer) -> list[str]:
     """Return the health check address of each backend server, as "ADDRESS:PORT".
 
-    A node probes these addresses, because it must not give up its virtual IPs while it might still reach a server.
-    The result is empty if any server cannot be probed, which is the case if the server has no health check, or has
-    a name instead of an address.
+    A node probes these addresses to detect that it has lost its network and should give up its virtual IPs. The
+    node must keep them while it might still reach a server, so the result is empty unless all servers can be
+    probed. A server cannot be probed if it has no health check, or has a name instead of an address.
     """
     address_of, addresses = address_texts(topology, "cluster"), []
     for backend in balancer.backends.values():
@@ -121,9 +123,9 @@ def instance_vars(
 def priority(balancer: LoadBalancer, vip: VirtualIp, name: str, *, drained: bool) -> int:
     """Return the VRRP priority of a node. The preferred node ranks highest, and the others follow in order.
 
-    A drained node ranks below every node that is not drained, with one exception: it ranks above a node whose
-    load balancer has failed. Draining does not change the priorities of the other nodes, so keepalived is reloaded
-    only on the drained node.
+    A drained node ranks below every healthy node that is not drained, but above a node whose load balancer has
+    failed. Draining a node does not change the priorities of the other nodes, so keepalived is reloaded only on
+    the drained node.
     """
     nodes = balancer.nodes
     first = nodes.index(vip.prefer) if vip.prefer else 0

@@ -74,7 +74,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the time servers as a group. They can all be down, because clocks stay accurate for a while."""
+    """Yield the time servers as a group. None has to stay up, because clocks remain accurate for a while."""
     if topology.time:
         yield Members("time", "servers", topology.time.servers, needed=0)
 

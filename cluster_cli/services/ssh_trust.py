@@ -107,7 +107,8 @@ def jump_hosts(topology: Topology) -> set[str]:
 def key_id(topology: Topology, name: str) -> str:
     """Return the key ID of a node's user certificate.
 
-    If the usual ID is revoked, a number is appended, so that the node gets a new certificate.
+    If the usual ID has been revoked, a number is appended to it. The node then gets a new certificate, which the
+    revocation does not affect.
     """
     base_id = f"{ssh_settings(topology, topology.nodes[name]).user or DEFAULT_USER} of {name}"
     ids = (base_id if number == 1 else f"{base_id}, {number}" for number in count(1))
@@ -146,7 +147,7 @@ SSH_TRUST = Service(
     secrets=(
         SecretDeclaration(
             HOST_CA_SECRET,
-            "signs the nodes' host keys, so that a client that trusts it accepts every node",
+            "signs the nodes' host keys; SSH clients trust this one key instead of each host key",
             ssh_private_key,
             needed_names=lambda _: [HOST_CA_SECRET],
             stages=("ssh_trust",),

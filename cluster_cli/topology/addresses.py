@@ -1,4 +1,8 @@
-"""The nodes' addresses on each network. They come from the topology, or are assigned automatically in a lab."""
+"""The nodes' addresses on each network.
+
+The addresses come from the topology. In a lab (a cluster of containers), missing addresses are assigned
+automatically. A "separate network" is one of the additional networks in the topology's section `networks`.
+"""
 
 import zlib
 from collections.abc import Iterable, Mapping
@@ -55,9 +59,9 @@ def traffic_subnet(topology: Topology, network: NetworkName) -> IPv4Network | No
 def cluster_addresses(topology: Topology) -> Addresses:
     """Return the address of every node on the cluster's network.
 
-    In a lab, a node is missing from the result if the subnet has no free address for it. Free addresses are
-    assigned in the order in which the topology lists the nodes. To keep the addresses of the existing nodes, add a
-    new node at the end, or set its address.
+    In a lab, free addresses are assigned in the order in which the topology lists the nodes. Inserting a node can
+    therefore change the addresses of later nodes. To avoid that, add a new node at the end, or set its address. A
+    node is missing from the result if the subnet has no free address for it.
     """
     fixed = {name: node.address for name, node in topology.nodes.items() if node.address}
     subnet = cluster_subnet(topology)

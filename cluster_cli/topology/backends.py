@@ -46,9 +46,9 @@ class Backend(Model):
     check: Check = Field(default_factory=Check, description="Health check.")
     one_at_a_time: bool = Field(
         default=False,
-        description="Whether all connections go to one server as long as it is up, for services with a single "
-        "writer. When a failed server recovers, the connections stay where they are. `balance` has no effect. "
-        "Only with engine `haproxy`, in mode `tcp`.",
+        description="Whether all connections go to a single server. Use this for a service in which only one "
+        "server accepts writes. If that server fails, the connections move to another server, and they stay there "
+        "when the failed server recovers. `balance` has no effect. Only with engine `haproxy`, in mode `tcp`.",
     )
     sticky: Literal["none", "cookie", "source"] = Field(
         default="none",
@@ -78,8 +78,8 @@ class Backend(Model):
     )
     send_proxy: Literal["v1", "v2"] | None = Field(
         default=None,
-        description="Version of the PROXY protocol that tells the servers the address of the client. nginx "
-        "supports only `v1`, and only in mode `tcp`.",
+        description="Version of the PROXY protocol with which the load balancer passes the client's address to "
+        "the servers. nginx supports only `v1`, and only in mode `tcp`.",
     )
     error_page: FilePath | None = Field(
         default=None,
@@ -88,9 +88,9 @@ class Backend(Model):
     )
     config: ConfigLines | None = Field(
         default=None,
-        description="Your own configuration lines for the backend. They are added to its section of haproxy.cfg, "
-        "or to the `location` blocks of nginx.conf that forward to it. haproxy or nginx checks the lines before "
-        "they are used.",
+        description="Your own configuration lines for the backend. They are added to the backend's section of "
+        "haproxy.cfg, or to the `location` blocks of nginx.conf that forward to the backend. haproxy or nginx "
+        "checks the lines before they are used.",
     )
 
     @property

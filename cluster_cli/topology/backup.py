@@ -43,7 +43,7 @@ class Schedule(Model):
     proof: Calendar = Field(
         default="*-*-* 03:30",
         description="Schedule of restore tests. A restore test loads the newest backup into a temporary instance, "
-        "and compares every row.",
+        "and compares every row with the running database.",
     )
     files: Calendar = Field(default="*-*-* 02:00", description="Schedule of file backups.")
     jitter: Jitter = Field(default=10 * MINUTE, description="Maximum random delay of backups and restore tests.")
@@ -54,14 +54,16 @@ class Keep(Model):
 
     daily: BackupCount = Field(
         default=7,
-        description="Number of days for which the last full backup of the day is kept. Days without a full backup "
-        "do not count.",
+        description="Number of daily backups to keep. A daily backup is the last full backup of a day. Days "
+        "without a full backup do not count.",
     )
     weekly: BackupCount = Field(
-        default=5, description="Number of weeks for which the last full backup of the week is kept."
+        default=5,
+        description="Number of weekly backups to keep. A weekly backup is the last full backup of a week.",
     )
     monthly: BackupCount = Field(
-        default=6, description="Number of months for which the last full backup of the month is kept."
+        default=6,
+        description="Number of monthly backups to keep. A monthly backup is the last full backup of a month.",
     )
     binlogs: RecoveryPeriod = Field(
         default=14 * DAY, description="How far back a database can be restored to any point in time."

@@ -13,6 +13,9 @@ Count = Annotated[int, Field(ge=1, le=100, strict=True)]
 
 
 class Model(BaseModel):
-    """A frozen model that rejects unknown keys. Its pydantic schema is built only as part of `Topology`."""
+    """A frozen model that rejects unknown keys.
+
+    Pydantic does not build a schema for each model at import time. It builds them all as part of `Topology`.
+    """
 
     model_config = ConfigDict(extra="forbid", frozen=True, hide_input_in_errors=True, defer_build=True)

@@ -47,19 +47,19 @@ def databases(topology: Topology) -> ByNode[Database]:
 
 @cached_per_topology
 def voting_databases(topology: Topology) -> ByNode[Database]:
-    """Return the databases in which each node votes, with data or as an arbiter."""
+    """Return the databases in which each node votes, either as a data node or as an arbiter."""
     return by_node(topology.databases, lambda database: database.voters)
 
 
 @cached_per_topology
 def standbys(topology: Topology) -> ByNode[Database]:
-    """Return the databases of which each node is a standby. A standby keeps a replica for local use only."""
+    """Return, by node, the databases for which it is a standby. A standby keeps a replica for local use only."""
     return by_node(topology.databases, lambda database: database.standby)
 
 
 @cached_per_topology
 def spares(topology: Topology) -> ByNode[Database]:
-    """Return the databases of which each node is a spare. A spare can replace a failed node."""
+    """Return, by node, the databases for which it is a spare. A spare can replace a failed node."""
     return by_node(topology.databases, lambda database: database.spares)
 
 

@@ -9,8 +9,8 @@ from cluster_cli.topology.databases import AccountName
 from cluster_cli.topology.fields import Name, Port, Size, TextFormat
 
 SENTINEL_PORT = 26379  # Sentinel's standard port
-# Accounts that the cluster creates in each cache. Load balancers use CHECK_ACCOUNT to find the primary. That
-# account can run only PING and ROLE.
+# Accounts that `cluster` creates in each cache. CHECK_ACCOUNT can run only PING and ROLE. Load balancers use it to
+# find the primary.
 CLUSTER_ACCOUNT, CHECK_ACCOUNT = "cluster", "cluster_watcher"
 Engine = Literal["redis", "valkey", "memcached"]
 DEFAULT_PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
@@ -33,9 +33,9 @@ class CacheAccount(Model):
 
 
 class CacheSite(Model):
-    """The second site of a cache. Its nodes are replicas. Sentinel never fails over from one site to the other."""
+    """The second site of a cache, which holds replicas. Sentinel never fails over from one site to the other."""
 
-    site: Name = Field(description="Name of the second site. The cache's nodes with this `site` belong to it.")
+    site: Name = Field(description="Name of the second site. It consists of the cache's nodes with this `site`.")
     through: Name | None = Field(default=None, description="Name of the load balancer at that site.")
 
 
@@ -84,14 +84,15 @@ class Cache(Model):
     min_replicas_to_write: Annotated[int, Field(ge=0, le=10, strict=True)] = Field(
         default=1,
         description="Number of replicas that must be connected for the primary to accept writes. With 0, a "
-        "disconnected primary still accepts writes, and they are lost at a failover.",
+        "primary that is cut off from its replicas still accepts writes. Those writes are lost at a failover.",
     )
     backup: bool = Field(
         default=False,
-        description="Whether the backup nodes store snapshots of the data, and test that they can be restored.",
+        description="Whether the backup nodes store snapshots of the data, and test restoring these snapshots.",
     )
     accounts: dict[AccountName, CacheAccount] = Field(
-        default={}, description="Accounts of applications, by name. Without any, memcached needs no login."
+        default={},
+        description="Accounts of applications, by name. If there are no accounts, memcached requires no login.",
     )
     tls: bool = Field(default=False, description="Whether memcached uses TLS. The other engines always use TLS.")
 

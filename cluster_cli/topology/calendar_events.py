@@ -35,7 +35,8 @@ EVENT = rf"((minutely|hourly|daily|weekly|monthly)|({DAYS}(,{DAYS})* )?({DATE} )
 class CalendarFormat(TextFormat):
     """The format of a calendar event.
 
-    A range must not end before it begins, and a step must not go beyond the last possible value of its field.
+    A range must not end before it begins. A repetition such as `50/20` (start/step) must repeat at least once, so
+    its start plus its step must not exceed the last possible value of the field.
     """
 
     def check(self, value: str) -> str:

@@ -51,5 +51,5 @@ class Coordination(Model):
     )
     backup: bool = Field(
         default=False,
-        description="Whether the backup nodes store snapshots of the data, and test that they can be restored.",
+        description="Whether the backup nodes store snapshots of the data, and test restoring these snapshots.",
     )

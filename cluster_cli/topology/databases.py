@@ -55,7 +55,7 @@ DOORBELL_PORT = 9200  # port of cluster-doorbell, the HTTP health check service 
 GALERA_GROUP_PORT, STATE_TRANSFER_PORT, INCREMENTAL_TRANSFER_PORT = 4567, 4444, 4568
 MODES = {"mariadb": ("galera", "replication"), "mysql": ("group_replication", "replication")}
 PROCESS_NAMES = {"mariadb": "mariadbd", "mysql": "mysqld"}
-RESERVED_PREFIX = "cluster"  # prefix of the cluster's own accounts
+RESERVED_PREFIX = "cluster"  # prefix of the accounts that `cluster` creates for its own use
 REPLICATION_ACCOUNT = "cluster_replication"  # the account with which replicas log in, using a password
 
 
@@ -63,10 +63,10 @@ class DatabasePorts(Model):
     """Ports of a database on its load balancer."""
 
     write: Port = Field(
-        default=3306, description="Port on which the load balancer forwards to the node that accepts writes."
+        default=3306, description="Port whose connections the load balancer sends to the node that accepts writes."
     )
     read: Port = Field(
-        default=3307, description="Port on which the load balancer forwards to any node that is up to date."
+        default=3307, description="Port whose connections the load balancer sends to any node that is up to date."
     )
 
 
@@ -84,11 +84,11 @@ class Account(Model):
 
 
 class SecondSite(Model):
-    """Makes a database the second site of another one. One site accepts writes, and the other replicates it."""
+    """Makes a database the second site of another one. One site accepts writes; the other replicates from it."""
 
     of: Name = Field(
-        description="Name of the first database. The second site inherits that database's engine, mode, ports, "
-        "schemas and accounts, and by default also its server settings."
+        description="Name of the database that is the first site. The second site inherits that database's "
+        "engine, mode, ports, schemas and accounts, and by default also its server settings."
     )
     witness: NodeName | None = Field(
         default=None,
@@ -99,7 +99,8 @@ class SecondSite(Model):
     lease: Lease = Field(
         default=10 * SECOND,
         description="How long a site continues to accept writes after losing contact with both the witness and "
-        "the other site. `cluster site promote` waits for this time. Only with a `witness`.",
+        "the other site. `cluster site promote` waits this long, so that the site that is cut off has stopped "
+        "accepting writes. Only with a `witness`.",
     )
     hook: FilePath | None = Field(
         default=None,
@@ -135,7 +136,7 @@ class Database(Model):
     settings: dict[VariableName, ServerValue] = Field(
         default={},
         description="Server variables, for example `max_connections`. Variables that keep the data safe are set "
-        "by the cluster, and cannot be set here.",
+        "by `cluster`, and cannot be set here.",
     )
     my_cnf: str | None = Field(
         default=None,
@@ -147,9 +148,9 @@ class Database(Model):
     )
     delayed: dict[NodeKey, Delay] = Field(
         default={},
-        description="Nodes that apply writes late, each with its delay. Only in mode `replication`. During the "
-        "delay, such a node still has data that was deleted by mistake. It serves no reads, and accepts writes "
-        "only if no other node can.",
+        description="Nodes that deliberately apply writes late, each with its delay. Only in mode `replication`. "
+        "If data is deleted by mistake, a delayed node still has that data until the delay has passed. A delayed "
+        "node serves no reads, and accepts writes only if no other node can.",
     )
     standby: dict[NodeName, StandbyDelay] = Field(
         default={},
@@ -171,7 +172,8 @@ class Database(Model):
         "(`innodb_buffer_pool_size`).",
     )
     backup: DatabaseBackup = Field(
-        default_factory=DatabaseBackup, description="Backup settings that differ from section `backup`."
+        default_factory=DatabaseBackup,
+        description="Backup settings of this database. They override those in the top-level section `backup`.",
     )
 
     @property

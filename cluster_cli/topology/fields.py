@@ -38,8 +38,8 @@ class TextFormat:
         noun: The name of the format in messages, for example "a host name".
         hint: A description or an example of the format, for messages.
         max_chars: The maximum number of characters.
-        hide_value: If true, messages omit the value, because a user might have entered a secret itself instead of
-            the secret's name.
+        hide_value: If true, messages omit the value. This is for fields that take the name of a secret, because a
+            user might have entered the secret's value by mistake.
         ranges: If true, the text can be a range such as `web[1:3]`. Ranges are expanded before the check.
     """
 
@@ -137,7 +137,10 @@ def duration_text(value: int) -> str:
 
 
 def require_text(value: object) -> object:
-    """Return the value. Raises ValueError if it is not text, because `ipaddress` would read 5 as 0.0.0.5."""
+    """Return the value, or raise ValueError if it is not text.
+
+    Without this check, `ipaddress` would accept a number, and read 5 as the address 0.0.0.5.
+    """
     if not isinstance(value, str):
         raise ValueError(f"must be text such as 10.0.0.11, not {format_value(value)}")
     return value

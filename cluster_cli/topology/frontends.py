@@ -38,7 +38,8 @@ class Tls(ServerCertificate):
     certificates: tuple[ServerCertificate, ...] = Field(
         default=(),
         description="Additional certificates. A client gets the certificate that matches the host name it "
-        "requests (SNI). If none matches, the client gets the main certificate, which `tls` itself defines.",
+        "requests (SNI). If none matches, the client gets the main certificate, which is defined by the other "
+        "fields of `tls`.",
     )
     minimum: Literal["1.2", "1.3"] = Field(default="1.2", description="Minimum TLS version.")
 
@@ -80,7 +81,7 @@ class Frontend(Model):
     redirect: Name | None = Field(
         default=None,
         description="Name of a TLS frontend to which clients are redirected. Set this field instead of `backend`. "
-        "If that frontend is on port 443, it also sends an HSTS header, so that browsers always use TLS. "
+        "If the TLS frontend is on port 443, it also sends an HSTS header, so that browsers always use TLS. "
         "Requests that match one of the `routes` are not redirected.",
     )
     routes: tuple[Route, ...] = Field(

@@ -7,12 +7,12 @@ DEFAULT_HEALTH_PATH = "/healthz"
 
 
 def health_path(topology: Topology, backend: Backend) -> str:
-    """Return the `health_path` of a backend's web servers, or /healthz if the cluster does not manage them."""
+    """Return the `health_path` of a backend's web servers, or /healthz if they are not in the section `web`."""
     return managed_health_path(topology, backend) or DEFAULT_HEALTH_PATH
 
 
 def managed_health_path(topology: Topology, backend: Backend) -> str | None:
-    """Return the `health_path` of a backend's web servers, or None if the cluster does not manage them."""
+    """Return the `health_path` of a backend's web servers, or None if they are not in the section `web`."""
     paths = (
         web.health_path
         for web in topology.web.values()

@@ -86,7 +86,7 @@ class Stats(Model):
     """Statistics page and metrics of the load balancer."""
 
     port: Port = Field(
-        default=8404, description="Port of the statistics page, which listens on each node's own address."
+        default=8404, description="Port of the statistics page. Each node serves the page on its own address."
     )
     allow: tuple[AnySubnet, ...] = Field(
         default=(),

@@ -72,7 +72,8 @@ class Ssh(Model):
     port: Port | None = Field(default=None, description="Port of the SSH server. Default: 22.")
     key: FilePath | None = Field(
         default=None,
-        description="Private key file. Default: the lab's own key, or your SSH agent and default keys.",
+        description="Private key file. Default in a lab: the lab's own key. Default otherwise: your SSH agent "
+        "and your default SSH keys.",
     )
     jump: JumpHost | None = Field(
         default=None, description="Jump host, in the format `host`, `user@host` or `user@host:port`."
@@ -103,8 +104,9 @@ class Lab(Model):
     )
     distance: Distance | None = Field(
         default=None,
-        description="Packet delay and packet loss between nodes whose `site` differs, including their virtual "
-        "IPs. The control machine and nodes without a site are not affected. Ignored for existing machines.",
+        description="Simulated packet delay and packet loss between nodes at different sites (see a node's "
+        "`site`). Traffic to the nodes' virtual IPs is also affected. The control machine and nodes without a "
+        "site are not affected. Ignored for existing machines.",
     )
 
 
@@ -127,18 +129,18 @@ class Node(Model):
     )
     drained: bool = Field(
         default=False,
-        description="If true, load balancers send no new requests to the node, whatever its weight. If the node "
-        "is itself a load balancer, it gets virtual IPs only if no other node can hold them. `cluster node drain` "
-        "sets this field.",
+        description="If true, load balancers send no new requests to the node, regardless of its weight. If a "
+        "drained node is itself a load balancer, it gets virtual IPs only if no other node can hold them. "
+        "`cluster node drain` sets this field.",
     )
     addresses: Addresses = Field(
         default_factory=Addresses,
-        description="Addresses on the separate networks. An existing machine is on the networks for which it has "
-        "an address. Default in a lab: assigned automatically.",
+        description="Addresses on the additional networks of the section `networks`. An existing machine is on "
+        "the networks for which it has an address. Default in a lab: assigned automatically.",
     )
     interfaces: dict[Interface, NodeInterface] = Field(
         default={},
-        description="Network interfaces that the cluster configures with systemd-networkd. Interfaces that are "
+        description="Network interfaces that `cluster` configures with systemd-networkd. Interfaces that are "
         "not listed are not changed.",
     )
     routes: tuple[Route, ...] = Field(default=(), description="Static routes that use the node's `interfaces`.")
@@ -197,7 +199,7 @@ class Topology(Model):
         default_factory=Networks,
         description="Additional networks. `management` is for SSH, statistics and monitoring. `service` is for "
         "frontends and virtual IPs. Nothing uses `storage` yet. Without additional networks, all traffic uses "
-        "`network`.",
+        "the main network, which the section `network` defines.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH access to the nodes.")
     lab: Lab = Field(default_factory=Lab, description="Settings of lab nodes.")
@@ -246,8 +248,8 @@ class Topology(Model):
     logs: Logs | None = Field(default=None, description="Central collection of the logs of all nodes.")
     playbooks: dict[Name, Playbook] = Field(
         default={},
-        description="Your own Ansible playbooks, by name. If several playbooks are attached to the same point "
-        "before or after a stage, they run in the listed order.",
+        description="Your own Ansible playbooks, by name. Each runs before or after a stage (a step of "
+        "`cluster up`). Playbooks that run at the same point run in the order in which they are listed.",
     )
 
     @property

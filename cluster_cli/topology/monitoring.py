@@ -84,7 +84,7 @@ class Thresholds(Model):
     disk_percent: Percent = Field(
         default=85,
         description="A warning fires if a file system has used more than this percentage of its space or inodes. "
-        "The alert for used space becomes critical halfway between this value and 100.",
+        "A critical alert fires if the used space exceeds the midpoint between this value and 100.",
     )
     memory_percent: Percent = Field(
         default=90, description="An alert fires if a node uses more than this percentage of its memory."
@@ -108,9 +108,10 @@ class Thresholds(Model):
     )
     ahead: ForecastPeriod = Field(
         default=DAY,
-        description="Forecast period. An alert fires if a resource is forecast to run out within this period. The "
-        "forecast extends the recent trend, which is measured for a quarter of the period. Connections and "
-        "sessions change faster, so their forecast period is a sixth of this value.",
+        description="Forecast period. An alert fires if a resource, such as disk space, will run out within this "
+        "period at its recent rate of change. That rate is measured over a quarter of the period: the last 6 "
+        "hours for a period of one day. Connections and sessions change faster than disk space, so their "
+        "forecast period is a sixth of this value.",
     )
 
 
@@ -123,8 +124,8 @@ class Grafana(Model):
     repository: Name | None = Field(
         default=None,
         description="Name of the repository in `system.repositories` that has the Grafana package. The "
-        "repository is used only for that package, and only on the nodes that serve Grafana. Default: the nodes' "
-        "package sources.",
+        "repository is used only for that package, and only on the nodes that serve Grafana. Default: Grafana is "
+        "installed from the repositories that the nodes already use.",
     )
 
 

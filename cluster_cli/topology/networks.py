@@ -1,8 +1,8 @@
 """Define separate networks, and the network interfaces of existing machines.
 
 A separate network carries one kind of traffic and is named after that kind: `management`, `service` or `storage`.
-`traffic_addresses` returns each node's address for a kind of traffic. If that kind has no separate network, the
-address is on the cluster's network.
+`traffic_addresses` in addresses.py returns each node's address for a kind of traffic. If that kind has no separate
+network, the address is on the cluster's main network.
 """
 
 from typing import Annotated, Literal

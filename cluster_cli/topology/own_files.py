@@ -11,6 +11,6 @@ class OwnFiles(Model):
 
     nodes: tuple[NodeName, ...] | None = Field(
         default=None,
-        description="Nodes that keep a copy, in addition to the backup nodes. Default: the first three nodes. In "
-        "a lab, or if there are backup nodes, the default is no additional nodes.",
+        description="Nodes that keep a copy, in addition to the backup nodes. Default: none in a lab or in a "
+        "cluster with backup nodes, and otherwise the first three nodes of the topology.",
     )

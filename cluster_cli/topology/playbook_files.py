@@ -78,7 +78,7 @@ def used_files(playbook: Path, topology: Path) -> list[Path]:
     """Return the files that a playbook uses.
 
     These are the playbook, the files that Ansible finds next to the playbook, and the roles and variables next to
-    the topology file. If one of these is a YAML file, the files that it refers to are included too.
+    the topology file. For each YAML file among them, the files that the YAML file refers to are included too.
     """
     folders = [topology.parent / name for name in (*VARIABLE_DIRECTORIES, "roles")]
     excluded = {topology, *(topology.parent / name for name in CLUSTER_FILES)}

@@ -11,7 +11,7 @@ StageName = Annotated[str, TextFormat("[a-z][a-z0-9_]*", "a stage", "such as web
 
 
 class Playbook(Model):
-    """One of your own playbooks, and the stage before or after which it runs."""
+    """One of your own playbooks, and the stage (a step of `cluster up`) before or after which it runs."""
 
     file: FilePath = Field(description="Path of the playbook, relative to the topology file.")
     before: StageName | None = Field(

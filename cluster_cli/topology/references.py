@@ -24,7 +24,10 @@ def secret_references(topology: Topology) -> References:
 
 
 def marked_values(value: Any, annotation: Any, mark: object, path: FieldPath) -> References:
-    """Yield the values inside `value` whose type is annotated with `mark`. `annotation` is the type of `value`."""
+    """Yield the values inside `value` whose type has the marker object `mark` in its `Annotated` metadata.
+
+    `annotation` is the type of `value`.
+    """
     annotation = without_none(annotation)
     if value is None or not has_mark(annotation, mark):
         return
@@ -54,7 +57,10 @@ def has_mark(annotation: Any, mark: object) -> bool:
 
 @cache
 def model_has_mark(model: type[Model], mark: object) -> bool:
-    """Return whether a model's fields have this mark at any depth. Cached, because models are nested."""
+    """Return whether the type of any field of a model, or of a model nested in it, has the marker `mark`.
+
+    The result is cached, because a nested model is checked again for each model that contains it.
+    """
     return any(has_mark(annotation, mark) for annotation in field_types(model).values())
 
 

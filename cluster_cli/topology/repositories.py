@@ -61,8 +61,8 @@ class Repository(Model):
     nodes: NodeList | None = Field(default=None, description="Nodes that use the repository. Default: all nodes.")
     pin: Pin | None = Field(
         default=None,
-        description="Packages to install from this repository. Default: every package whose newest version is in "
-        "this repository.",
+        description="Packages to install from this repository. Default: any package is installed from this "
+        "repository if the repository has the newest version of that package.",
     )
 
     @property

@@ -28,7 +28,7 @@ def adjust_field(field: dict[str, Any]) -> None:
     """Adjust the schema of a field for editors.
 
     A default that is a duration is written as text, and an empty default is removed. If the field is a map with a
-    pattern for its keys, all other keys are forbidden.
+    pattern for its keys, keys that do not match the pattern are forbidden.
     """
     if "patternProperties" in field:
         field["additionalProperties"] = False

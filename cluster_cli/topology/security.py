@@ -26,7 +26,7 @@ LoginLifetime = Annotated[int, LOGIN_LIFETIME_RANGE, PlainSerializer(duration_te
 
 
 class Opening(Model):
-    """A port to open for software that the cluster does not manage."""
+    """A port to open for software that `cluster` does not manage."""
 
     port: Port = Field(description="Port to open.")
     protocol: Literal["tcp", "udp"] = Field(default="tcp", description="Protocol.")
@@ -45,7 +45,8 @@ class Firewall(Model):
     operators: tuple[AnySubnet, ...] = Field(
         default=(),
         description="Networks from which control machines and operators connect. Default in a lab: the machine "
-        "that runs the lab. Default otherwise: the management network, or the cluster's network if there is none.",
+        "that runs the lab. Default otherwise: the management network if the topology has one, or else the "
+        "cluster's main network.",
     )
     clients: tuple[AnySubnet, ...] = Field(
         default=(),
@@ -55,8 +56,9 @@ class Firewall(Model):
     open: tuple[Opening, ...] = Field(default=(), description="Ports to open for your own software.")
     rollback: Annotated[int, DurationRange("5s", "10m"), PlainSerializer(duration_text)] = Field(
         default=30_000,
-        description="If the control machine cannot reconnect within this time, new firewall rules are rolled "
-        "back. For changes to network interfaces, the limit is twice this time.",
+        description="After new firewall rules are applied, the control machine must reconnect to the node within "
+        "this time. Otherwise the rules are rolled back. Changes to network interfaces are rolled back in the "
+        "same way, after twice this time.",
     )
 
 
@@ -94,7 +96,9 @@ class Updates(Model):
         "one after another.",
     )
     reboot: bool = Field(
-        default=False, description="Whether a node reboots in its time slot if an update requires a reboot."
+        default=False,
+        description="Whether a node reboots if an update requires it. The reboot happens in the node's part of "
+        "the update window.",
     )
 
 

@@ -1,4 +1,4 @@
-"""Check that services of one kind run on separate nodes. On one node, their ports and directories would clash."""
+"""Check that no node runs two services of the same kind, because their ports and directories would clash."""
 
 from collections.abc import Container, Iterator
 

@@ -24,7 +24,7 @@ class Server(Model):
     address: ServerAddress | None = Field(
         default=None,
         description="Address or host name of a server that is not in this topology. A host name requires the "
-        "engine `haproxy`, which follows changes to the name's DNS records.",
+        "engine `haproxy`. When the name's DNS records change, haproxy uses the new address.",
     )
     port: Port | None = Field(default=None, description="Port of the server. Default: the port of the backend.")
     weight: Weight | None = Field(

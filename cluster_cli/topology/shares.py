@@ -21,7 +21,7 @@ from cluster_cli.topology.fields import (
 BRICKS_DIRECTORY = "/var/lib/cluster-shares"  # directory in which a node keeps its GlusterFS bricks
 MANAGEMENT_PORT, NFS_PORT = 24007, 2049  # the registered ports of GlusterFS and NFS
 # Each brick (a node's copy of a share) has its own port. A restarted brick gets a different port, because the old
-# port is blocked for a minute. Each share therefore needs two ports.
+# port is blocked for a minute. A node therefore needs two ports for each share.
 BRICK_PORTS = range(49152, 49160)
 MAX_SHARES = len(BRICK_PORTS) // 2  # maximum number of shares on one node
 
@@ -80,7 +80,7 @@ class Nfs(Model):
     """Access for clients outside the cluster, with NFS version 4."""
 
     through: Name = Field(
-        description="Name of the load balancer (haproxy) from whose virtual IP the NFS clients mount the share."
+        description="Name of a load balancer (haproxy). NFS clients mount the share from its virtual IP."
     )
     networks: Annotated[tuple[AnySubnet, ...], Field(min_length=1)] = Field(
         description="Networks from which NFS clients may mount the share."
@@ -92,16 +92,18 @@ class Nfs(Model):
 
 
 class ShareSite(SecondSite):
-    """Makes a share the second site of another share. One site accepts writes, and the other copies its files."""
+    """Makes a share the second site of another share. One site accepts writes. The other site copies the files."""
 
     of: Name = Field(description="Name of the share at the first site.")
     interval: CopyDuration = Field(
         default=10 * SECOND,
-        description="Pause between two copy runs. Each run reads the attributes of all files at both sites.",
+        description="Pause between two runs that copy the files from one site to the other. Each run reads the "
+        "attributes of all files at both sites.",
     )
     max_lag: CopyDuration = Field(
         default=300 * SECOND,
-        description="If the last complete copy is older than this, `cluster status` and alerts report the lag.",
+        description="Longest acceptable age of the last complete copy of the files. If that copy is older, "
+        "`cluster status` and alerts report the lag.",
     )
 
 
@@ -120,7 +122,8 @@ class Share(Model):
     nfs: Nfs | None = Field(default=None, description="Access for clients outside the cluster. Default: none.")
     second_site: ShareSite | None = Field(
         default=None,
-        description="Makes this share a read-only copy of another share. The copy can take over the writes.",
+        description="Makes this share a read-only copy of another share. This share can later be promoted to "
+        "accept the writes instead.",
     )
 
     @property

@@ -1,6 +1,7 @@
 """Expand the shorthand of a topology file: ranges of nodes, `node_defaults`, and `x-` keys for YAML anchors.
 
-An expanded value keeps the position of its shorthand in the file, so that messages point to the right line.
+A range such as `web[1:3]` stands for the nodes web1, web2 and web3. Each expanded value records where its
+shorthand is in the file, so that error messages point to the right line.
 """
 
 from dataclasses import replace
@@ -89,7 +90,7 @@ class RangeExpander:
         return Tree([part.plain for _, part in entries], tree.size, dict(enumerate(entries)))
 
     def expand_mapping(self, tree: Tree, key_type: Any, value_type: Any, path: FieldPath) -> Tree:
-        """Return a map with expanded ranges in its keys. An entry for one node overrides that of a range."""
+        """Return a map with expanded ranges in its keys. A node's own settings override those from a range."""
         parts: Parts = {}
         for key, (position, part) in tree.parts.items():
             names = self.expand_names(str(key), position, (*path, key)) if is_node_type(key_type) else [str(key)]

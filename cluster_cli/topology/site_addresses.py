@@ -24,7 +24,7 @@ def addresses_at(topology: Topology, site: str) -> list[str]:
 
 
 def moving_virtual_ips(topology: Topology, site: str) -> list[str]:
-    """Return the virtual IPs that can be at this site or elsewhere, depending on the node that holds them."""
+    """Return the virtual IPs that can move between this site's nodes and nodes outside this site."""
     return [address for address, sites in virtual_ip_sites(topology) if sites > {site}]
 
 

@@ -1,7 +1,7 @@
 """Find the databases and shares that have two sites.
 
 Each site is a separate entry under `databases` or `shares`. The two entries together are called a pair. A pair can
-have a witness, which is a node at a third site that holds no data of the pair.
+have a witness, which is a node at a third site. The witness stores none of the pair's data.
 """
 
 from collections.abc import Mapping
@@ -23,7 +23,7 @@ class Pair:
     """The two sites of a database or a share.
 
     Attributes:
-        first: The name of the first site. The pair has this name too.
+        first: The name of the first site. It is also used as the name of the pair.
         second: The name of the second site.
         data_nodes: The nodes of the first site, followed by the nodes of the second site.
         kind: "database" or "share".
@@ -73,7 +73,7 @@ def share_pairs(topology: Topology) -> Mapping[str, Pair]:
 
 
 def pairs_among(entries: Mapping[str, Database | Share], kind: str) -> Mapping[str, Pair]:
-    """Return the pairs in one section. Skip entries that cannot form a pair, because validation reports them."""
+    """Return the pairs in one section. Entries that cannot form a pair are skipped; validation reports them."""
     result: dict[str, Pair] = {}
     for name, second in entries.items():
         settings = second.second_site
@@ -150,7 +150,7 @@ def balancers_of(topology: Topology, database: str) -> tuple[str, ...]:
 
 @cached_per_topology
 def linked_balancers(topology: Topology, balancer: str) -> tuple[str, ...]:
-    """Return the load balancers that must agree on which node gets a database's writes, including `balancer`."""
+    """Return `balancer`, and the load balancers that must agree with it on which node gets a database's writes."""
     linked, groups = {balancer}, [set(balancers_of(topology, name)) for name in pairs(topology)]
     while overlapping := [group for group in groups if group & linked and not group <= linked]:
         linked = linked.union(*overlapping)
@@ -179,7 +179,10 @@ def inherit(second: Database, first: Database) -> Database:
 
 
 def is_inherited(topology: Topology, path: FieldPath) -> bool:
-    """Return whether a path is in an inherited field. Problems in such a field are reported at the first site."""
+    """Return whether a path points into a field that a second site inherits from its first site.
+
+    Problems in such a field are reported only for the first site.
+    """
     database = topology.databases.get(str(path[1])) if len(path) > 2 and path[0] == "databases" else None
     if database is None or database.second_site is None:
         return False

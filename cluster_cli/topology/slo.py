@@ -12,7 +12,11 @@ WEEK: tuple[Weekday, ...] = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
 class DrillWindow(Model):
-    """A maintenance window in which drills on existing machines need no confirmation, unless --force is used."""
+    """A maintenance window for drills, which are the failure tests that `cluster drill` runs.
+
+    During the window, a drill on existing machines starts without asking for confirmation. A drill with --force
+    asks even during the window.
+    """
 
     days: Annotated[tuple[Weekday, ...], Field(min_length=1)] = Field(
         default=WEEK,
@@ -41,7 +45,7 @@ class Slo(Model):
     )
     drills: DrillWindow | None = Field(
         default=None,
-        description="Maintenance window for `cluster drill`. Outside the window, or with `--force`, a drill on "
-        "existing machines asks you to confirm by typing the cluster's name. Drills in a lab need no window and "
-        "no confirmation.",
+        description="Maintenance window for `cluster drill`. Outside the window, a drill on existing machines "
+        "asks you to confirm by typing the cluster's name. With `--force`, such a drill also asks during the "
+        "window. Drills in a lab need no window and no confirmation.",
     )

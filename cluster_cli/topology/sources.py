@@ -29,7 +29,7 @@ ANY_IPV6: Sources = (IPv6Network("::/0"),)
 
 
 def balancers_using(topology: Topology, node: str, port: int) -> tuple[str, ...]:
-    """Return the load balancer nodes that connect to this node and port for one of their backends."""
+    """Return the load balancer nodes that connect to this node and port, to forward traffic or to check health."""
     return all_balancers_using(topology).get((node, port), ())
 
 
@@ -89,10 +89,11 @@ def host_and_port(url: str) -> tuple[str, int]:
 def sources_by_address(
     topology: Topology, names: Iterable[str], sources_by_network: SourcesByNetwork
 ) -> Iterator[tuple[str, Sources, IPv4Address | None]]:
-    """Yield (node, sources, address) for each address of these nodes. Addresses without sources are skipped.
+    """Yield (node, sources, address) for each address of the nodes in `names`.
 
-    The address is None if the node has the same address on all networks. Nodes with the same sources get the same
-    tuple object.
+    `sources` are the networks that may connect to the address. An address without any sources is skipped.
+    `address` is None if the node has the same address on all networks. Nodes that have the same sources share one
+    `sources` tuple object.
     """
     addresses = {network: traffic_addresses(topology, network) for network in sources_by_network}
     joined: dict[tuple[NetworkName, ...], Sources] = {}
@@ -199,7 +200,7 @@ def collapse_sources(topology: Topology, *sources: Sources) -> list[str]:
 
 @cached_per_topology
 def collapse_cache(_: Topology) -> dict[tuple[int, ...], tuple[tuple[Sources, ...], list[str]]]:
-    """Return the cache of `collapse_sources`. A key consists of the `id()` of each source tuple in one call.
+    """Return the cache of `collapse_sources`. Each key holds the `id()` of every source tuple passed in a call.
 
     The cache also keeps the source tuples alive, so that Python does not reuse their IDs.
     """

@@ -66,7 +66,8 @@ class S3(Model):
     @property
     def lookup(self) -> Literal["dns", "path"]:
         """Return "dns" if the bucket is addressed in the host name, or "path" if it is addressed in the path."""
-        # A wildcard certificate covers only one label, so a bucket with a dot in its name must be in the path.
+        # The provider's wildcard certificate covers only one DNS label, so it does not match a bucket name that
+        # contains a dot. Such a bucket must be addressed in the path.
         uses_dns = self.endpoint.split(":")[1].endswith(DNS_LOOKUP_DOMAINS) and "." not in self.bucket
         return self.bucket_lookup or ("dns" if uses_dns else "path")
 

@@ -40,7 +40,8 @@ FLOAT = re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?", re.AS
 UNQUOTED_RANGE = re.compile(r"[\w.-]*(\[\w+:\w+\])[\w.-]*", re.ASCII)
 LEADING_ZERO = re.compile(r"[-+]?0(o[0-7]+|x[0-9A-Fa-f]+|[0-9]+)", re.ASCII)
 PLAIN_TAGS = {f"tag:yaml.org,2002:{kind}" for kind in ("str", "seq", "map")}
-# Each entry is (part of the parser's message, our message, hint). `{line}` is the line where the construct began.
+# Each entry is (part of the parser's message, our message, hint). `{line}` is replaced with the number of the line
+# where the faulty construct, such as an unclosed list, begins.
 PARSER_MESSAGES = (
     ("character '\\t'", "a tab is not allowed here", "indent with spaces"),
     ("that cannot start any token", "this character cannot begin a value", "quote the text"),
@@ -78,8 +79,8 @@ class Tree:
         plain: The value as plain Python data.
         size: The number of values in the tree, including its root.
         parts: The children of a map or list, each with its position.
-        range_key: The range from which the value's key was expanded, as written in the file, such as `web[1:3]`.
-            Empty unless the key comes from a range of several keys.
+        range_key: If this value's key is one of several keys that a range expanded to, that range as written in
+            the file, such as `web[1:3]`. Otherwise empty.
     """
 
     plain: Any

@@ -1,6 +1,7 @@
 """Validate a parsed topology against the models, and report all problems at once.
 
-Invalid parts are removed, so that the rules (the checks across several fields) can still check the rest.
+A "rule" is a check that involves several fields. The invalid parts of the topology are removed, so that the rules
+can still check the valid parts.
 """
 
 import difflib
@@ -37,8 +38,8 @@ class ValidParts:
     def is_real_problem(self, problem: Problem) -> bool:
         """Return whether a problem that a rule found is real, and not caused by a removed part.
 
-        A problem does not count as real if its path is at, above or below a removed part, or if its message
-        mentions a removed part.
+        A problem is attributed to a removed part in two cases: the problem's path is at, above or below that part,
+        or the problem's message mentions that part.
         """
         words = set(re.findall(r'[^\s"`,:]+', problem.message))
         return not any(
@@ -93,7 +94,7 @@ def is_essential(path: FieldPath) -> bool:
 
 
 def similar_section(path: FieldPath) -> list[str]:
-    """Return the section name that is closest to the path's first key, as a list; [] if no name is close."""
+    """Return a list with the section name that is most similar to the path's first key, or [] if none is close."""
     return difflib.get_close_matches(str(path[0])[:80], Topology.model_fields, n=1) if path else []
 
 

@@ -72,7 +72,8 @@ def prefix_length(topology: Topology, vip: VirtualIp) -> int:
 def virtual_router_id(vip: VirtualIp) -> int:
     """Return the virtual router ID (VRID) in VRRP. For IPv4, the default is the last octet of the address.
 
-    If that octet is 0, the result is 0, which is not a valid ID. The rule `router_ids_are_unique` reports this.
+    If that octet is 0, the default is 0, which is not a valid ID. The validation rule `router_ids_are_unique`
+    reports such an ID.
     """
     number = int(vip.address)
     return vip.router_id or (number % 256 if vip.address.version == 4 else number % 255 + 1)

@@ -26,8 +26,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 GROUP = "cluster-operators"
-# The comment (GECOS field) of each created account. If the program was killed before it added an account to GROUP,
-# the next run recognises the account by this comment.
+# The comment (GECOS field) of each created account. This program can be killed after it has created an account but
+# before it has added the account to GROUP. The next run then recognises the account by this comment.
 ACCOUNT_COMMENT = "cluster operator"
 KEYS_DIR, PRINCIPALS_DIR = "/etc/ssh/cluster_operators", "/etc/ssh/auth_principals"
 LOCKED_EXPIRY = "1"  # an expiry date in the past locks an account; shadow(5) counts days since 1970
@@ -140,7 +140,7 @@ def sshd_files(operators: Sequence[Mapping[str, Any]], existing: Collection[str]
     names = {operator["name"] for operator in operators}
     former = ({os.path.basename(path) for path in glob.glob(f"{KEYS_DIR}/*")} | set(existing)) - names
     for operator in operators:
-        # Only admins may use forwarding, which is also the rule for logins with a certificate.
+        # Only admins may use SSH forwarding. The same rule applies to logins with a certificate.
         key_options = "" if operator["role"] == "admin" else "restrict,pty "
         text = "".join(f"{key_options}{key}\n" for key in operator["keys"])
         yield {"path": f"{KEYS_DIR}/{operator['name']}", "content": text}

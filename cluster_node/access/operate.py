@@ -2,7 +2,8 @@
 
   cluster-operate reload SERVICE             reload the configuration without interrupting clients
   cluster-operate restart SERVICE            stop and start the service
-  cluster-operate drain BACKEND/SERVER       send no new clients to a server, until `ready` or a reload of haproxy
+  cluster-operate drain BACKEND/SERVER       send no new clients to a server, until you run `ready` for it or
+                                             reload haproxy
   cluster-operate ready BACKEND/SERVER       send clients to the server again
 
 If a service's configuration is invalid, the service is not touched. Each call is written to the system log, with

@@ -35,15 +35,16 @@ class Backup:
             series of backups that continue each other, without a restore or a gap in between (see histories.py).
         at: When the backup began, in seconds since 1970.
         base: For an incremental copy, the id of the copy on which it builds.
-        lineage: An id of the data files to which the log sequence numbers `from_lsn` and `to_lsn` belong.
+        lineage: An id that identifies the source node's data files. The log sequence numbers `from_lsn` and
+            `to_lsn` refer to those files.
         start: For binary logs, the GTID position at which they begin. For a copy whose exact position is unknown,
             the earliest position that its data can have.
         position: For binary logs, the GTID position at which they end. For a copy, the position of its data, or
             the latest possible position if `start` is set. For a mark, the reason for the new history.
         topology: A hash of the database's description in the topology.
         digest: The SHA-256 of all bytes of the backup.
-        history: The id of the mark that begins this backup's history, or "" for the first history. For a mark,
-            the id of the history that the mark ends.
+        history: The id of this backup's history. A history has the id of the mark that begins it, and the first
+            history has the id "". For a mark, this field is the id of the history that the mark ends.
         until: For a mark, the time of the last download of binary logs before the mark.
         replaced: For a mark, whether the new history began with a new database that lacks the earlier data.
         plain: For the kind `cluster`, the SHA-256 of the files before encryption.

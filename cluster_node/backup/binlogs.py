@@ -1,6 +1,7 @@
 """Download a database's binary logs into the repository.
 
-Any node whose transactions continue the earlier backups can provide the logs, so losing a node leaves no gap.
+The logs can come from any node that has the transactions that follow the last backup. Losing one node therefore
+leaves no gap in the backed-up logs.
 """
 
 import io
@@ -35,8 +36,8 @@ class GapError(RefusedError):
 def fetch(settings: Settings, database: Database, repository: Repository) -> Backup | None:
     """Download and store the binary logs that were written since the last download.
 
-    Return None if there are no new changes, or if the database has no full backup yet. Raise GapError if the next
-    changes are lost, and RefusedError if those changes are temporarily unavailable.
+    Return None if there are no new changes, or if the database has no full backup yet. Raise GapError if the
+    changes that follow the last download are lost, and RefusedError if they are only temporarily unavailable.
     """
     name = database["name"]
     with hold_lock(f"binlogs-{name}", wait=False):
@@ -75,8 +76,10 @@ def fetch_after(
 def check_gtid_numbering(name: str, nodes: Mapping[CopySource, State], after: str) -> None:
     """Raise RefusedError while nodes use the wrong GTID domain, and GapError after the domain was corrected.
 
-    The correction makes the sequence numbers jump (see galera/numbering.py). Only the nodes that can continue
-    from the position `after` are checked for a jump. On other nodes, higher numbers do not imply a gap.
+    Galera nodes can use the wrong domain after all of them have crashed. Correcting the domain makes the GTID
+    sequence numbers jump ahead (see galera/numbering.py), so a jump shows that the logs have a gap. A node is
+    checked for a jump only if its transactions include the position `after`. On any other node, much higher
+    numbers do not imply a gap.
     """
     if wrong_nodes := ", ".join(
         source.name for source in usable_sources(nodes) if nodes[source].get("wrong_domain")

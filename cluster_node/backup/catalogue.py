@@ -75,8 +75,9 @@ def copy_before(backups: Backups, database: str, *, timestamp: float | None = No
 def most_advanced_copy(copies: Backups) -> Backup:
     """Return the last copy whose position includes the positions of all earlier copies.
 
-    The result is not always the newest copy. After the loss of all nodes, earlier versions of this program added
-    copies of the new, empty database to the lost database's history. A repository can still contain such copies.
+    The result is not always the newest copy, because a history can contain copies of an unrelated database. When
+    all nodes were lost and a new, empty database was created, earlier versions of this program added the new
+    database's copies to the lost database's history.
     """
     best = copies[0]
     for copy in copies[1:]:
@@ -122,7 +123,7 @@ def binlogs_after(
         if timestamp is not None and logs and logs[-1].at > timestamp:
             break
         if positions.reaches(reached, backup.position):
-            continue  # the copy or the earlier logs already contain these transactions
+            continue  # these transactions come before `start`, or are in the logs selected so far
         if not positions.reaches(reached, backup.start):
             raise BrokenBackupError(
                 f"binlogs are missing: {backup.id} begins after {backup.start}, "

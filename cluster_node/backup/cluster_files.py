@@ -1,8 +1,8 @@
 """Store the files that a new control machine needs to manage the cluster. The files arrive already encrypted.
 
 The encryption key is only on the control machine and on the recovery sheet, which the operator keeps for
-disasters. An attacker on this backup node can therefore read the database backups, but not the cluster's CAs and
-passwords.
+disasters. An attacker on this backup node therefore cannot read these files, which include the cluster's CAs and
+passwords. The attacker can, however, read the database backups.
 """
 
 import json

@@ -62,7 +62,7 @@ def copy_or_start_history(settings: Settings, database: Database, repository: Re
 
 
 def replacement_instructions(repository: Repository, database: Database) -> str:
-    """Return instructions for restoring the data from before, or from after, the replacement of the database."""
+    """Return instructions for a replaced database: how to restore the old data, and how to restore the new."""
     backups, _ = repository.snapshots()
     return restore_instructions(backups, select_backups(backups, database["name"], RESTORED)[-1])
 
@@ -138,8 +138,8 @@ COMMANDS: dict[str, Command] = {
     "mark": new_history.mark_restored, "files": snapshot_proof.fetch_and_test, "files-verify": file_sets.verify,
     "files-prove": snapshot_proof.run_restore_test,
 }  # fmt: skip
-# The commands that download data from nodes. If the repository was moved here from another machine, they are
-# refused until the database or file set has been restored.
+# The commands that download data from nodes. If the repository was moved here from another machine, these commands
+# are refused until the database or file set has been restored.
 DOWNLOAD_COMMANDS = ("full", "incremental", "binlogs", "prove", "files")
 # Maps a command to the key under which results.py records the command's failure. `proof` means restore tests.
 RESULT_KINDS = {

@@ -54,8 +54,8 @@ def select_source(
 ) -> tuple[CopySource | None, Backup | None]:
     """Return the node that provides the copy, and the copy to build on (None for a full copy).
 
-    An incremental copy must come from the same data files as its base. The primary provides an incremental copy
-    only if no replica is usable.
+    An incremental copy must come from the same node and data files as the copy that it builds on. If that node is
+    now the primary and a replica is usable, a replica provides a full copy instead.
     """
     sources = usable_sources(nodes)
     base = latest_copy(backups, database["name"])

@@ -46,7 +46,10 @@ class Engine(ABC):
 
     @abstractmethod
     def position(self, query: Query, expected: str) -> str:
-        """Return the GTID position of a server that runs on a copy. `expected` is the copy's recorded position."""
+        """Return the GTID position of a server that was started on a restored copy.
+
+        `expected` is the position that was recorded with the copy.
+        """
 
     @abstractmethod
     def replay_command(

@@ -35,7 +35,7 @@ def fetch(settings: Settings, file_set: FileSet, repository: Repository) -> dict
 
 
 def is_snapshot(file_set: FileSet) -> bool:
-    """Return whether the file set consists of snapshots of a service. One snapshot has the data of all nodes."""
+    """Return whether the file set is a service's snapshot. A snapshot from any one node has all of the data."""
     return "program" in file_set
 
 
@@ -71,7 +71,7 @@ def copy_from(settings: Settings, file_set: FileSet, repository: Repository, nod
         node=node["name"], engine="", files=name,
     )  # fmt: skip
     source = CopySource({**settings, "port": settings["files_port"]}, node)
-    timeout = COPY_TIMEOUT if is_snapshot(file_set) else STREAM_TIMEOUT  # the node must write a snapshot first
+    timeout = COPY_TIMEOUT if is_snapshot(file_set) else STREAM_TIMEOUT  # writing a snapshot delays the reply
     stream = source.stream("/files", timeout, set=name)
     try:
         backup = repository.put(backup, stream or (), run_id)

@@ -1,10 +1,10 @@
 """Read and set Galera's sequence numbers in binary logs and in restored files.
 
 Every change in a Galera group has a sequence number (seqno). In binary logs, the seqno is the Xid of a
-transaction; DDL statements have none. InnoDB stores the seqno of the last commit, and a joining node asks its
-group for the changes after that seqno. Replaying binary logs does not update the stored seqno. This module
-therefore sets that seqno by committing an XA transaction whose id has Galera's format (wsrep_xid_init in MariaDB's
-sql/wsrep_xid.cc).
+transaction. DDL statements have no Xid, so the logs do not show their seqno. InnoDB stores the seqno of the last
+commit, and a joining node asks its group for the changes after that seqno. Replaying binary logs does not update
+the stored seqno, so this module has to set it. To do so, the module commits an XA transaction whose id has
+Galera's format (wsrep_xid_init in MariaDB's sql/wsrep_xid.cc).
 """
 
 import re
@@ -22,8 +22,8 @@ POSITION = re.compile(r"Recovered position:\s*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0
 NO_GROUP = uuid.UUID(int=0)
 GTID, XID = re.compile(r"\sGTID (\d+-\d+-\d+)"), re.compile(r"\sXid = (\d+)\s*$")
 # With these options, the server prints its position and exits, without loading Galera or contacting other nodes.
-# The options do not roll back prepared transactions, because a Galera node that is told to roll them back exits
-# without printing its position.
+# The options do not ask the server to roll back prepared transactions. If they did, the server would exit without
+# printing its position.
 RECOVER_OPTIONS = (
     "--wsrep-on=ON", "--wsrep-recover", "--wsrep-provider=/nowhere", "--wsrep-cluster-address=gcomm://",
     "--binlog-format=ROW", "--disable-log-error", "--tc-heuristic-recover=OFF",
@@ -66,7 +66,7 @@ def find_last_seqno_in_logs(paths: Sequence[str], domain: int) -> tuple[str, int
 
 
 def read_position(data_dir: str) -> tuple[str, int]:
-    """Return the group UUID and the seqno in a stopped server's files. Raises RefusedError if missing."""
+    """Return the group UUID and the seqno in a stopped server's files. Raises RefusedError if there are none."""
     command = [*MariaDB().server_command(data_dir, f"{data_dir}.sock"), *RECOVER_OPTIONS]
     result = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
     match = POSITION.search(result.stderr)

@@ -65,7 +65,7 @@ class MariaDB(Engine):
     def replay_command(
         self, position: str, start: str, domain: int, goal: str, stop: str, *, last: bool
     ) -> list[str]:
-        """See the base class. mariadb-binlog needs a start position for every domain, even a skipped domain."""
+        """See the base class. mariadb-binlog needs a start position even for the GTID domains that it skips."""
         other_domains = gtid.outside_domain(start, domain)
         args = ["mariadb-binlog", "--no-defaults", f"--do-domain-ids={domain}"]
         args += [f"--start-position={','.join(filter(None, (position, other_domains)))}"]

@@ -1,7 +1,7 @@
-"""Handle a repository that was moved here from another machine, and whose data is not restored yet.
+"""Handle a repository that was moved here from another machine, until its backups have been restored.
 
-A database or file set is not backed up until it has been restored. Before the restore, the database is empty, so a
-new backup would not continue the earlier backups.
+After such a move, no new backups are made of a database or file set until it has been restored. Before the
+restore, a database is empty, so a new backup would not continue the earlier backups.
 """
 
 import os

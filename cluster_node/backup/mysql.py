@@ -15,8 +15,8 @@ SERVER_OPTIONS = (
     "--skip-name-resolve",
 )  # fmt: skip
 INIT_FILE = "rights.sql"
-# The backup program replays binary logs as 'mysql'@'localhost'. In the copy, that account has only read
-# privileges, so grant it all privileges. The account needs GRANT OPTION to replay GRANT statements.
+# The backup program uses the account 'mysql'@'localhost' to replay binary logs. In the copy, that account has only
+# read privileges, so this SQL grants it all privileges. The account needs GRANT OPTION to replay GRANT statements.
 GRANT_ALL_SQL = """CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;
 GRANT ALL ON *.* TO 'mysql'@'localhost' WITH GRANT OPTION;
 """
@@ -57,7 +57,7 @@ class MySQL(Engine):
         return ["mysql", "--no-defaults", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
 
     def position(self, query: Query, _expected: str) -> str:
-        """See the base class. Only the server knows a copy's position, which it prints as one line per UUID."""
+        """See the base class. Only the server knows a copy's exact position. The reply has one line per UUID."""
         return "".join("".join(row) for row in query("SELECT @@GLOBAL.gtid_executed"))
 
     def replay_command(
@@ -70,7 +70,11 @@ class MySQL(Engine):
         *,
         last: bool,  # noqa: ARG002
     ) -> list[str]:
-        """See the base class. Group members commit in different orders, so select transactions by GTID."""
+        """See the base class.
+
+        Transactions are selected by GTID, because the members of a replication group can commit the same
+        transactions in different orders.
+        """
         args = ["mysqlbinlog", "--no-defaults"]
         args += [f"--exclude-gtids={position}"] if position else []
         args += [f"--include-gtids={goal}"] if goal else []

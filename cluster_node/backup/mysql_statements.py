@@ -52,7 +52,7 @@ def parse_statements(lines: Iterable[str], before: str) -> Iterator[Statement]:
 
 
 def finish_transaction(transaction: Transaction, seen_gtids: dict[str, Intervals]) -> Iterator[Statement]:
-    """Yield a finished transaction and add its GTID to `seen_gtids`, unless the GTID is already there."""
+    """Yield a finished transaction, and add its GTID to `seen_gtids`. Do neither if the GTID is already there."""
     source, number = transaction.source, transaction.number
     intervals = seen_gtids.get(source, ())
     if not source or any(first <= number <= last for first, last in intervals):

@@ -58,7 +58,7 @@ def run_restore_test(settings: Settings, database: Database, repository: Reposit
 
 
 def table_digests(settings: Settings, database: Database) -> tuple[dict[str, Any], str]:
-    """Return the digests of all tables at one position, and the name of the node that calculated them."""
+    """Return the digests of all live tables at one GTID position, and the name of the node that computed them."""
     nodes, errors = query_states(settings, database)
     for source in usable_sources(nodes):
         try:

@@ -42,9 +42,11 @@ def is_replaced(nodes: Mapping[CopySource, State], backups: Sequence[Backup], na
 def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
     """Return the position that the backups of the current history had reached at the time `until`.
 
-    The result is empty if there was no backup of the data files yet. For MySQL, binary logs are ignored, because a
-    failover can lose transactions that were already downloaded. MySQL never reuses the GTIDs of lost transactions,
-    so no node would ever reach the position of those logs.
+    The result is empty if there was no backup of the data files yet.
+
+    For MySQL, binary logs are ignored, because a failover can lose transactions that were already downloaded.
+    MySQL never reuses the GTIDs of lost transactions, so no node would ever reach the position of those logs. If
+    the logs counted, the database would wrongly appear to have been replaced.
     """
     current = [
         backup
@@ -60,9 +62,10 @@ def settled_position(backups: Sequence[Backup], name: str, until: float) -> str:
 
 
 def refuse_if_ambiguous(backups: Sequence[Backup], name: str, since: float) -> None:
-    """Raise RefusedError if "the latest state" could mean either the new database or the one it replaced.
+    """Raise RefusedError if a request to restore the latest state is ambiguous.
 
-    A replacement that happened before the Unix time `since` is ignored.
+    After a database was replaced, such a request could mean either the new database or the old database. A
+    replacement that happened before the Unix time `since` is ignored.
     """
     marks = select_backups(backups, name, RESTORED)
     if marks and marks[-1].replaced and marks[-1].at >= since:

@@ -140,7 +140,8 @@ class Repository:
 
     def tag(self, args: Sequence[str], backups: Iterable[Backup]) -> None:
         """Change the tags of backups. `args` are the options for `restic tag`."""
-        # This lock blocks `prune`. Taking restic's own lock instead would mean waiting for every running backup.
+        # Keep `prune` from running meanwhile. This program's shared lock is used for that, because taking restic's
+        # own lock would mean waiting for every running backup.
         with hold_lock(LOCK, shared=True):
             if self.lock_options:
                 self.run("unlock")  # removes locks of killed processes
@@ -159,7 +160,10 @@ class Repository:
         return True
 
     def snapshots_to_keep(self, with_tags: Sequence[str], policy: Mapping[str, int]) -> set[str]:
-        """Apply the retention policy to the snapshots with all these tags, as a dry run. Return ids to keep."""
+        """Return the ids of the snapshots that the retention policy keeps. Nothing is deleted.
+
+        Only the snapshots that have all the tags in `with_tags` are considered.
+        """
         keep_options = [f"--keep-{name}={policy[name]}" for name in ("daily", "weekly", "monthly") if policy[name]]
         args = ["--group-by", "", "--tag", ",".join([COMPLETE, *with_tags]), "--keep-last=1", *keep_options]
         output = self.run("forget", "--dry-run", "--no-lock", "--json", *args).strip()

@@ -1,4 +1,7 @@
-"""Restore a database into a separate directory, up to a point in time. `restored_files.py` uses the result."""
+"""Restore a database into a separate directory, up to a point in time.
+
+restored_files.py can then run a server on the restored files, or send them to a node.
+"""
 
 import json
 import os

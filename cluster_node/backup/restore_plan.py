@@ -83,7 +83,10 @@ def refuse_later_copy(copy: Backup, timestamp: float | None, goal: str) -> None:
 
 
 def count_later_logs(backups: Backups, plan: Plan, request: Request) -> int:
-    """If the request specifies only a copy, count the later backups of binary logs, which the restore skips."""
+    """Return how many backups of binary logs the restore skips although they are newer than the restored copy.
+
+    These backups are counted only if the request names a copy and no other target. Otherwise the result is 0.
+    """
     if not request.get("backup") or any(request.get(key) for key in ("at", "gtid", "seat")):
         return 0
     copy = plan.copies[-1]

@@ -24,7 +24,7 @@ ABOUT_FILE = "about.json"
 
 @dataclass(frozen=True)
 class UnpackedLogs:
-    """One unpacked backup of binary logs. `start` is the position at which the logs begin, in all domains."""
+    """One unpacked backup of binary logs. `start` is their initial GTID position, including all GTID domains."""
 
     backup: Backup
     folder: str
@@ -57,7 +57,7 @@ def unpack(repository: Repository, backup: Backup, command: Sequence[str]) -> in
             pass  # the process has exited; the reason is read from its stderr below
         errors = process.stderr.read().decode(errors="replace").strip()
         if process.wait() != 0:
-            stream.read_rest()  # let restic finish, so that any repository error is raised instead
+            stream.read_rest()  # let restic finish; if restic fails too, its error replaces the error below
             raise RefusedError(f"{backup.id} cannot be unpacked: {errors[-300:]}")
         return stream.count
 
@@ -93,7 +93,7 @@ def replay(
     goal: str = "",
     stop: str = "",
 ) -> None:
-    """Apply binary logs to a server that runs on a restored copy.
+    """Apply binary logs to a server that was started on a restored copy.
 
     Args:
         start: The GTID position of the copy.

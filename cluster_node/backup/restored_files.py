@@ -15,7 +15,7 @@ from cluster_node.base.errors import RefusedError
 
 
 def restore_directory(name: str) -> str:
-    """Return the directory for a restored database. The suffix "-look" is the one that older versions used."""
+    """Return the directory for a restored database. Its name ends in "-look", as it did in older versions."""
     return os.path.join(SCRATCH_DIR, f"{name}-look")
 
 
@@ -41,7 +41,7 @@ def server_files(database: Database) -> list[str]:
 
 
 def describe(_settings: Settings, database: Database, _repository: Repository) -> dict[str, Any]:
-    """Return the size of the restored files in bytes, and the version of the server that wrote them."""
+    """Return the size of the restored files in bytes, and the version of this node's database server."""
     data_dir = data_directory(database["name"])
     version = run(get_engine(database).server, "--version").split()[2]
     return {

@@ -18,14 +18,16 @@ def expired_backups(backups: Backups, database: str, full_ids: Collection[str], 
     """Return the backups that can be deleted.
 
     Marks are always kept. The last binary logs of the current history are kept too, because the next download
-    continues after those logs. If any copy in a history is kept, that history's last binary logs are kept as well.
-    Without those logs, a restore would not notice that earlier logs were deleted.
+    continues after those logs.
+
+    If any copy in a history is kept, that history's last binary logs are kept as well. A restore from that copy
+    then finds a gap between the copy and those logs, and so notices that the logs in between were deleted.
 
     Args:
         full_ids: The ids of the full copies to keep.
-        since: A Unix time. A restore to any later time must remain possible. In each history that had not ended by
-            that time, the last full copy from before that time is therefore kept, with all later binary logs. If
-            the history has no such copy, its first full copy is kept instead.
+        since: A Unix time. It must remain possible to restore to any time after `since`. This affects each history
+            that had not ended by then: the history's last full copy from before `since` is kept, with all later
+            binary logs. If the history has no such copy, its first full copy is kept instead.
     """
     own_backups = select_backups(backups, database)
     histories = ["", *(backup.id for backup in select_backups(own_backups, database, RESTORED))]

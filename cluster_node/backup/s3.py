@@ -1,6 +1,7 @@
 """Check the S3 bucket of a repository before restic uses it.
 
-If a store refuses requests, restic retries for a minute and then fails without giving the reason.
+The check is needed for a clear error message. If a store refuses requests, restic retries for a minute and then
+fails without giving the reason.
 """
 
 import base64

@@ -10,7 +10,7 @@ from http import HTTPStatus
 from cluster_node.base.errors import RefusedError
 
 TIMEOUT = 20.0  # how long to wait for a response
-CLOCK_TOLERANCE = 15 * 60  # the limit of Amazon S3 ("RequestTimeTooSkewed")
+CLOCK_TOLERANCE = 15 * 60  # largest clock difference that Amazon S3 accepts ("RequestTimeTooSkewed")
 QUOTA_EXCEEDED = "bucket {bucket} is full: its quota is used up"
 # Maps an error code to its explanation. The XMinio... codes come from MinIO, and QuotaExceeded comes from Ceph.
 # For the other codes, see "Error responses" in the Amazon S3 API reference.

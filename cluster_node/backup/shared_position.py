@@ -1,8 +1,8 @@
 """Find and store the GTID position from which a single restored node rejoins the other nodes of its database.
 
 In the modes `replication` and `group_replication`, a node can rejoin from any position. In Galera, the position
-must belong to a transaction with a known seqno (Galera's sequence number). In restore requests and results, this
-position has the key `seat`. A "copy" is a full or incremental backup of the data files.
+must belong to a transaction with a known seqno (Galera's sequence number). Restore requests and results use the
+key `seat` for the rejoin position. A "copy" is a full or incremental backup of the data files.
 """
 
 import time
@@ -66,7 +66,10 @@ def last_position(
 def find_last_seqno(
     database: Database, repository: Repository, logs: Sequence[Backup]
 ) -> tuple[str, int, int] | None:
-    """Find the last transaction with a seqno. Return its GTID, its seqno, and how many of `logs` it needs."""
+    """Find the last transaction in `logs` that has a seqno.
+
+    Return the transaction's GTID, its seqno, and the number of entries of `logs` that must be applied to reach it.
+    """
     name = database["name"]
     with hold_lock(f"seat-{name}"), temporary_folder(f"{name}-seat") as folder:
         for count in range(len(logs), 0, -1):
@@ -80,8 +83,8 @@ def find_last_seqno(
 def storing_position(database: Database, data_dir: str, position: Position | None) -> Iterator[FinishCallback]:
     """Provide a function that the caller runs after it has applied the binary logs.
 
-    For Galera, that function stores the position in the restored files. For MySQL, it reads the exact GTID set
-    from the server. In both cases, `position` is updated in place.
+    For Galera, the provided function stores the position in the restored files. For MySQL, the function reads the
+    exact GTID set from the server. In both cases, `position` is updated in place.
 
     Args:
         data_dir: The restored data directory.
@@ -114,8 +117,9 @@ def storing_position(database: Database, data_dir: str, position: Position | Non
 def storing_new_group(data_dir: str, position: Position, start: str) -> Iterator[FinishCallback]:
     """Provide a function that stores the first position of a new Galera group in restored files.
 
-    Nodes with such files form a group without copying data from each other. The new seqno must be higher than the
-    previous group's, because InnoDB uses the highest seqno of all groups (trx_rseg_read_wsrep_checkpoint).
+    Nodes with such files form a group without copying data from each other. The new group's seqno must be higher
+    than the previous group's seqno. Otherwise InnoDB would ignore the new position, because it picks the stored
+    position with the highest seqno, regardless of the group (trx_rseg_read_wsrep_checkpoint).
 
     Args:
         data_dir: The restored data directory.

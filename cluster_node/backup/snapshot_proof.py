@@ -20,7 +20,10 @@ class RestoreTestError(RefusedError):
 
 
 def fetch_and_test(settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
-    """Back up a file set. Test a service's snapshot immediately, before any entries in the snapshot expire."""
+    """Back up a file set. If the file set is a service's snapshot, also run a restore test.
+
+    The test runs immediately, because entries in the snapshot can expire.
+    """
     result = file_sets.fetch(settings, file_set, repository)
     return (
         {**result, "proof": run_restore_test(settings, file_set, repository)}

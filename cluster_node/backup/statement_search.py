@@ -25,7 +25,9 @@ MAX_RESULTS, MAX_TEXT_LENGTH = 20, 300  # statements per result, and characters 
 
 
 def find(_settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
-    """Return the most recent matching statements of the current history (see histories.py), newest first.
+    """Return the most recent statements that match a pattern, newest first.
+
+    Only the current history is searched. A history is an unbroken series of backups (see histories.py).
 
     The request is read from the file DATABASE-find.json. It has the keys:
         pattern: The regular expression to search for.
@@ -49,7 +51,8 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
             matches = list(matching_statements(repository, backup, database, pattern, folder))
             without_text += matches.count(None)
             for entry in filter(None, reversed(matches)):
-                # If two backups have the transaction, only the earlier backup's entry has the correct `before`.
+                # A transaction can be in two backups. Keep the entry from the earlier backup, which is read last,
+                # because only that entry has the correct `before` position.
                 statements.pop(entry.gtid, None)
                 statements[entry.gtid] = entry
             if len(statements) >= MAX_RESULTS:

@@ -2,14 +2,15 @@
 
   look SET            report files that were moved aside, and whether a replacement was interrupted
   receive SET < TAR   unpack files into a separate directory
-  put SET             move the new files next to the current files, then swap new and current by renaming
+  put SET             replace the current files with the received files; the swap is done by renaming
   undo SET            put the previous files back, and move the restored ones aside
   forget SET          delete all files that were moved aside
   count SET           for a service's snapshot, report how many entries (for example keys) the service holds
 
 SET is the name of a file set: a list of paths that are backed up together, or a service's snapshot.
-`receive SET absent` and `put SET absent` restore only missing paths. Each step can be repeated after an
-interruption. A Prometheus database is not replaced while Prometheus uses it.
+With the extra argument `absent`, the steps `receive` and `put` restore only the paths that are missing on this
+node. Each step can be repeated after an interruption. A Prometheus database is not replaced while Prometheus uses
+it.
 
 The result is printed as JSON. If a step fails, the exit code is 1 and the reason is on stderr.
 """

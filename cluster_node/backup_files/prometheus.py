@@ -1,9 +1,11 @@
 """Detect whether a Prometheus database was compacted while its files were copied.
 
-If a compaction moves data during the copy, that data can be missing from the copy. Otherwise, copying a running
-database is safe. Blocks never change. The write-ahead log and the head chunks (the data of the last few hours)
-are append-only, and Prometheus repairs their truncated ends when it starts. See "Storage" in the Prometheus
-documentation, and tsdb/docs/format in its source code.
+If a compaction moves data while the files are being copied, that data can be missing from the copy.
+
+Without a compaction, copying a running database is safe, for two reasons. First, Prometheus never changes a
+finished block of data. Second, the write-ahead log and the head chunks (the data of the last few hours) are
+append-only. If their ends are cut off in the copy, Prometheus repairs them when it starts. See "Storage" in the
+Prometheus documentation, and tsdb/docs/format in its source code.
 """
 
 import glob

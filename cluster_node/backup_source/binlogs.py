@@ -19,8 +19,9 @@ Logs = Sequence[tuple[str, str]]  # the name of each binary log, and the positio
 def logs_after(engine: Engine, position: str) -> Logs | None:
     """Return the binary logs with all changes after a position, oldest first, or None if there are no changes.
 
-    The server is still writing the last log in the result, so only that log's start position is used. Raises
-    RequestError with status 410 if the first change after `position` was already purged.
+    The last log in the result is not sent to the client, because the server is still writing it. Its start
+    position only tells where the other logs end. Raises RequestError with status 410 if the first change after
+    `position` was already purged.
     """
     with connect(60.0) as server:
         if not engine.has_changes_after(server, position):
@@ -55,8 +56,9 @@ def log_names(server: Server) -> list[str]:
 def waits_for_replica(engine: Engine, server: Server) -> bool:
     """Return whether commits must wait for a replica's acknowledgement, although no replica is connected.
 
-    In that state, closing a binary log would wait too, and would block everything that reads the list of logs.
-    See rotate_and_purge in MariaDB's sql/log.cc and in MySQL's sql/binlog.cc.
+    In that state, a statement that closes a binary log would wait too. While waiting, the statement would block
+    everything that reads the list of logs. See rotate_and_purge in MariaDB's sql/log.cc and in MySQL's
+    sql/binlog.cc.
     """
     rows = (row.values() for row in server.rows(f"SHOW GLOBAL STATUS LIKE '{engine.semi_sync_prefix}\\_%'"))
     status = {str(name).lower().removeprefix(engine.semi_sync_prefix): str(value) for name, value in rows}

@@ -44,7 +44,10 @@ def remove_leftovers(engine: Engine) -> None:
 
 
 def remove_leftovers_if_idle(engine: Engine) -> None:
-    """Remove the leftovers of interrupted copies, unless a copy is running. Each copy removes them at its end."""
+    """Remove the leftovers of interrupted copies.
+
+    Do nothing if a copy is running, because that copy removes the leftovers itself when it ends.
+    """
     if COPY_LOCK.acquire(blocking=False):
         try:
             remove_leftovers(engine)

@@ -51,11 +51,14 @@ class Engine(ABC):
         """Return whether the server has changes after a position."""
 
     def knows_position(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
-        """Return whether the binary logs record the data's position. If not, a copy's position would be wrong."""
+        """Return whether the binary logs record the position that the server's data has reached.
+
+        If they do not, a copy from this server would be stored with a wrong position.
+        """
         return True
 
     def uses_wrong_domain(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
-        """Return whether the server logs changes in a GTID domain that backups do not follow."""
+        """Return whether the server logs changes in a GTID domain other than the one that is backed up."""
         return False
 
     @abstractmethod

@@ -1,7 +1,7 @@
 """Copy the data of a MariaDB server, and read its GTID positions.
 
-A position has one GTID for each replication domain. Only the domains in the position that a backup node sends are
-compared, because the other domains hold transactions that are local to single nodes.
+A position has one GTID for each replication domain. When a backup node sends a position, this module compares only
+the domains that occur in that position. The other domains hold transactions that are local to single nodes.
 """
 
 import os
@@ -18,9 +18,10 @@ BACKUP_COMMAND = [
     "mariabackup", "--backup", "--skip-ssl", "--user=mysql", f"--socket={SOCKET}", "--stream=xbstream",
     "--parallel=1",
 ]  # fmt: skip
-# This query checks whether the database has two sites. With two sites, the position in the binary log can be too
-# old. This happens after a node at the replicating site receives a full copy of the data. The node's binary log
-# then begins with the last write that was made at the node's own site, although the node has newer data.
+# This query checks whether the database has two sites. With two sites, the position in a node's binary log can be
+# older than the node's data. This happens at the site that replicates from the other site, after a node there has
+# received a full copy of the data. The node's binary log then begins with the last write that was made at the
+# node's own site, although the node also has newer writes from the other site.
 TWO_SITES_QUERY = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema = 'mysql' AND table_name = 'cluster_site'"""
 LAST_GALERA_GTID_QUERY = "SELECT WSREP_LAST_SEEN_GTID()"
@@ -62,9 +63,9 @@ class MariaDB(Engine):
     def describe_copy(self, folder: str) -> dict[str, Any]:
         """See the base class. mariabackup writes the values to files (see "Files Created" in its documentation).
 
-        The GTID in these files is not used, because it is @@gtid_current_pos. On a Galera node or a former
-        primary, that value lacks transactions that another server wrote. Instead, this method reads the binary log
-        offset from the files, and asks the server for the GTID position at that offset.
+        To get the position, this method reads the binary log offset from those files, and asks the server for the
+        GTID position at that offset. The files contain a GTID too, but it can be wrong. It is the value of
+        @@gtid_current_pos, which on a Galera node or a former primary lacks the transactions of other servers.
         """
         checkpoints = dict(re.findall(r"^(\w+) = (\S+)$", read_metadata(folder, "checkpoints"), re.MULTILINE))
         binlog_match = re.search(

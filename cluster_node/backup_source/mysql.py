@@ -53,7 +53,7 @@ class MySQL(Engine):
         )
 
     def remove_leftovers(self) -> None:
-        """See the base class. Abort the clone in the server, because killing the client does not stop it."""
+        """See the base class. Also abort any running CLONE statement, which continues if its client is killed."""
         if not os.path.exists(mysql_clone.CLONE_DIR):
             return
         with connect(KILL_TIMEOUT) as server:

@@ -18,14 +18,14 @@ def node_state(engine: Engine, settings: Mapping[str, Any]) -> dict[str, Any]:
     """Return the role, the health and the position of this node.
 
     The result has the keys:
-        fit: Whether the node is up to date: its health check (the Ansible role `doorbell`) allows reads, and its
-            binary logs record the data's position.
+        fit: Whether the node can provide a backup. For this, its health check (installed by the Ansible role
+            `doorbell`) must allow reads, and its binary logs must record the position that its data has reached.
         primary: Whether other nodes replicate from this node.
         clients: The number of application connections.
         version: The version of the server.
         position: The GTID position.
         history: The GTID state, which also covers earlier primaries.
-        wrong_domain: Whether the server logs new changes in a GTID domain that backups do not follow.
+        wrong_domain: Whether the server logs new changes in a GTID domain other than the one that is backed up.
         lineage: An id of the data files, which changes when they are replaced.
     """
     with connect() as server:

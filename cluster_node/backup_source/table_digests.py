@@ -18,7 +18,7 @@ OTHER_TABLES_QUERY = """SELECT CONCAT(table_schema, '.', table_name) FROM inform
 
 
 def compute_digests(engine: Engine) -> dict[str, Any]:
-    """Return the position, the digest of each table, and the tables left out because they are not InnoDB.
+    """Return the position, the digest of each InnoDB table, and the names of the other tables, which are skipped.
 
     The format is {position, tables: {schema.table: {rows, digest, statement}}, left_out: [schema.table]}.
     """
@@ -49,8 +49,10 @@ def digest_query(engine: Engine, schema: str, table: str, columns: Iterable[tupl
     """Return the query for a table's digest: the row count, and the XOR and the sum of the 60-bit row hashes.
 
     The XOR alone would miss a pair of identical rows. The sum alone would miss rows that were replaced by others
-    whose hashes have the same sum. Each value is hashed separately, because a concatenation longer than
-    max_allowed_packet becomes NULL. `columns` holds the name and type of each column.
+    whose hashes have the same sum.
+
+    The values of a row are hashed separately before they are concatenated. Otherwise the concatenation could
+    exceed max_allowed_packet, and would then become NULL. `columns` holds the name and type of each column.
     """
     values = ", ".join(
         f"COALESCE({engine.hash_expression.format(exact_value_sql(*column))}, 'NULL')" for column in columns
@@ -61,7 +63,7 @@ def digest_query(engine: Engine, schema: str, table: str, columns: Iterable[tupl
 
 
 def exact_value_sql(column: str, data_type: str) -> str:
-    """Return SQL for a column's exact value. A FLOAT is cast to DOUBLE, because its text has only 6 digits."""
+    """Return SQL for a column's exact value. A FLOAT prints with only 6 digits, so it is cast to DOUBLE."""
     return f"{quote_identifier(column)} + 0e0" if data_type == "float" else quote_identifier(column)
 
 

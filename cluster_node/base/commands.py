@@ -17,7 +17,7 @@ def run(*args: str, stdin: str = "") -> str:
 
 
 def systemctl(*args: str) -> subprocess.CompletedProcess[str]:
-    """Run systemctl and return its exit code and output. A non-zero code, as from `is-active`, is not an error."""
+    """Run systemctl, and return its exit code and output. A non-zero exit code raises no exception."""
     return subprocess.run(["systemctl", *args], capture_output=True, text=True, errors="replace", check=False)
 
 

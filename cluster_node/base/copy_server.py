@@ -18,7 +18,7 @@ class RequestHandler(BaseHTTPRequestHandler):
 
     protocol_version, sys_version = "HTTP/1.1", ""
     timeout = 300  # seconds without data from or to the client
-    disable_nagle_algorithm = True  # otherwise the small write with the length of each chunk would be delayed
+    disable_nagle_algorithm = True  # otherwise TCP would delay the short length line before each chunk
     settings: Mapping[str, Any] = {}
     forbidden_message = "this certificate does not belong to a backup node"
 

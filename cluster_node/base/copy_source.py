@@ -10,7 +10,8 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-# The time limits are long because the sending node makes a copy only with CPU time that its services leave idle.
+# The time limits are long because a copy can be slow: it gets only the CPU time that the sending node's services
+# do not need.
 RESPONSE_TIMEOUT, STREAM_TIMEOUT, COPY_TIMEOUT = 30.0, 600.0, 6 * 3600.0
 CHUNK_SIZE = 1 << 20
 STATUS_BUSY, RETRY_SECONDS = 409, 3.0  # HTTP status 409 means that the node is sending a copy to another client
@@ -55,7 +56,7 @@ class CopySource:
         return None if response.getheader("Content-Type") == "application/json" else self.chunks(response)
 
     def copy(self, **parameters: object) -> Iterator[memoryview]:
-        """Return the chunks of a copy of the database. If the node is busy, wait until its other copy ends."""
+        """Return the chunks of a copy of the database. If the node is sending another copy, wait for it."""
         deadline = time.monotonic() + COPY_TIMEOUT
         while True:
             try:

@@ -13,9 +13,9 @@ MAX_RESTARTS = 5  # after this many automatic restarts, a start counts as failed
 
 
 def start(unit: str) -> None:
-    """Enable and start a server without waiting, because some servers respond only after other nodes start."""
+    """Enable and start a server. Do not wait for it, because some servers respond only after other nodes start."""
     systemctl("reset-failed", unit)
-    systemctl("unmask", unit)  # the role `backup` masks the servers that it installs only for restore tests
+    systemctl("unmask", unit)  # the role `backup` masks a server if it is installed only for restore tests
     run("systemctl", "enable", unit)
     run("systemctl", "start", "--no-block", unit)
 

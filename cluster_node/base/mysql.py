@@ -12,7 +12,9 @@ TOO_MANY_CONNECTIONS = 1040
 
 
 def error_message(error: pymysql.MySQLError) -> str:
-    """Return the message of an error. Old versions of PyMySQL truncate the message "Too many connections".
+    """Return the message of an error.
+
+    Old versions of PyMySQL truncate the message "Too many connections", so this function restores its full text.
 
     >>> error_message(pymysql.OperationalError(1040, "ny connections"))
     'Too many connections'

@@ -23,7 +23,10 @@ WRITABLE_TIMEOUT = 10.0
 
 
 def has_resigned() -> bool:
-    """Return whether this primary is handing over to another node of its site, or is fenced (blocks writes)."""
+    """Return whether this primary has resigned.
+
+    A primary resigns when it hands over to another node of its site, or when it is fenced (blocked from writing).
+    """
     return os.path.exists(RESIGNED_FILE)
 
 
@@ -55,7 +58,8 @@ def request_check() -> None:
 def wait_for_service(server: Server) -> bool:
     """Return whether a new primary accepts writes.
 
-    At the site that may serve writes, first wait briefly for cluster-sites.service to make the primary writable.
+    If this site is allowed to serve writes, first wait briefly for cluster-sites.service to make the primary
+    writable.
     """
     request_check()
     deadline = time.monotonic() + WRITABLE_TIMEOUT

@@ -18,8 +18,8 @@ def run_step(
     Args:
         usage: The text to print if there is no such step.
         steps: The function of each step, by name.
-        server_error: The database client's exception class. The exception's last argument is printed as the
-            reason.
+        server_error: The database client's exception class. If a step raises such an exception, the exception's
+            last argument is printed as the reason.
     """
     if len(sys.argv) < 2 or sys.argv[1] not in steps:
         sys.exit(usage)

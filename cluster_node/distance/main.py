@@ -10,8 +10,9 @@ from collections import deque
 
 from cluster_node.distance.packet_queue import PacketQueue
 
-# Under load, the program handles packets in rounds, because waking up for each one costs more than handling it.
-# A round lasts this fraction of the delay, but at most MAX_ROUND_SECONDS. A packet can be up to two rounds late.
+# Waking up for a packet costs more CPU time than handling the packet. Under load, the program therefore wakes up
+# only once per "round", and handles several packets together. A round lasts this fraction of the delay, but at
+# most MAX_ROUND_SECONDS. A packet can be released up to two rounds later than it is due.
 ROUND_FRACTION = 0.05
 MAX_ROUND_SECONDS = 0.001
 

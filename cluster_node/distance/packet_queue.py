@@ -82,8 +82,8 @@ class PacketQueue:
         except PermissionError:  # in a user namespace, net.core.rmem_max is the limit
             self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, BUFFER_BYTES)
         self.sock.send(bind_request(number))
-        # The first message may announce a packet. Ignore such a message, because the next call of
-        # `accept_up_to` releases that packet too.
+        # The first message from the kernel can announce a packet instead of acknowledging the request. It is safe
+        # to ignore such a message, because the next call of `accept_up_to` releases that packet too.
         reply = self.sock.recv(NOTIFICATION_BYTES)
         if HEADER.unpack_from(reply)[1] == NLMSG_ERROR and (
             code := -struct.unpack_from("=i", reply, HEADER.size)[0]

@@ -1,9 +1,9 @@
 """Stop a database server that hangs because its disk is full, and restart the server when space is free.
 
 Without free space, a server blocks in the middle of a commit. In Galera, that blocks all nodes, because they apply
-writes in the same order. A MySQL group keeps the blocked server as its primary. In both cases, the other nodes
-continue as soon as the blocked server is stopped. This program is used only in the replication modes in which the
-nodes elect a new primary themselves.
+writes in the same order. In a MySQL group, writes stop too, because the group keeps the blocked server as its
+primary. In both cases, the other nodes continue as soon as the blocked server is stopped. This program is used
+only in the replication modes in which the nodes elect a new primary themselves.
 
 Usage: room ENGINE/MODE MARK
 
@@ -78,7 +78,11 @@ class StallDetector:
 
 
 class Server:
-    """The database server. One connection stays open, because blocked clients may use up all connections."""
+    """The database server.
+
+    This class keeps one connection open all the time. After the disk has filled up, connecting could fail, because
+    blocked clients can use up all of the server's connections.
+    """
 
     def __init__(self, unit: str, query: Callable[[Any], Progress]) -> None:
         self.unit, self.query = unit, query
@@ -114,7 +118,10 @@ def connect() -> Any:
 
 
 def free_bytes() -> int:
-    """Return the free space for the data directory. If the directory is missing, return 0 to prevent a start."""
+    """Return the free space for the data directory.
+
+    If the directory is missing, return 0, so that this program does not start the server.
+    """
     try:
         disk = os.statvfs(DATA_DIR)
     except FileNotFoundError:

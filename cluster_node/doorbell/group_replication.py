@@ -43,7 +43,8 @@ class GroupReplication(Mode):
         return is_online(state) and state["member_role"] == PRIMARY and state["super_read_only"] == "0"
 
     def accepts_reads(self, state: State, max_lag: float) -> bool:
-        # Ignore the lag of a primary: the value can still refer to the last transaction from before the election.
+        # Ignore the lag that a primary reports. The value can be left over from the last transaction that this
+        # member applied before it was elected.
         lag = 0.0 if state["member_role"] == PRIMARY else float(state["lag_seconds"])
         return is_online(state) and lag <= max_lag
 

@@ -43,7 +43,7 @@ def passes_check(mode: Mode, path: str, state: State, max_lag: float) -> bool:
     if path == "/read":
         return mode.accepts_reads(state, max_lag)
     # Refuse writes if the disk is almost full, so that another node takes over. Also refuse writes just before a
-    # switchover, so that the load balancers queue new connections.
+    # switchover, so that the load balancers queue new connections instead of sending them to the old primary.
     ready = int(state["free_bytes"]) >= MIN_FREE_DISK_BYTES and state.get("leaving") != "1"
     return path == "/write" and ready and mode.accepts_writes(state)
 

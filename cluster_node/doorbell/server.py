@@ -11,8 +11,8 @@ from cluster_node.doorbell.mode import Mode, State
 
 SOCKET, ACCOUNT = "/run/mysqld/mysqld.sock", "cluster-doorbell"
 DATA_DIR = "/var/lib/mysql"
-# `cluster switchover` writes this file before it stops writes on a primary. The file is ignored after
-# SWITCHOVER_SECONDS, in case the switchover was killed.
+# `cluster switchover` creates this file just before it makes a primary refuse writes. A file that is older than
+# SWITCHOVER_SECONDS is ignored, because a killed switchover can leave the file behind.
 SWITCHOVER_FILE, SWITCHOVER_SECONDS = "/run/cluster-leaving", 10
 QUERY_TIMEOUT = 0.8  # time limit for a query; load balancers wait slightly longer for the health check
 

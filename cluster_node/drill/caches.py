@@ -54,7 +54,9 @@ def batches(numbers: Collection[int]) -> "Iterator[list[int]]":
 
 
 class CacheWriters:
-    """Writes keys to several caches until the `with` block ends, then reports lost keys and deletes the rest.
+    """Writes keys to several caches until the `with` block ends.
+
+    At the end, the keys that were lost are reported, and the written keys that still exist are deleted.
 
     Each cache is a mapping with these keys:
         name: The name under which its results are reported.
@@ -133,7 +135,7 @@ class CacheWriters:
                 "SET", make_key(number, self.run_id), "written", "EX", cache.get("expiry", EXPIRY_SECONDS)
             )
             confirmed = not replicas or connection.call("WAIT", replicas, int(TIMEOUT * 500)) >= replicas
-        except OSError as error:  # AnswerError is not caught here: it means that the key was not written
+        except OSError as error:  # an error reply (AnswerError) is left to the caller: the key was not written
             self.report(cache["name"], UNKNOWN, number, str(error))
             raise ConnectionLostError from error
         if confirmed:

@@ -34,7 +34,10 @@ class ResultPrinter:
 def create_clients(
     kind: str, clients: Sequence[Mapping[str, Any]], report: Report
 ) -> AbstractContextManager[object]:
-    """Return the clients of one kind. Imports are local, so the database driver is loaded only if needed."""
+    """Return the clients of one kind.
+
+    The imports are inside this function, so that the database driver is loaded only if it is needed.
+    """
     if kind == "database":
         from cluster_node.drill.rows import RowWriters
 

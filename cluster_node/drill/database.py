@@ -58,9 +58,9 @@ def connect(
         pymysql.MySQLError: The connection or the login failed.
         ValueError, OSError: Something failed before the connection was attempted.
     """
-    # Logins work with mysql_native_password, and over TLS with caching_sha2_password. Without TLS,
-    # caching_sha2_password would need the package cryptography. MariaDB's ed25519 would need PyNaCl, which is not
-    # a dependency.
+    # Two authentication plugins work here: mysql_native_password and, over TLS only, caching_sha2_password.
+    # Without TLS, caching_sha2_password would need the package cryptography. MariaDB's plugin ed25519 does not
+    # work, because it needs the package PyNaCl, which is not a dependency.
     return pymysql.connect(
         host=address,
         port=port,

@@ -1,4 +1,4 @@
-"""Inject the fault "late packets". netem delays the packets if the kernel has it; otherwise this process does.
+"""Inject the fault "late packets". If the kernel has netem, netem delays them. Otherwise this process does.
 
 Without netem, nftables diverts each outgoing packet to a pair of virtual interfaces (veth). A thread reads the
 packet there, and sends it later through the original interface. The thread marks the packet, so that nftables does
@@ -24,7 +24,7 @@ JITTER = 0.25  # the delay varies by this fraction
 VETH_PREFIX = "drill-late"  # name prefix of the virtual interfaces
 PACKET_MARK = 0x40000000
 ETH_P_ALL, SOL_PACKET, PACKET_VNET_HDR, SO_RCVBUFFORCE = 3, 263, 15, 33  # see packet(7) and socket(7)
-# The maximum size of an unsegmented packet, and of all unread packets.
+# The maximum size of one packet before it is split into segments, and the maximum total size of unread packets.
 MAX_PACKET_BYTES, BUFFER_BYTES = 1 << 17, 16 << 20
 DIVERT_RULES = """table netdev {table} {{
  chain {detour} {{

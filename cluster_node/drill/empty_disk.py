@@ -1,7 +1,7 @@
 """Inject the faults "lost disk" and "corrupted disk", in which a server starts without its data.
 
 A new tmpfs is mounted on top of the data directory, so the real data stays unchanged. When the fault ends, the
-server starts with the real data again. By then, that data is outdated.
+server starts with the real data again. That data lacks the writes that were made during the fault.
 """
 
 import os

@@ -49,13 +49,16 @@ def end_steps(request: Request) -> None:
 
 
 def do_nothing(_request: Request) -> None:
-    """Do nothing. Some faults need no cleanup, because systemd kills their processes and so frees the files."""
+    """Do nothing. This function stands in for a `begin` or `end` that has no work to do.
+
+    Some faults need no cleanup, because systemd kills their processes, which also frees their open files.
+    """
 
 
 FAULTS: "dict[str, Fault]" = {
     "several": Fault(begin_steps, end_steps),
     "wait": Fault(lambda request: time.sleep(request["pause"]), do_nothing),
-    "linger": Fault(do_nothing, lambda request: time.sleep(request["pause"])),  # makes later faults last longer
+    "linger": Fault(do_nothing, lambda request: time.sleep(request["pause"])),  # delays the end of later steps
     "idle": Fault(jobs.refuse_if_running, do_nothing),
     "run": Fault(programs.run_to_completion, do_nothing),
     "keep": Fault(programs.start_hanging, do_nothing),

@@ -1,4 +1,4 @@
-"""Inject the fault "wrong file content". Substitutes are mounted on the real files, which stay unchanged."""
+"""Inject the fault "wrong file content". The real files stay unchanged, hidden under mounted substitutes."""
 
 import os
 import re

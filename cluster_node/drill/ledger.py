@@ -44,7 +44,7 @@ __all__ = [
 ]
 
 BACK_OFF = 0.05  # seconds between a failure and the next attempt
-JOIN_TIMEOUT = 20.0  # time limit for the writers to stop; it suffices even if a connection is lost during a login
+JOIN_TIMEOUT = 20.0  # time limit for the writers to stop; long enough even if a connection drops during a login
 
 
 def append_record(file: BinaryIO, kind: str, number: int, timestamp: float, reason: str) -> None:
@@ -115,7 +115,10 @@ class Ledger:
         self.stop()
 
     def start(self) -> None:
-        """Start the writers. Raises FileExistsError if `folder` has records, and OSError if `ca` is missing."""
+        """Start the writers.
+
+        Raises FileExistsError if `folder` already has records, and OSError if the file `ca` does not exist.
+        """
         self._trust = tls_context(self.ca)
         table = validate_table_name(self.table)
         self._insert = f"INSERT INTO {table} (id, writer, sequence, payload) VALUES (%s, %s, %s, %s)"

@@ -1,4 +1,4 @@
-"""Inject a power loss or a wrong clock. In a container, both are refused, because they would affect the host."""
+"""Inject a power loss or a wrong clock. A container refuses both faults, because they would affect its host."""
 
 import os
 import subprocess

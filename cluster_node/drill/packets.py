@@ -1,4 +1,4 @@
-"""Inject network faults by dropping some or all packets. The control machine can always log in."""
+"""Inject network faults by dropping some or all packets. The control machine's SSH traffic is never dropped."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -34,7 +34,7 @@ def cut(request: Mapping[str, Any]) -> None:
     """Drop packets.
 
     If the whole network is cut, the node also stops announcing its virtual IPs and replying to ARP requests for
-    them. Otherwise, clients would still be directed to this node.
+    those IPs. If the node kept doing so, clients would still be directed to it.
 
     The request can have the keys:
         hooks: The directions to cut: `input`, `output` or both.

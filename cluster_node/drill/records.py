@@ -1,4 +1,4 @@
-"""A client that logs numbered records during a drill (a fault test). Each must reach every log receiver."""
+"""A client that logs numbered records during a drill (a fault test). Every log receiver must get all of them."""
 
 import syslog
 import threading

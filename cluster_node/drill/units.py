@@ -21,14 +21,17 @@ def stop(request: Request) -> None:
 
 
 def kill_and_wait(request: Request) -> None:
-    """Kill the units, and wait until they have stopped. The stop request comes first to prevent a restart."""
+    """Kill the units, and wait until they have stopped.
+
+    systemd is asked to stop the units before they are killed. Otherwise it would restart them.
+    """
     systemctl("stop", "--no-block", *request["units"])
     systemctl("kill", "--signal=KILL", *request["units"])
     run("systemctl", "stop", *request["units"])
 
 
 def start(request: Request) -> None:
-    """Start the units, even if systemd has given up on them. Do not wait, because a database can start slowly."""
+    """Start the units, even if they are marked as failed. Do not wait, because a database can start slowly."""
     systemctl("reset-failed", *request["units"])
     run("systemctl", "start", "--no-block", *request["units"])
 

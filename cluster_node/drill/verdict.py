@@ -126,7 +126,10 @@ def duplicate_ids(rows: Iterable[Row]) -> list[int]:
 
 
 def order_violations(acknowledged: set[int], rows_by_node: Rows) -> Iterator[str]:
-    """Yield a message for each row whose sequence number is not higher than in the same writer's previous row."""
+    """Yield a message for each acknowledged row that is out of order.
+
+    If one writer's rows are sorted by id, their sequence numbers must increase from each row to the next.
+    """
     for node, rows in rows_by_node.items():
         last: dict[int, Row] = {}
         for row in sorted({row for row in rows if row.number in acknowledged}):

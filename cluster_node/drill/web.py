@@ -16,8 +16,8 @@ from cluster_node.drill.verdict import OK, REFUSED
 
 REQUEST_INTERVAL = 0.05  # time between the starts of two requests; outages are measured to this precision
 TIMEOUT = 2.0  # a request counts as failed after this time
-# A silent TCP connection counts as a success if it stays open this long. A load balancer that has no backend
-# server closes the connection sooner.
+# If no data arrives on a TCP connection, the connection still counts as a success if it stays open this long. A
+# load balancer that has no backend server closes the connection sooner.
 MIN_OPEN_SECONDS = 0.1
 Report = Callable[[str, str, int, str], None]  # arguments: the client's name, kind of result, number and reason
 Client = Mapping[str, Any]
@@ -34,8 +34,8 @@ class WebClients:
         patience: The seconds after which a request counts as failed.
         waits: Whether the client waits for each result before it sends the next request or stops.
 
-    For a success, `report` receives the HTTP status as the number and the server's name as the reason. If
-    `send` is given, it replaces the default function for sending a request.
+    After a successful request, `report` receives the HTTP status as its number argument, and the server's name as
+    its reason argument. If `send` is given, it replaces the default function for sending a request.
     """
 
     def __init__(self, clients: Sequence[Client], report: Report, send: "Sender | None" = None) -> None:

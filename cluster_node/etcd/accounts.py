@@ -17,7 +17,8 @@ Change = tuple[str, str, Mapping[str, Any]]  # a description, the request's path
 def update(mode: str = "") -> dict[str, Any]:
     """Create or correct the configured accounts, and remove those that are no longer configured.
 
-    An account without a role "cluster-NAME" is never removed. If `mode` is "--check", changes are only listed.
+    Each account NAME that this program manages has a role "cluster-NAME". An account without such a role is never
+    removed. If `mode` is "--check", changes are only listed.
     """
     settings = read_json(SETTINGS)
     cluster = log_in(settings)
@@ -51,9 +52,9 @@ def plan_changes(cluster: Client, accounts: Sequence[Account]) -> Iterator[Chang
 
 
 def refuse_unmanaged(cluster: Client, account: Account, users: set[str], roles: set[str]) -> None:
-    """Raise RefusedError if an account of this name was created by hand, with a different password.
+    """Raise RefusedError if etcd has a manually created account of the same name, with a different password.
 
-    Changing that password would lock the account's clients out.
+    Taking that account over would change its password, which would lock the account's clients out.
     """
     name, role = account["name"], f"{ROLE_PREFIX}{account['name']}"
     if name in users and role not in roles and not accepts_login(cluster, name, account["password"]):

@@ -89,8 +89,8 @@ class Client:
     def has_quorum(self, seconds: float = TIMEOUT) -> bool:
         """Return whether the member is a voting member and can reach a majority.
 
-        No login is needed. A member without a majority fails before it checks the login, so an authentication
-        error proves that the member has a majority.
+        No login is needed. A member without a majority rejects the request before it checks the login. An
+        authentication error therefore proves that the member has a majority.
         """
         try:
             self.call("kv/range", seconds, key=encoded("health"))

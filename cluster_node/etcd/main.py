@@ -3,7 +3,7 @@
   look                 report the state of this node
   begin                start a new cluster together with all other nodes
   start                start this member with its existing data
-  withdraw             remove this node from the member list after the node has lost its data
+  withdraw             remove this node from the member list; use this after the node has lost its data
   join                 add this node to the cluster
   trim                 remove the members that are not in the topology
   accounts [--check]   update the accounts; with --check, only list the changes

@@ -1,6 +1,6 @@
 """Manage this node's membership: start a new cluster, join an existing cluster, or leave it.
 
-etcd refuses a membership change if the cluster could lose its majority. After each change, etcd also refuses
+etcd refuses a membership change that could cost the cluster its majority. After each change, etcd also refuses
 further changes for a few seconds (etcd's documentation, "Runtime reconfiguration").
 """
 
@@ -19,7 +19,7 @@ POLL_INTERVAL = 0.5
 
 
 def inspect_node() -> dict[str, Any]:
-    """Return the state of this node, and whether it finds a cluster with a majority.
+    """Return the state of this node, and whether a cluster with a majority is running.
 
     The result has the keys:
         holds: Whether this node has the data of a member.
@@ -77,12 +77,16 @@ def start() -> None:
     data_unit.start(server.UNIT)
     server.wait_for_majority(settings)
     server.finish_first_start(settings)
-    # An interrupted `start_new_cluster` leaves this file behind. Remove it, or the data would count as disposable.
+    # An interrupted `start_new_cluster` leaves this marker file behind. The marker says that the data can be
+    # discarded, which is no longer true.
     server.INCOMPLETE_MARKER.unlink(missing_ok=True)
 
 
 def withdraw() -> None:
-    """Remove this node from the member list after a data loss, because it lacks writes that it acknowledged."""
+    """Remove this node from the member list after the node has lost its data.
+
+    The node must not remain a member, because it no longer has the writes that it acknowledged.
+    """
     settings = read_json(SETTINGS)
     remove_one_member(settings, own_entry(log_in(settings)))
 
@@ -148,8 +152,9 @@ def change_membership(
 ) -> dict[str, Any]:
     """Try the alternative changes in `choices` until etcd accepts one, and return etcd's response.
 
-    Raises RefusedError if none is accepted. A change that gets no response is not repeated, because etcd may have
-    made it. The next run continues from the state that it finds.
+    Raises RefusedError if none is accepted. If a request gets no response, it is not repeated, because etcd may
+    already have made the change. The error is raised instead, and the next run of this program continues from the
+    state that it finds.
     """
     refusals: list[str] = []
 

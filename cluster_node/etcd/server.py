@@ -20,7 +20,8 @@ INCOMPLETE_MARKER = FOLDER / "incomplete"
 # cluster by accident.
 FIRST_START_FILE = Path("/run/cluster/etcd.env")
 START_TIMEOUT, DEFRAGMENT_TIMEOUT = 60.0, 600.0
-# Attempts are short, because a request sent without a majority stays blocked even after the majority is back.
+# Time limit for one check whether this member has a majority. The limit is short, because a request that is sent
+# while there is no majority stays blocked even after the majority is back.
 ATTEMPT_TIMEOUT = 2.0
 
 
@@ -37,9 +38,9 @@ def peer_url(address: str) -> str:
 def start_without_data(settings: Mapping[str, Any], members: Mapping[str, str], state: str) -> None:
     """Start the server without data.
 
-    A joining member starts without a space quota, because reaching the quota would stop writes in the whole
-    cluster. The member could reach the quota because it replays old writes whose space the other members have
-    already freed.
+    A joining member starts without a space quota. It replays old writes whose space the other members have already
+    freed, so it can need more space than they do. If it had a quota and reached it, writes would stop in the whole
+    cluster.
 
     Args:
         members: The peer URL of each member, by name.
@@ -58,7 +59,10 @@ def start_without_data(settings: Mapping[str, Any], members: Mapping[str, str], 
 
 
 def finish_first_start(settings: Mapping[str, Any]) -> None:
-    """Defragment a new member to free the space of the replayed writes, then restart it with its quota."""
+    """Finish the first start of a member that has joined without a space quota (see `start_without_data`).
+
+    Defragment the member to free the space of the replayed writes, then restart the member with its quota.
+    """
     if FIRST_START_FILE.exists():
         client = Client(settings, settings["node"])
         client.log_in()

@@ -64,7 +64,7 @@ def restore_snapshot(folder: str, target: str) -> None:
         f"--name={settings['node']}",
         f"--initial-cluster={','.join(f'{name}={url}' for name, url in urls.items())}",
         f"--initial-advertise-peer-urls={urls[settings['node']]}",
-        # With a new token, members that still have pre-restore data cannot connect.
+        # The new token keeps out any member that still has the data from before the restore.
         f"--initial-cluster-token={settings['cluster']}-{metadata['revision']}",
     )
 

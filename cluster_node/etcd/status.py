@@ -32,6 +32,6 @@ def check_healthy() -> None:
 
 
 def check_leader() -> None:
-    """Raise RefusedError unless this member is the leader. A rolling restart handles the leader last."""
+    """Raise RefusedError unless this member is the leader. A rolling restart uses this to restart it last."""
     if member_status()["state"] != "leader":
         raise RefusedError("this member is not the leader")

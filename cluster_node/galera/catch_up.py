@@ -4,8 +4,11 @@ In rare cases, MariaDB recovers a position that is one transaction behind its da
 that transaction again, fails on it, and leaves the group as inconsistent. Its server keeps running.
 
 This program runs while the server starts. If the node becomes inconsistent, the program sets the data aside and
-restarts the server, which then fetches a full copy. The program does nothing after a normal shutdown, after a full
-copy, or after the node has synced. If the node becomes inconsistent in those cases, a person should investigate.
+restarts the server, which then fetches a full copy.
+
+The program does not act if the server was shut down normally, if the node has just fetched a full copy, or if the
+node has already synced with its group. If the node becomes inconsistent in one of those cases, a person should
+investigate.
 """
 
 import os
@@ -24,7 +27,7 @@ CRASHED_STATE = re.compile(r"^uuid: +(?!0{8}-0{4}-)\S+\nseqno: +-1$", re.MULTILI
 QUERY = "SHOW STATUS LIKE 'wsrep_local_state_comment'; SHOW VARIABLES LIKE 'pid_file'"
 INTERVAL = 1.0  # seconds between two queries
 DATA_DIR = Path(STATE_FILE).parent
-ASIDE_DIR = "cluster-aside"  # inside the data directory, which the user mysql cannot rename
+ASIDE_DIR = "cluster-aside"  # a subdirectory, because the user mysql cannot rename the data directory itself
 SPACE_FACTOR = 1.5  # free space that a full copy needs, as a multiple of the size of the old data
 
 
@@ -55,8 +58,8 @@ def server_state() -> dict[str, str]:
 def restart_without_data(pid: int) -> Path:
     """Set the data aside and kill the server. Return the new path of the data.
 
-    If the data cannot be set aside, exit with an error and leave the server running. A restart would fetch a
-    full copy, which would overwrite the old data.
+    If the data cannot be set aside, exit with an error and leave the server running. If the server were restarted
+    in that case, it would fetch a full copy and overwrite the old data.
     """
     entries = [path for path in DATA_DIR.iterdir() if path.name not in (ASIDE_DIR, "lost+found")]
     size = sum(path.lstat().st_blocks * 512 for entry in entries for path in (entry, *entry.rglob("*")))
@@ -65,7 +68,7 @@ def restart_without_data(pid: int) -> Path:
             f"{DATA_DIR} has no room for both the old data and a copy: free disk space, then run `cluster up`"
         )
     old_data = DATA_DIR / ASIDE_DIR / time.strftime("before-%Y%m%dT%H%M%S")
-    os.kill(pid, signal.SIGSTOP)  # a running server could crash on a missing file, and restart too early
+    os.kill(pid, signal.SIGSTOP)  # pause it, or it could crash on a moved file and restart during the move
     try:
         move_all(entries, old_data)
     except OSError as error:

@@ -1,20 +1,22 @@
 """Make a Galera node assign the same GTIDs as the rest of its group.
 
 MariaDB sets the GTID domain only on the node that starts a group, and on nodes that receive data from another
-node. If a group forms again by itself after all its nodes crashed, the nodes use domain 0. They may also use
-different server ids and sequence numbers for the same write. Backups and standby replicas follow only the group's
-configured domain, so they would miss all later writes.
+node. If a group forms again by itself after all its nodes crashed, the nodes use domain 0. They can also use
+different server ids and sequence numbers for the same write. Backups and standby replicas read only the writes in
+the group's configured domain, so they would miss all later writes.
 
 To correct this, each node sets the domain and a common server id, and then writes one transaction with a much
 higher sequence number. This transaction is called a "jump". Nodes with that domain and id continue counting from
 the jump, so all nodes agree after the last jump. A backup node treats a jump as a gap, and makes a full backup.
 
-There is a second case: a node that is told to start a group. That node has the right domain, but uses its own
-server id, and can count from an old number. Joining nodes continue after their last GTID, so this program makes
-the starting node continue after its last GTID too.
+The GTIDs can also diverge when a node is told to start a new group. That node has the right domain, but it uses
+its own server id, and it can resume counting from an outdated sequence number. The nodes that join it continue
+after the last GTID in their data. To make all nodes agree, this program makes the starting node do the same.
 
-Usage: galera-numbering DOMAIN [--wait]            leave domain 0; with --wait, first wait for the group
-       galera-numbering DOMAIN --first [--gap]     this node has started the group; --gap if writes may be missing
+Usage: galera-numbering DOMAIN [--wait]            if this node uses domain 0, switch it to DOMAIN; with --wait,
+                                                   first wait until the node has joined its group
+       galera-numbering DOMAIN --first [--gap]     correct the node that has just started the group; add --gap if
+                                                   the node might lack some writes
 """
 
 import re
@@ -35,15 +37,15 @@ CURRENT_LOG_QUERY = "SHOW MASTER STATUS"  # each start of the server begins a ne
 LOG_START_QUERY = "SELECT IFNULL(BINLOG_GTID_POS('{name}', 4), '')"
 POSITION_QUERY = "SELECT @@gtid_binlog_pos"
 HISTORY_QUERY = "SELECT @@gtid_binlog_state"
-TABLE = "mysql.cluster_numbering"  # one row per jump; if two nodes jump at once, one gets a duplicate key
+TABLE = "mysql.cluster_numbering"  # one row per jump; of two simultaneous jumps, one fails on a duplicate key
 LAST_JUMP_SQL = f"""CREATE TABLE IF NOT EXISTS {TABLE}
 (id INT PRIMARY KEY, server_id BIGINT NOT NULL, number BIGINT NOT NULL) ENGINE = InnoDB;
 SET wsrep_sync_wait = 1; SELECT id, server_id, number FROM {TABLE} ORDER BY id DESC LIMIT 1"""
 # This is the only way to change the server id of a running member. The server adopts the GTID in the value, then
 # rejects the statement and logs "SST failed". Nothing else happens (see wsrep_set_local_position in its source).
 SET_GTID_SQL = f"SET GLOBAL wsrep_start_position = '{NO_GROUP}:-1,{{gtid}}'"
-# The binary log is rotated after the jump, because a restore would reject the low sequence numbers of the writes
-# just before the jump.
+# A new binary log is started after the jump. The old log can contain writes with low sequence numbers from just
+# before the jump, and a restore would reject those numbers.
 JUMP_SQL = f"""SET GLOBAL wsrep_gtid_domain_id = {{domain}};
 SET wsrep_gtid_seq_no = {{number}}; INSERT INTO {TABLE} VALUES ({{id}}, {{server}}, {{number}});
 FLUSH LOCAL BINARY LOGS"""
@@ -62,8 +64,9 @@ def main() -> None:
 def continue_after_start(domain: int, *, gap: bool) -> None:
     """Make the node that started the group continue after its last GTID. Other nodes must not have joined yet.
 
-    Jump if writes may be missing, because their numbers must not be used again. Also jump if writes have wrong
-    GTIDs. GTIDs are wrong if the group stopped in another domain, or if a client wrote after the server started.
+    Jump if the node might lack some writes (`gap`), because the sequence numbers of those writes must not be used
+    again. Also jump if some writes got wrong GTIDs. That is the case if the group was using another domain when it
+    stopped, or if a client has written between the server's start and this call.
     """
     logged = logged_gtid_at_start(domain)
     last = stored_gtid_at_start() or logged
@@ -84,8 +87,8 @@ def continue_after_start(domain: int, *, gap: bool) -> None:
 def stored_gtid_at_start() -> gtid.Gtid | None:
     """Return the last GTID that InnoDB had stored when the server started. After a crash, there may be none.
 
-    Joining nodes continue after their stored GTID. If the last statement failed, that GTID is ahead of the
-    binary log.
+    This GTID is preferred to the last GTID in the binary log, because joining nodes also continue after their
+    stored GTID. The two can differ: if the last statement failed, the stored GTID is ahead of the binary log.
     """
     match = STORED_GTID.search(run(*CLIENT, START_POSITION_QUERY))
     if not match or match[2] == "0":
@@ -103,7 +106,8 @@ def logged_gtid_at_start(domain: int) -> gtid.Gtid | None:
 def leave_domain_0(domain: int, *, wait: bool) -> None:
     """Correct the numbering if the domain is 0.
 
-    If the server is not in its group, return at once. With `wait`, wait until the server has joined instead.
+    If the server has not joined its group yet, `wait` decides what happens: if true, wait until the server has
+    joined; if false, return at once.
     """
     while not is_ready() or not (state := command_output(*CLIENT, STATE_QUERY).split()):
         if not wait:
@@ -125,8 +129,9 @@ def is_ready() -> bool:
 def renumber(last: gtid.Gtid, *, alone: bool = False) -> gtid.Gtid:
     """Jump beyond the group's last transaction and all earlier jumps, and return the GTID of the jump.
 
-    Nodes that jump together use the server id of the latest jump. If `alone` is true, the node must already use
-    the server id of `last`.
+    Normally, the node adopts the server id of the latest earlier jump, so that all nodes use the same id. If
+    `alone` is true, no other node has joined yet, and the server id of `last` is used. The caller must then have
+    set that id on the server.
 
     Retry after an error. Giving up could leave the node with the right domain but wrong numbers, and no check
     detects that state.

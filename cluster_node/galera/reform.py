@@ -5,9 +5,10 @@ Galera restarts the group when the connected nodes are exactly the members of th
 that failed earlier is not in that view, so the group cannot restart while that node is connected.
 
 This program runs while the server starts. Waiting nodes send each other "reports" of their view and position. A
-node with an older view pauses its server, which disconnects the node. The node resumes the server when the other
-nodes have stopped waiting. A node does not pause if it has more data than the members of the latest view. In that
-case, the group waits for `cluster recover`, which starts from that node's data.
+node with an older view pauses its server. Pausing disconnects the node, so the other nodes can restart the group.
+The node resumes its server when the other nodes have stopped waiting. A node does not pause if it has more data
+than the members of the latest view. In that case, the group does not restart until an operator runs
+`cluster recover`, which starts the group from that node's data.
 
 Usage: galera-reform CONFIG
 """
@@ -100,7 +101,10 @@ def restored_view(text: str) -> int | None:
 
 
 def accepts_clients() -> bool:
-    """Return whether the server has started. The socket is not enough, because crash recovery opens it too."""
+    """Return whether the server has started.
+
+    An open Unix socket alone does not prove this, because the server also opens the socket during crash recovery.
+    """
     return has_group_port() and SOCKET in (PROC / "net/unix").read_text(errors="replace")
 
 

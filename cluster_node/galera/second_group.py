@@ -36,8 +36,9 @@ def was_alone() -> bool:
 def has_started(address: str) -> bool:
     """Return whether a node's server is running and is not waiting for its group.
 
-    The server listens on the TCP port. reform.py listens on the UDP port only while the server waits, so a
-    refused UDP probe means that the wait is over.
+    A running server accepts TCP connections on PORT. The program reform.py listens for UDP on the same port, but
+    only while the server waits for its group. If a UDP probe is refused, the server is therefore no longer
+    waiting.
     """
     try:
         socket.create_connection((address, PORT), TIMEOUT).close()

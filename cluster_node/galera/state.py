@@ -1,7 +1,7 @@
 """Print this Galera node's state as JSON.
 
-The exit code is 1 if a running server refuses the client, or if the last transaction cannot be found (Galera's
-documentation, "Crash Recovery").
+The exit code is 1 if a running server refuses root's login, or if the last transaction of a stopped server cannot
+be determined (Galera's documentation, "Crash Recovery").
 
 The output has the keys:
     running: Whether the server's unit is active or starting.
@@ -28,9 +28,10 @@ RECOVERED_POSITION = re.compile(r"Recovered position.*?([0-9a-f]{8}(?:-[0-9a-f]{
 CLIENT = ("mariadb", "--no-defaults", "--skip-ssl", "--connect-timeout=3", "-BNe")
 QUERY = "SHOW STATUS LIKE 'wsrep%'; SHOW VARIABLES LIKE 'wsrep_on'"
 UNAVAILABLE = re.compile(r"ERROR (2002|2006|2013) ")  # the server is starting, or waits for its group
-# `flock` makes a recovery wait for any earlier recovery. The user's command can time out before the position is
-# recovered. The recovering server then keeps running with its files locked. That server inherits the `flock` lock,
-# so the next recovery waits until the server has exited.
+# This command runs a server briefly to recover the position from the data files. `flock` keeps two such servers
+# from running at once. The user's `cluster` command can time out during a recovery. The recovering server then
+# keeps running, with the data files locked. That server has inherited the `flock` lock, so the next recovery waits
+# until the server has exited.
 RECOVER_COMMAND = (
     "flock", "/run/cluster-galera-position.lock",
     "mariadbd", "--user=mysql", "--wsrep-recover", "--disable-log-error", "--skip-networking",
@@ -73,8 +74,8 @@ def server_status() -> dict[str, str]:
 def stored_position() -> tuple[str, int]:
     """Return the group and the last transaction of a stopped server. After a crash, recover both from the data.
 
-    Exit with an error if the last transaction cannot be found, because this node may have writes that other nodes
-    lack.
+    If the last transaction cannot be found, exit with an error instead of reporting that the node has no data. The
+    node might have writes that the other nodes lack.
     """
     try:
         with open(STATE_FILE, encoding="utf-8") as file:

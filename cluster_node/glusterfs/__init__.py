@@ -1,1 +1,4 @@
-"""Manage shares on GlusterFS. A share is a replicated volume, and each of its nodes stores one brick."""
+"""Manage shares (shared file systems) on GlusterFS.
+
+A share is a replicated GlusterFS volume. Each of its nodes stores one "brick": that node's part of the volume.
+"""

@@ -29,7 +29,10 @@ def plan_changes(settings: Settings, pool: Collection[str], volumes: Mapping[str
 
 
 def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:
-    """Yield the changes to a volume. Options come first, because a new node needs them in order to connect."""
+    """Yield the changes to a volume.
+
+    Options are set before a brick is moved, because the brick's new node cannot connect without the new options.
+    """
     options = {name: value for name, value in share.options.items() if volume.options.get(name) != value}
     if options:
         pairs = [word for pair in options.items() for word in pair]

@@ -1,4 +1,7 @@
-"""Report the state of the shares' bricks: whether they are running, and how many files need healing."""
+"""Report the state of the shares' bricks: whether they are running, and how many files need healing.
+
+A brick is one node's replica of a share. A file needs healing if it has changes that another brick still lacks.
+"""
 
 import glob
 import os
@@ -72,7 +75,8 @@ def has_data(share: Share) -> bool:
 def offline_obstacle(volume: str, old_brick: str = "") -> str:
     """Return why taking one brick of a volume offline would lose or block files, or "" if that is safe.
 
-    `old_brick` is a brick that will be replaced. If it is down, only the other bricks are checked.
+    `old_brick` is a brick that will be replaced. If `old_brick` is down, it is enough that all other bricks are
+    running.
     """
     summary = query("volume", "heal", volume, "info", "summary")
     rows = {row.findtext("name", ""): row for row in summary.iter("brick")}

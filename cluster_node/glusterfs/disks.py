@@ -42,7 +42,7 @@ def prepare(settings: Settings) -> None:
 
 
 def prepare_for_sites(share: Share) -> None:
-    """Prepare this node's brick for the number of sites that its share will have."""
+    """Prepare this node's brick for running with one site or with two sites, as the new settings specify."""
     if not share.has_two_sites:
         remove_foreign_mark(share.name, share.brick)
         return

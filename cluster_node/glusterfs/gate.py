@@ -3,8 +3,8 @@
 A node that is cut off must be able to refuse writes on its own, but changing a volume option requires the other
 nodes of the pool. The volumes of both sites therefore always have the option `features.read-only`, so every brick
 starts read-only. To allow writes, this node overrides the option in its local volume files for as long as a flag
-file in /run exists. Only cluster-sites.service creates that file. The flag can hold a "lease": a time at which the
-permission to accept writes expires.
+file in /run exists. Only cluster-sites.service creates that file. The permission to accept writes can be limited
+in time. It is then called a "lease", and the flag file contains the time at which the lease expires.
 """
 
 import glob
@@ -46,8 +46,8 @@ def is_read_only_by_default(share: str) -> bool:
 def set_writable(share: str, writable: bool, expires_at: float | None = None) -> bool:
     """Create or remove the flag file, and return whether a volume file changed.
 
-    A running brick rereads its volume file on SIGHUP. `expires_at` is when the lease expires, on the clock
-    in base/site_permit.py. None means that the lease does not expire.
+    A running brick notices a changed volume file only after it receives SIGHUP. `expires_at` is when the lease
+    expires, in seconds since boot (see base/site_permit.py). None means that the lease does not expire.
     """
     if writable:
         write_atomically(flag_path(share), json.dumps(expires_at), 0o600, durable=False)
@@ -82,8 +82,8 @@ def apply_flag(share: str) -> bool:
 def apply_flags(settings: Settings) -> None:
     """Apply the flags again after GlusterFS has written new volume files.
 
-    This function uses the settings instead of `is_read_only_by_default`, because GlusterFS runs this function
-    before it stores a changed option.
+    The settings decide which shares have two sites. `is_read_only_by_default` could give an outdated answer here,
+    because GlusterFS runs this function before it has stored a changed option.
     """
     for share in settings.own_shares:
         if share.has_two_sites:

@@ -24,7 +24,8 @@ class Mark:
         inherits: The other site's last term, if `site` received all of the other site's files before it took
             over. Otherwise None.
         copied: The time at which the last complete run of rsync began. It is set only at the receiving site.
-        final: The term of the switchover, if this copy was made after the writes had stopped. Otherwise None.
+        final: If this copy was made during a switchover, after the writes had stopped, the term of that
+            switchover. Otherwise None.
         saving: Whether this copy may still have files that the source lacks. The next rsync run must keep
             those files in a separate directory instead of deleting them.
     """
@@ -61,8 +62,9 @@ def write_mark(folder: int, mark: Mark) -> None:
 def remove_foreign_mark(share: str, brick: str) -> None:
     """Remove the mark if it names another site as the writer. Call this if the share has only one site.
 
-    A single-site share accepts writes from clients. If the share later becomes a copy of the other site again, the
-    missing mark makes rsync set the files from those writes aside instead of deleting them.
+    This protects the files that clients write while the share has only one site. The share can later become a copy
+    of the other site again. Because the mark is then missing, rsync sets those files aside instead of deleting
+    them.
     """
     if (mark := read_mark(brick)) and mark.site != share:
         os.removexattr(brick, ATTRIBUTE)

@@ -10,7 +10,7 @@ from cluster_node.glusterfs.settings import Settings
 
 GLUSTERD_DIR = "/var/lib/glusterd"
 PEER_IN_CLUSTER = 3  # state "Peer in Cluster" (glusterd-sm.h)
-OPERATING_VERSION = 100000  # the lowest among the supported releases; a newer pool increases the value
+OPERATING_VERSION = 100000  # op-version of the oldest supported release; a newer pool raises it on joining
 PORT, CONNECT_TIMEOUT, RESPONSE_TIMEOUT = 24007, 1, 10
 
 

@@ -33,7 +33,11 @@ class Share:
 
     @property
     def brick(self) -> str:
-        """Return the brick's directory. It is below `folder`, so it is missing if the disk is unmounted."""
+        """Return the brick's directory.
+
+        The brick is a subdirectory of `folder`. If the share's disk is not mounted, the brick is therefore missing
+        rather than empty.
+        """
         return f"{self.folder}/brick"
 
     @property

@@ -1,4 +1,4 @@
-"""List the volumes of the pool."""
+"""List the volumes of the GlusterFS storage pool."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -14,7 +14,10 @@ class LoginTimeoutError(pymysql.OperationalError):  # type: ignore[misc]
 
 
 def connect(seconds: float = 10) -> Server:
-    """Return a connection as root. `seconds` is the time limit for each statement. Raises LoginTimeoutError."""
+    """Connect as root, and return the connection. `seconds` is the time limit for each statement.
+
+    Raises LoginTimeoutError if the server accepts the connection but the login hangs.
+    """
     try:
         return Server(SOCKET, seconds=seconds)
     except pymysql.OperationalError as error:

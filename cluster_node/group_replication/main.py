@@ -4,8 +4,10 @@ Usage: group-member CA_FILE ADDRESS...
 
 CA_FILE holds the certificate of the CA. The remaining arguments are the addresses of all members.
 
-If the server is outside its group and another member reports a healthy group, the server joins. To avoid
-creating a second group, the program bootstraps the group only if this server was the sole member.
+If this server is outside its group and another member reports a healthy group, the program makes this server
+join. If this server's commits are stuck, the program makes it leave the group and join again. If this server was
+the only member, the program bootstraps the group again instead. It never bootstraps in any other case, because
+that could create a second group.
 """
 
 import subprocess
@@ -22,8 +24,8 @@ from cluster_node.group_replication.stuck_commits import StuckCommits
 from cluster_node.mysql.group import ONLINE, RECOVERING, own_state
 
 CHECK_INTERVAL, MAX_PAUSE = 1.0, 15.0  # the pause between checks grows after errors, up to the maximum
-# The server stores the credentials of its recovery channel (MySQL's manual, "Replication Metadata Repositories").
-# The program reads the credentials from the server, so no password file is needed.
+# To log in to the other members, this program uses the account of the server's recovery channel. The server stores
+# that account's credentials (MySQL's manual, "Replication Metadata Repositories"), so no password file is needed.
 ACCOUNT_QUERY = (
     "SELECT User_name AS name, User_password AS password FROM mysql.slave_master_info"
     " WHERE Channel_name = 'group_replication_recovery'"
@@ -31,7 +33,7 @@ ACCOUNT_QUERY = (
 
 
 def main() -> None:
-    """Check the server in an endless loop, and print each change."""
+    """Check the server in an endless loop, and print each message that differs from the previous message."""
     ca_file, *addresses = sys.argv[1:]
     last_message, pause, commits, login = "", CHECK_INTERVAL, StuckCommits(), LoginCheck()
     while True:

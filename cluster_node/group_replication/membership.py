@@ -25,7 +25,8 @@ Account = tuple[str, str]  # name and password
 def explain_missing_group(addresses: Sequence[str], account: Account, ca_file: str, applied: str = "") -> str:
     """Return "" if a server at one of the addresses is in a healthy group. Otherwise, describe each server.
 
-    If the GTID set `applied` is given, a server counts only if it has applied all of these transactions.
+    If the GTID set `applied` is given, the server in the healthy group must also have applied all transactions in
+    that set.
     """
     reasons = []
     for address in addresses:

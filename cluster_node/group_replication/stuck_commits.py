@@ -3,7 +3,8 @@
 After a change of the group's members, each commit waits until all earlier commits are done. With MySQL 9.7.4, one
 commit never finished when a member rejoined under load. All later commits hung, but the group kept its primary.
 A member that reads its old relay log after a crash can hang in the same way, while it is still RECOVERING.
-Leaving the group releases such commits (Commit_stage_manager::disable_manual_session_tickets), and they complete.
+When the server leaves the group, the hanging commits complete (see MySQL's source code,
+Commit_stage_manager::disable_manual_session_tickets).
 """
 
 import time
@@ -23,15 +24,16 @@ class StuckCommits:
 
     def update(self, server: Server) -> int:
         """Record the waiting sessions. If any has waited too long, return how many are waiting, otherwise 0."""
-        rows = server.rows("SHOW PROCESSLIST")  # works on a full disk, because it needs no temporary table
+        rows = server.rows("SHOW PROCESSLIST")  # needs no temporary table, so it works even if the disk is full
         waiting = {row["Id"]: row["Time"] for row in rows if row["State"] == WAITING}
         return len(waiting) if self.record_waiting(waiting, time.monotonic()) else 0
 
     def record_waiting(self, waiting: Mapping[int, float], now: float) -> bool:
         """Record the waiting sessions. Return whether any session has waited too long on a single statement.
 
-        A busy session can be waiting at every check, each time with a different statement. A session is therefore
-        stuck only if its current statement is old too.
+        A busy session can be waiting at every check, each time with a different statement. A session therefore
+        counts as stuck only if it was waiting at every check for LIMIT_SECONDS, and its current statement has been
+        running for about as long.
 
         Args:
             waiting: For each waiting session, how long its statement has been running, in seconds.

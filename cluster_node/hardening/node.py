@@ -1,6 +1,7 @@
 """Compare a node with the settings of role hardening, and apply the kernel settings.
 
-    python3 - look REQUEST     print as JSON the missing packages, and the settings that can be set or differ
+    python3 - look REQUEST     print as JSON the missing packages, the settings that can be changed on this node,
+                               and the settings that differ from REQUEST
     python3 - apply REQUEST    correct the running kernel's settings, and print a line for each change
     python3 - list REQUEST     only print what `apply` would do
 
@@ -90,7 +91,10 @@ def sysctl_name(path: str) -> str:
 
 
 def overridden_keys(own_file: str) -> set[str]:
-    """Return the keys that are set in files which systemd-sysctl reads after this role's file."""
+    """Return the keys that are set in later files, which override this role's file (`own_file`).
+
+    A file is later if its name sorts after the name of `own_file`, because systemd-sysctl reads in that order.
+    """
     later_files = [
         path
         for folder in SYSCTL_DIRS
@@ -107,7 +111,7 @@ def overridden_keys(own_file: str) -> set[str]:
 
 
 def adapt_rp_filter(settings: Settings) -> dict[str, Any]:
-    """Return the settings, with rp_filter changed from strict to loose if several interfaces have addresses."""
+    """Return the settings, with rp_filter changed from strict to loose if several interfaces have an address."""
     lines = command_output("ip", "-o", "-4", "address", "show", "scope", "global").splitlines()
     is_multihomed = len({line.split()[1] for line in lines}) > 1
     return {
@@ -172,7 +176,10 @@ def merged_su(text: str) -> str:
 
 
 def home_entries(user: str) -> list[dict[str, str]]:
-    """Return a managed_files entry for the administrator's home directory. Debian already protects /root."""
+    """Return a managed_files entry that makes the administrator's home directory inaccessible to other users.
+
+    Return no entry if the account does not exist. Root gets no entry either, because Debian protects /root.
+    """
     try:
         entry = pwd.getpwnam(user)
     except KeyError:

@@ -5,8 +5,8 @@
 
 Role hardening installs this program. A package update restarts only the package's own units. Other services that
 use the replaced files keep the vulnerabilities of the old version until they are restarted. Some services cannot
-be restarted while the system runs: D-Bus, logins, systemd, networking and containers. The program reports that
-these services need a reboot. The exit code is 1 if a restart failed.
+be restarted while the system runs: D-Bus, logins, systemd, networking and containers. For these services, the
+program only reports that a reboot is needed. The exit code is 1 if a restart failed.
 """
 
 import os

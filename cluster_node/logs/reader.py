@@ -27,7 +27,9 @@ LOG_DIRS = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/cl
 UNIT = "cluster-log-receiver"  # also the name of the account that runs the receiver
 INITIAL_RECORDS = 20  # the number of records that --follow prints first (journalctl prints 10)
 INTERVAL = 0.5  # seconds between two reads with --follow
-MAX_CLOCK_SKEW = 60  # seconds of margin in deciding which files are too old; a node's clock can be ahead
+# Files that were last modified before --since are skipped. But if a sending node's clock is ahead, a file can have
+# records that are dated later than the file. So a file is skipped only if it is at least this many seconds older.
+MAX_CLOCK_SKEW = 60
 
 
 def main() -> int:
@@ -115,7 +117,7 @@ class Query:
     security: bool = False
 
     def files(self, log_dirs: Mapping[str, Path]) -> Iterator[Path]:
-        """Yield the files that may have matching records. The current file's name ends in `.log`."""
+        """Yield the files that might have matching records: current files (`*.log`) and rotated files."""
         for path in log_dirs["security"].glob("*.log*"):
             if is_selected(self.nodes, stream_name(path)):
                 yield path
@@ -152,9 +154,10 @@ def read_records(query: Query, log_dirs: Mapping[str, Path], after: float = 0.0)
             if path.stat().st_mtime + MAX_CLOCK_SKEW >= after:
                 selected += filter(query.matches, read_lines(path))
         except FileNotFoundError:
-            continue  # logrotate has just renamed it
+            continue  # logrotate has just renamed the file
         except EOFError:
-            if not path.with_suffix("").exists():  # logrotate keeps the original until compression ends
+            # A .gz file is incomplete while logrotate writes it, but then the uncompressed file still exists.
+            if not path.with_suffix("").exists():
                 raise
     return sorted_unique(selected)
 

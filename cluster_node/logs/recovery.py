@@ -39,7 +39,10 @@ def main() -> None:
 
 
 def kill_sender(folder: Path) -> None:
-    """Kill the rsyslog that runs this program. Empty its position files, so that the next start repairs them."""
+    """Empty the queue indexes and the journal position file of the rsyslog that runs this program, and kill it.
+
+    A full disk can damage these files. Because they are empty, they are rebuilt before rsyslog starts again.
+    """
     sender = os.getppid()
     os.kill(sender, signal.SIGSTOP)
     try:
@@ -64,7 +67,10 @@ def is_full(folder: Path) -> bool:
 
 
 def queued_times(folder: Path) -> list[int]:
-    """Return the timestamps of the records in the newest queue file. A sender with a backlog has old ones."""
+    """Return the timestamps of the records in the newest queue file.
+
+    If the sender was behind in reading the journal, even these timestamps are old.
+    """
     files = sorted(folder.glob("logs_*.[0-9]*"), key=lambda path: path.stat().st_mtime)
     return [int(value) for path in files[-1:] for value in RECORD_TIME.findall(path.read_bytes())]
 

@@ -4,9 +4,9 @@ A queue consists of numbered files (NAME.00000001 and so on) and an index (NAME.
 position and read position. Killing rsyslog 8.2302 can cause three problems:
 
 - The index may point to a file that was already sent and removed. rsyslog would then discard the whole queue.
-- After the write position, there may be bytes of a record that is not in the queue yet. rsyslog reads that record
-  from the journal again and overwrites those bytes. If some old bytes remain after the new record, rsyslog would
-  mistake them for a record, and lose the next real record.
+- Beyond the write position, a file can have bytes of a record that the index does not count yet. After the
+  restart, rsyslog reads that record from the journal again, and writes it over those bytes. If some old bytes
+  remained after the newly written record, rsyslog would mistake them for a record, and lose the next real record.
 - rsyslog forgets which of the sent records were not acknowledged, because it tracks that only in memory. So the
   last records must be sent again.
 

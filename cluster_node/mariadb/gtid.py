@@ -8,7 +8,7 @@ Transaction ID".
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-# If the sequence numbers jump by at least this much, writes are missing at the jump (see galera/numbering.py).
+# A jump of at least this size in the sequence numbers means that writes are missing (see galera/numbering.py).
 GAP = 10**9
 
 
@@ -55,7 +55,7 @@ def in_domain(text: str, domain: int) -> str:
 
 
 def outside_domain(text: str, domain: int) -> str:
-    """Return the part of a position or a history that belongs to all other domains."""
+    """Return the part of a position or a history that does not belong to `domain`."""
     return ",".join(str(gtid) for gtid in parse(text) if gtid.domain != domain)
 
 

@@ -1,4 +1,4 @@
-"""Receive a copy of a database from one of its nodes. The role backup_source sets up the sending side."""
+"""Receive a copy of a database from one of its nodes. The role `backup_source` sets up the sender."""
 
 import secrets
 import subprocess

@@ -13,7 +13,7 @@ ROLLED_BACK = "Please restart without --tc-heuristic-recover"
 
 
 def roll_back(data_dir: str) -> str:
-    """Roll back undecided transactions after `mariabackup --prepare`. Return the error message, or "" if none."""
+    """Roll back undecided transactions after `mariabackup --prepare`. Return the error, or "" on success."""
     args = [
         "mariadbd",
         f"--defaults-file={data_dir}/backup-my.cnf",

@@ -84,7 +84,10 @@ def connection(settings: Settings, verify: bool = True) -> Iterator[socket.socke
 
 @contextmanager
 def session(settings: Settings) -> Iterator[Client]:
-    """Connect to this node's server, and log in if it has accounts. All accounts have the same privileges."""
+    """Connect to this node's server, and log in if it has accounts.
+
+    It does not matter which account is used, because all accounts have the same privileges.
+    """
     with connection(settings) as sock, sock.makefile("rb") as reader:
         client = Client(sock, reader)
         if settings.accounts:

@@ -25,7 +25,8 @@ def reload(settings: Settings) -> None:
     if settings.accounts:
         write_accounts(settings)
     elif settings.authority:
-        # Do not verify: the old certificate may have expired, and the command contains nothing secret.
+        # Do not verify the server's certificate, because it might have expired before it was renewed. This is
+        # safe, because the command contains nothing secret.
         with connection(settings, verify=False) as sock, sock.makefile("rb") as reader:
             sock.sendall(b"refresh_certs\r\n")
             if (reply := reader.readline().decode().strip()) != "OK":

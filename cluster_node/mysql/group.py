@@ -16,9 +16,9 @@ RECEIVED_GTIDS_QUERY = (
     "SELECT received_transaction_set FROM performance_schema.replication_connection_status "
     f"WHERE channel_name = '{APPLIER_CHANNEL}'"
 )
-# The old relay log is deleted if the group has already applied the transactions in that log. Otherwise MySQL 9.7.4
-# reads the log again after a crash. That can take minutes, and the commits of those transactions can block forever
-# (cluster_node/group_replication/stuck_commits.py).
+# After a crash, MySQL 9.7.4 reads its old relay log again. That can take minutes, and the commits of the log's
+# transactions can block forever (cluster_node/group_replication/stuck_commits.py). To prevent that, this statement
+# deletes the relay log. Use it only if the group has already applied the transactions in that log.
 DELETE_RELAY_LOG = f"RESET REPLICA FOR CHANNEL '{APPLIER_CHANNEL}'"
 
 

@@ -68,7 +68,10 @@ def most_advanced(texts: Iterable[str]) -> str:
 
 
 def describe_divergence(nodes: Mapping[str, str]) -> tuple[str, ...]:
-    """Return one message per node that lists the node's missing transactions, or () if a node has them all."""
+    """Return a message for each node, with the transactions that the node lacks.
+
+    Return () if at least one node has the transactions of all nodes.
+    """
     try:
         most_advanced(nodes.values())
     except DivergedError:
@@ -110,11 +113,13 @@ def to_gtid_set(text: str) -> GtidSet:
 
 
 def is_lost(goal: str, usable: Iterable[str], reported: Iterable[str]) -> bool:
-    """Return whether the database has continued without some of the transactions up to `goal`.
+    """Return whether the database has lost some transactions up to the position `goal`, and went on without them.
 
-    Call this only if no node can send the changes after `goal`. For MariaDB, transactions are lost if a usable
-    node has still reached `goal`: that node must have reused the sequence numbers for different transactions. For
-    MySQL, transactions are lost if no node has all of `goal`, but a usable node has transactions beyond `goal`.
+    Call this only if no node can send the changes after `goal`.
+
+    For MariaDB, the result is true if a usable node has reached `goal`, although it cannot send the changes after
+    `goal`. Such a node must have reused the sequence numbers for different transactions. For MySQL, the result is
+    true if no node has all transactions of `goal`, but a usable node has transactions that are not in `goal`.
 
     Args:
         usable: The positions of the nodes that are up to date.

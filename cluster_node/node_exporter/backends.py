@@ -10,7 +10,7 @@ CHECK_TIMEOUT, THREADS = 2, 8
 
 
 def reachability_rows(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
-    """Yield whether each server is reachable. This is for nginx, which has no health checks of its own."""
+    """Yield whether each server is reachable. This is for nginx, which does no health checks itself."""
     import concurrent.futures  # imported only when needed, because the import is slow
 
     with concurrent.futures.ThreadPoolExecutor(THREADS) as pool:

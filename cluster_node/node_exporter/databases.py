@@ -25,7 +25,7 @@ def rows(databases: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
 def query_health_check(database: Mapping[str, Any], path: str) -> tuple[int, dict[str, str]]:
     """Query the health check. Return the HTTP status and the reported state, or (0, {}) if there is no response.
 
-    The request uses a plain socket, because importing http.client takes as much time as all checks together.
+    The request uses a plain socket, because importing http.client would take as long as collecting all metrics.
     """
     try:
         with socket.socket() as connection:

@@ -3,9 +3,9 @@
 Usage: metrics SETTINGS
 
 A check collects all metrics once. The program normally runs one check and exits, so that it uses no memory between
-checks. If the interval is short, one run does several checks, because starting the program takes as much time as a
-check. If a service does not respond, that service's metrics are left out. An alert fires if all metrics are
-missing.
+checks. If the interval between checks is short, the program does several checks before it exits, because starting
+the program takes as much time as a check. If a service does not respond, that service's metrics are left out. An
+alert fires if all metrics are missing.
 """
 
 import sys
@@ -18,7 +18,8 @@ from cluster_node.node_exporter import backends, certificates, databases, manage
 from cluster_node.node_exporter.metrics import Row, format_metrics
 
 MAX_RUN_SECONDS = 15
-# Managed files are read only at every fourth check, because reading them costs as much as the rest of a check.
+# The files that `cluster` manages are checked for changes only at every fourth check, because reading them takes
+# as much time as the rest of a check.
 FILE_CHECK_EVERY = 4
 COLLECTORS: Mapping[str, Callable[[Any], Iterable[Row]]] = {
     "units": system.unit_rows,

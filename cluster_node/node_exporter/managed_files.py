@@ -23,8 +23,8 @@ def update(digests_file: str, path: str, max_age: float) -> None:
 def rows(digests_file: str) -> Iterator[Row]:
     """Yield the number of changed files, and a metric for each of the first MAX_LISTED of them.
 
-    Files that a container engine has replaced with a mount are left out. Missing files are also left out, because
-    their role may have been removed.
+    A file does not count as changed if a container engine has replaced it with a mount. A missing file does not
+    count either, because the role that wrote the file might have been removed from the node.
     """
     try:
         digests = read_json(digests_file)

@@ -1,6 +1,6 @@
 """Collect metrics of the last runs of `cluster`.
 
-Control machines store a record of each run on the monitoring nodes.
+The machine on which `cluster` runs sends a record of each run to the monitoring nodes, which store the record.
 """
 
 from collections.abc import Iterator, Mapping

@@ -1,1 +1,1 @@
-"""Programs that prepare a new node for the role base. Python reads them from standard input."""
+"""Programs that prepare a new node for the role base. They are piped to `python3 -`."""

@@ -1,6 +1,6 @@
 """Compare a node with the settings of the role base, and apply the settings that affect the running system.
 
-    python3 - look REQUEST     print the problems that prevent a run, and the differences, as JSON
+    python3 - look REQUEST     print as JSON the differences, and the problems that prevent provisioning
     python3 - apply REQUEST    apply the settings that differ on the running system, and print a line for each
     python3 - list REQUEST     only print what `apply` would do
 
@@ -30,9 +30,10 @@ ZONEINFO_DIR = "/usr/share/zoneinfo"
 MB = 1024 * 1024
 MIN_INODES = 5000
 UNIT_FILES = "/etc/systemd/system"
-MANAGED_FILES_RECORD = "/var/lib/cluster/files.json"  # all files that cluster has written
-# Units that are stopped if a node no longer needs them. Units that receive client traffic come first. Services can
-# add units with `stop_if_removed`. Database servers are not listed, because the Ansible role `spare` stops them.
+MANAGED_FILES_RECORD = "/var/lib/cluster/files.json"  # all files that `cluster` has written
+# Units that are stopped if a node no longer needs them. Units that receive client traffic come first. A service
+# definition in cluster_cli can name more units in its `stop_if_removed`. Database servers are not listed, because
+# the Ansible role `spare` stops them.
 REMOVABLE_UNITS = (
     "keepalived", "haproxy", "nginx", "apache2", "garb", "cluster-standby@", "mariadb@",
     "cluster-backup.target", "cluster-backup-source", "cluster-backup-files",
@@ -175,7 +176,7 @@ def query_packages() -> tuple[int, str, Packages]:
 
 
 def added_repositories(names: Iterable[str]) -> list[str]:
-    """Return the package repositories that cluster has added, given the file names in sources.list.d."""
+    """Return the package repositories that `cluster` has added, given the file names in sources.list.d."""
     return sorted(name[len("cluster-") : -len(".sources")] for name in names if REPOSITORY.fullmatch(name))
 
 
@@ -198,7 +199,8 @@ def merged_hosts(text: str, hosts: Sequence[Mapping[str, Any]], own_name: str, c
     listens on the node's name would be unreachable.
     """
     begin, end = f"# BEGIN cluster {cluster}", f"# END cluster {cluster}"
-    # A node belongs to only one cluster, so a block with another name dates from before the cluster was renamed.
+    # Remove the existing block, whichever cluster it names. A node belongs to only one cluster, so a block with
+    # another name dates from before the cluster was renamed.
     text = re.sub(r"^# BEGIN cluster (\S+)\n.*?^# END cluster \1\n", "", text, flags=re.DOTALL | re.MULTILINE)
     names = {name for host in hosts for name in host["names"]} | {own_name}
     lines = [kept for line in text.splitlines() if (kept := without_names(line, names)) is not None]
@@ -354,7 +356,7 @@ def generate_locale(name: str) -> None:
 
 
 def unneeded_units(needed: Collection[str], extra_units: Sequence[str] = ()) -> list[str]:
-    """Return the units that cluster has set up and the node no longer needs.
+    """Return the units that `cluster` has set up, but that the node no longer needs.
 
     Args:
         needed: The units that the node needs. If this is empty, no unit is returned.
@@ -379,7 +381,7 @@ def unit_instances(unit: str) -> list[str]:
 
 
 def is_managed(unit: str, managed_paths: Iterable[str]) -> bool:
-    """Return whether cluster has written a unit file or a drop-in for the unit or for its template."""
+    """Return whether `cluster` has written a unit file or a drop-in for the unit or for its template."""
     names = {unit, f"{unit.partition('@')[0]}@"} if "@" in unit else {unit}
     prefixes = tuple(f"{UNIT_FILES}/{name}{'' if name.endswith('.target') else '.service'}" for name in names)
     return any(path.startswith(prefixes) for path in managed_paths)

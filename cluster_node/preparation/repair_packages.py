@@ -133,9 +133,10 @@ def finish_installation() -> str:
 
 
 def refresh_index() -> str:
-    """Download the whole package index, because apt does not detect damage to it. Return the error, if any.
+    """Discard the package index, and download it again. Return the error, if any.
 
-    If the mirror is unreachable, the old index remains.
+    A plain `apt-get update` is not enough, because apt does not detect a damaged index. If the mirror is
+    unreachable, the old index is put back.
     """
     lists, backup = "/var/lib/apt/lists", "/var/lib/apt/lists.cluster"
     shutil.rmtree(backup, ignore_errors=True)

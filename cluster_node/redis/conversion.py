@@ -1,9 +1,9 @@
 """Convert a server from Redis to Valkey, or back, and keep its data.
 
-Redis 7.4 and newer write version 12 of the snapshot format. Valkey 8 refuses that version, even from a primary.
-But the content is the same as in version 11, unless there are hashes with expiring fields. So the old server saves
-a snapshot that includes the replication offset, and this module relabels the snapshot as version 11. The new
-server loads the snapshot, and continues replication at that offset.
+Redis 7.4 and newer write version 12 of the snapshot format. Valkey 8 refuses that version, even if a primary sends
+the snapshot for replication. But the content is the same as in version 11, unless there are hashes with expiring
+fields. So the old server saves a snapshot that includes the replication offset, and this module relabels the
+snapshot as version 11. The new server loads the snapshot, and continues replication at that offset.
 """
 
 import os
@@ -16,14 +16,15 @@ from cluster_node.redis.settings import Settings
 from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
 
 RDB_12_HEADER, RDB_11_HEADER = b"REDIS0012", b"REDIS0011"
-CHECKSUM_BYTES = 8  # a snapshot ends with a checksum; the server does not verify a checksum of zeros
+CHECKSUM_BYTES = 8  # a snapshot ends with a checksum; if that checksum is all zeros, the server does not check it
 REPLY_SECONDS, PAUSE_SECONDS = 60.0, 3600
 
 
 def save_for_other_engine(settings: Settings) -> None:
     """If this node's server is about to be replaced by the other engine, save a snapshot for that engine.
 
-    Writes are paused first. The append-only log is turned off, because it does not record the replication offset.
+    Writes are paused first. The append-only log is turned off, so that the new server loads the snapshot instead
+    of the log. Only the snapshot records the replication offset.
     """
     with Connection(settings.login, settings.address, settings.port, REPLY_SECONDS) as server:
         if ("valkey_version" in server.info("server")) != (settings.engine == "valkey"):

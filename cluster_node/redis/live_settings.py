@@ -35,8 +35,8 @@ def read_directives(path: str) -> Iterator[tuple[str, str]]:
 def apply_settings(settings: Settings) -> None:
     """Apply changed settings, accounts and certificates.
 
-    `appendonly` is changed only while the server is running. If a server started with `appendonly yes` but had no
-    append-only log, it would start empty instead of loading its snapshot.
+    `appendonly` is set here, on the running server, and not before the server starts. If a server started with
+    `appendonly yes` but had no append-only log yet, it would start empty instead of loading its snapshot.
     """
     desired = {**read_config(settings.live), "appendonly": "yes" if settings.append_only else "no"}
     with Connection(settings.login, settings.address, settings.port) as server:

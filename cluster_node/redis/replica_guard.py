@@ -3,12 +3,12 @@
 This program runs on every node that has a server.
 
 If the old primary comes back during a failover, the replicas that still follow it would acknowledge new writes.
-The promoted replica would never get these writes. So a replica does not wait for Sentinel to reconfigure it: it
-disconnects from an unresponsive primary before the Sentinels consider that primary down. The replica reconnects
-only if the Sentinels do not replace the primary.
+The promoted replica would never get these writes. So this program disconnects its replica from an unresponsive
+primary early, before the Sentinels consider that primary down. The replica reconnects to that primary only if the
+Sentinels do not replace the primary.
 
-To stay disconnected, the replica switches to an account that exists on every server except that primary. The
-replica can therefore follow a new primary without delay.
+To keep the replica disconnected, this program makes it log in with an account that does not exist on the
+unresponsive primary. The account exists on all other servers, so the replica can follow a new primary at once.
 """
 
 import time
@@ -67,7 +67,8 @@ def check(settings: Settings, server: Connection, pinger: Pinger) -> None:
     if not primary:
         pinger.close()
     elif account == EXCEPT_PREFIX + primary:
-        disconnect_from(server, primary)  # again, because a running full sync continues without a new login
+        # Disconnect again: a full sync that was already running needs no new login, so it would continue.
+        disconnect_from(server, primary)
         if stays_primary(settings, primary, pinger):
             server.call("CONFIG", "SET", ACCOUNT_SETTING, settings.user)
             print(f"reconnecting to {primary}: the Sentinels keep it as the primary", flush=True)

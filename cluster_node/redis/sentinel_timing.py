@@ -6,12 +6,13 @@ from cluster_node.redis.connection import AnswerError, Connection
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
 
 # After Sentinel was blocked, for example by a busy disk, it enters TILT mode and starts no failover for this long.
-# The default is 30 s. Four seconds is enough for Sentinel to hear from all servers before it acts again, because
-# a server counts as down after a shorter silence than that.
+# The default is 30 s. The pause lets Sentinel hear from all servers before it acts again. Four seconds is enough
+# for that, because a server that stays silent for four seconds counts as down anyway.
 TILT_MILLISECONDS = 4000
 # Sentinel measures a server's downtime from the first unanswered ping, so a longer ping period delays a failover.
-# The default is 1 s. The period must not be much shorter than the value below. Sentinel promotes a replica only if
-# the replica has sent its state within five ping periods, and Sentinel queries that state only once a second.
+# The default is 1 s. But a period much shorter than 500 ms would prevent failovers. Sentinel promotes a replica
+# only if the replica has reported its state within the last five ping periods, and Sentinel asks for that state
+# only once a second.
 PING_MILLISECONDS = 500
 
 

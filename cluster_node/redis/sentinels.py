@@ -73,7 +73,8 @@ def is_undisputed(settings: Settings, server: str) -> bool:
 
     def query(address: str) -> SentinelView:
         try:
-            return read_view(settings, address, seconds=1.0)  # short timeout: writes might wait for the result
+            # The timeout is short, because clients might be unable to write until `is_undisputed` returns.
+            return read_view(settings, address, seconds=1.0)
         except ConnectionRefusedError:  # a stopped Sentinel cannot vote for a failover
             return SentinelView(-1, server)
 

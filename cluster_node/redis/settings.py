@@ -21,7 +21,7 @@ class Settings:
         address: The address of this node.
         servers: The address of each node with a server, by node name.
         sentinels: The address of each node with a Sentinel, by node name.
-        state: The directory that holds both the server's data and the configuration file that the server rewrites.
+        state: The directory with the server's data. The configuration file that the server rewrites is there too.
         sentinel_state: The directory with the configuration file that Sentinel rewrites.
         live: The file with the settings that are applied to the running server.
         append_only: Whether the server writes an append-only log.

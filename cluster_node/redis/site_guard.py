@@ -1,8 +1,10 @@
 """Make sure that only one site of a two-site cache accepts writes. This runs on every node with a server.
 
-All servers form one replication group. Sentinel never promotes a replica with the priority 0, so the replicas at
-the site without the primary get priority 0. A primary accepts writes only while it holds a lease. It holds the
-lease if a majority of the Sentinels has reported it as the primary within the last LEASE_SECONDS.
+All servers form one replication group. To prevent an automatic failover to the site that does not have the
+primary, the replicas at that site get priority 0. Sentinel never promotes a replica with that priority.
+
+A primary accepts writes only while it holds a lease. It holds the lease if a majority of the Sentinels has
+reported it as the primary within the last LEASE_SECONDS.
 """
 
 import math
@@ -68,7 +70,10 @@ class Guard:
         set_config(server, "replica-priority", priority)
 
     def allow_writes(self, server: Connection, *, is_primary: bool) -> None:
-        """Allow writes again. If the server is still the primary, delete the copy saved at lease expiry."""
+        """Allow writes again.
+
+        When the lease expired, a copy of the data was saved. If the server is still the primary, delete that copy.
+        """
         set_config(server, MIN_REPLICAS, int(read_config(self.settings.live)[MIN_REPLICAS]))
         if self.kept_folder and is_primary:
             shutil.rmtree(self.kept_folder, ignore_errors=True)

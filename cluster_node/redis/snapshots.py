@@ -2,7 +2,8 @@
 
 The steps are count, write, prove and put (cluster_cli/contract/snapshots.py). A snapshot consists of the server's
 RDB file and the digests of some values. The step `prove` is the restore test: it checks the restored values
-against those digests. That step runs on backup nodes, which do not have the cache's settings.
+against those digests. That step does not read the cache's settings, because it runs on backup nodes, which do not
+have them.
 """
 
 import json

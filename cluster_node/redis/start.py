@@ -1,4 +1,4 @@
-"""Prepare the server and Sentinel for their start, so that a returning node never overwrites newer data."""
+"""Prepare the server and Sentinel for their start, so that a node with old data never overwrites newer data."""
 
 import time
 from collections.abc import Mapping
@@ -57,7 +57,7 @@ def choose_role(settings: Settings) -> None:
 
 
 def check_site(settings: Settings, last_primary: str, new_primary: str) -> None:
-    """If this server was the primary and the other site has taken over, keep a copy of the data.
+    """If this server was the primary and the other site has taken over, keep a copy of this server's data.
 
     Raises RefusedError if the server would restart as the primary without the confirmation of a Sentinel majority.
     """
@@ -75,9 +75,9 @@ def check_site(settings: Settings, last_primary: str, new_primary: str) -> None:
 def wait_for_primary(settings: Settings, last_primary: str) -> str:
     """Return the address of the primary. If no Sentinel responds, assume that it is still `last_primary`.
 
-    After a crash, a former primary waits for the failover. The replicas might have writes that the crashed server
-    never saved to disk. If that server restarted as the primary, the replicas would copy its older data. Raises
-    RefusedError if no failover happens within a minute.
+    If this server crashed while it was the primary, wait for the failover. The replicas might have writes that
+    this server never saved to disk. If this server restarted as the primary, the replicas would copy its older
+    data and lose those writes. Raises RefusedError if no failover happens within a minute.
     """
     deadline = time.monotonic() + FAILOVER_SECONDS
     while (new_primary := primary(settings) or last_primary) == settings.address and (
@@ -97,7 +97,7 @@ def peers_possibly_ahead(settings: Settings) -> dict[str, PeerState]:
     """Return the state of each other server that may have newer writes than this server, by node.
 
     Unreachable servers are included only if this node cannot reach any other node. If they were always included,
-    the loss of one node would stop the cache.
+    a single lost node would keep this server from starting, and the cache would stay down.
     """
     peers = query_all(other_nodes(settings, settings.servers), lambda address: peer_state(settings, address))
     if set(peers.values()) == {PeerState.UNREACHABLE} and not reaches_a_sentinel(settings):

@@ -2,7 +2,8 @@
 
 This module changes a file only while the process that uses the file is stopped. The module keeps only the lines in
 which the process recorded its state, such as the current primary. It drops all other lines, because a line written
-by Redis can be invalid for Valkey, or vice versa. The settings are not lost: the role writes them to other files.
+by Redis can be invalid for Valkey, or vice versa. No settings are lost that way, because the Ansible role writes
+them to other files.
 """
 
 import os

@@ -24,7 +24,7 @@ DEFAULT_PRIORITY, PREFERRED_PRIORITY, NEVER_PROMOTE = 100, 1, 0
 
 
 def hand_over(settings: Settings) -> None:
-    """Prepare this node's server for shutdown. If it has a suitable replica, make that replica the primary."""
+    """Prepare this node's server for shutdown. If the server has a suitable replica, promote that replica."""
     with suppress(RefusedError, OSError):
         if query_server(settings, settings.address).replicas:
             switch_over(settings)

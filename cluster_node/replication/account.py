@@ -13,8 +13,9 @@ from cluster_node.replication.writes import promote
 def update_account() -> dict[str, str]:
     """Give the replication account its current passwords and privileges.
 
-    A primary without replicas is made read-only during the change, to avoid a deadlock. Otherwise the change would
-    wait for a replica's acknowledgement. MySQL blocks all logins during that wait, so no replica could connect.
+    If this node is a primary without connected replicas, it is made read-only during the change, to avoid a
+    deadlock. On a writable primary, the change would wait for a replica's acknowledgement. MySQL blocks all logins
+    during that wait, so no replica would be able to connect and send the acknowledgement.
     """
     settings = read_settings()
     statements = list(engine().account_statements(service.connect(), settings))
@@ -22,7 +23,8 @@ def update_account() -> dict[str, str]:
         return {}
     was_restarted = stop_writes_without_replicas()
     server = service.connect()
-    if two_sites.follows_other_site(server):  # the replicas get the change from the other site, so do not log it
+    # At the passive site, keep the change out of the binary log: the replicas get it from the other site anyway.
+    if two_sites.follows_other_site(server):
         server.execute("SET SESSION sql_log_bin = 0")
     is_read_only = server.value("SELECT @@read_only")
     if is_read_only:

@@ -43,8 +43,8 @@ def disconnect_unknown_replicas() -> dict[str, Any]:
     """Disconnect replicas that are not in the topology.
 
     Such a replica is dangerous: it may be the only server that acknowledged a write, yet a failover would not
-    consider that replica. Raises RefusedError if the replica reconnects, because only a new connection proves that
-    the replica is still running. The old connection of a dead node stays open for 15 minutes.
+    consider that replica. Raises RefusedError if the replica reconnects, which proves that it is still running.
+    The existing connection alone does not prove that, because a dead node's connection stays open for 15 minutes.
     """
     server, settings = service.connect(), read_settings()
     replicas = list(unknown_replicas(server, settings))

@@ -32,7 +32,8 @@ class Engine(ABC):
     open: ClassVar[str]  # makes the server writable
     let_root_write: ClassVar[str]  # lets root write while applications still cannot
     wait_for_replicas: ClassVar[Sequence[str]]  # makes commits wait for a replica's acknowledgement
-    stop_waiting_for_replicas: ClassVar[Sequence[str]]  # undoes that, and makes this server send acknowledgements
+    # Undoes wait_for_replicas, and makes this server acknowledge the changes that it receives as a replica.
+    stop_waiting_for_replicas: ClassVar[Sequence[str]]
 
     @abstractmethod
     def state(self, server: Server) -> dict[str, Any]:
@@ -46,7 +47,8 @@ class Engine(ABC):
     def is_unused(self, server: Server, settings: Settings) -> bool:
         """Return whether the server has never been a node of a database.
 
-        To count as unused, a server must also have no schemas and no source, which this method does not check.
+        Before it treats the server as unused, the caller must also check that the server has no user schemas and
+        no replication source.
         """
 
     @abstractmethod
@@ -85,7 +87,7 @@ class Engine(ABC):
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:
         """Return the transactions that this server has and `node` lacks.
 
-        Return "" if the engine itself refuses to replicate when there are such transactions. Raises
+        An engine that detects such transactions itself, and then refuses to replicate, always returns "". Raises
         pymysql.MySQLError if `node` does not respond.
         """
 

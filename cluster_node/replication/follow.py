@@ -22,8 +22,8 @@ def follow(node: str) -> dict[str, str]:
     paths.refuse_if_held(settings.node)
     two_sites.step_down(service.connect())
     if not service.connect().value("SELECT @@read_only"):
-        # Kill the server instead of making it read-only. Otherwise it would tell clients that commits have
-        # succeeded although no replica has acknowledged them.
+        # Kill the server, and start it read-only. If the running server were switched to read-only, it would tell
+        # waiting clients that their commits have succeeded, although no replica has acknowledged those commits.
         service.kill()
         service.start()
     server = service.connect()
@@ -40,7 +40,10 @@ def follow(node: str) -> dict[str, str]:
 
 
 def refuse_extra_transactions(server: Server, settings: Settings, node: str) -> None:
-    """Raise RefusedError if this server has transactions that `node` lacks. MariaDB checks this itself."""
+    """Raise RefusedError if this server has transactions that `node` lacks.
+
+    The check is needed only for MySQL, because a MariaDB server itself refuses to replicate in that case.
+    """
     if extra := extra_transactions(server, settings, node):
         raise RefusedError(
             f"this node has transactions that {node} lacks: {extra}. Next: cluster rejoin {settings.node}"
@@ -60,7 +63,7 @@ def extra_transactions(server: Server, settings: Settings, node: str) -> str:
 
 
 def continue_from_source(server: Server, settings: Settings) -> None:
-    """Start replication from the same source, with the current password."""
+    """Start replication from the source that the server already has, with the current password."""
     for statement in engine().stop_waiting_for_replicas:
         server.execute(statement)
     if engine().stored_password(server) != settings.passwords[0]:

@@ -11,10 +11,10 @@ RESERVED_BYTES = 256 << 20  # bytes that stay free for the server during a copy
 
 
 def is_disposable() -> bool:
-    """Return whether the old data can be deleted: the node has no user data, or only an incomplete copy."""
+    """Return whether the old data can be deleted, because it has no user data or is an incomplete copy."""
     if os.path.exists(paths.incomplete_copy_file()):
         return True
-    if paths.is_empty():  # the system schema is missing, but any remaining tables could still be needed
+    if paths.is_empty():  # the system schema is missing, but other tables might remain, and those must be kept
         return not glob.glob(os.path.join(paths.DATA, "*", "*.ibd"))
     state = node_state()
     return bool(state["running"] and state["blank"])

@@ -57,7 +57,11 @@ def shut_down() -> None:
 
 
 def kill() -> None:
-    """Kill the server. A clean shutdown could tell clients that unacknowledged commits have succeeded."""
+    """Kill the server instead of shutting it down.
+
+    During a clean shutdown, the server could tell clients that their commits have succeeded, although no replica
+    has acknowledged those commits.
+    """
     systemctl("kill", "--signal=KILL", engine().unit)
     systemctl("stop", engine().unit)  # otherwise systemd would start it again
     systemctl("reset-failed", engine().unit)

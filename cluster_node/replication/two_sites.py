@@ -64,7 +64,10 @@ def step_down(server: Server) -> None:
 
 
 def step_up(server: Server) -> None:
-    """Tell cluster-sites.service about a new primary. At a new site, let root write, so it can create accounts."""
+    """Tell cluster-sites.service that this server has become the primary.
+
+    If the data has never belonged to two sites, also let root write, so that root can create the accounts.
+    """
     if not last_writer(server):
         server.execute(engine().let_root_write)
     request_check()

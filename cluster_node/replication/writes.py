@@ -58,7 +58,8 @@ def stop_writes() -> dict[str, str]:
         server.execute(f"SET SESSION lock_wait_timeout = {READ_ONLY_SECONDS}")
         server.execute(engine().close)
     except pymysql.MySQLError as error:
-        allow_writes_unless_fenced(server)  # MySQL has already changed one of its two read-only variables
+        # Undo the partial change: although the statement failed, MySQL has set one of its two read-only variables.
+        allow_writes_unless_fenced(server)
         raise RefusedError(
             f"the server did not become read-only within {READ_ONLY_SECONDS} s: {error.args[-1]}"
         ) from error
@@ -85,7 +86,9 @@ def promote(after: str = "", seconds: str = "") -> dict[str, str]:
     if after:
         catch_up(server, after, time.monotonic() + float(seconds) if seconds else None)
     if status := engine().replica_status(server):
-        if old_status and status.host != old_status.host:  # this step can outlive an interrupted command
+        # If the `cluster` command that started this step was interrupted, the step keeps running on the node. A
+        # later command might have given the node another source meanwhile.
+        if old_status and status.host != old_status.host:
             raise RefusedError(f"another command has meanwhile made this node a replica of {status.host}")
         server = stop_replicating()
     for statement in engine().wait_for_replicas:

@@ -40,7 +40,7 @@ def configured_mounts() -> Mapping[str, Mapping[str, str]]:
 
 
 def maintain_mounts(dead_units: set[str]) -> None:
-    """Mount the shares that are not mounted, and write the metrics. See `mount` for `dead_units`."""
+    """Mount the shares that are not mounted, and write the metrics. `mount()` explains `dead_units`."""
     mounted = {}
     for share, row in configured_mounts().items():
         if not is_mounted(row["path"]):
@@ -51,7 +51,7 @@ def maintain_mounts(dead_units: set[str]) -> None:
 
 
 def is_mounted(path: str) -> bool:
-    """Return whether a share is mounted and its GlusterFS client runs. Without a client, every access fails."""
+    """Return whether a share is mounted and its GlusterFS client is running. Without a client, access fails."""
     return path in mount_sources() and any(args[-1:] == [path] for args in client_command_lines())
 
 
@@ -69,7 +69,8 @@ def client_command_lines() -> list[list[str]]:
 def mount(path: str, unit: str, dead_units: set[str]) -> None:
     """Mount a share. If that fails, remove the empty mount point.
 
-    If the directory stayed, programs could write to the local disk, and a backup would find no files.
+    If the mount point were not removed, programs could write to the local disk instead of the share, and a backup
+    would see an empty share.
 
     `dead_units` lists the mount units whose GlusterFS client has died. When such a share is mounted again, the
     services that need the share are restarted, because their open files belong to the old mount.

@@ -1,7 +1,8 @@
 """Decide when a site is allowed to accept writes. The database and share controllers both use these rules.
 
-The record (record.py) names the active site. The lease is the time for which that site can keep accepting writes
-after the witness or the other site last agreed with the record.
+The record (record.py) names the active site. The other site and the witness (an additional node without data)
+regularly show that they agree with the record. The lease is the time for which the active site can keep accepting
+writes after the last such agreement.
 """
 
 from abc import ABC, abstractmethod

@@ -1,6 +1,6 @@
 """Make this node's server accept writes or replicate from the other site.
 
-The record (record.py), which names the active site, decides between the two.
+Which of the two the server does depends on the record (record.py), which names the active site.
 """
 
 import os
@@ -65,8 +65,8 @@ class Controller(BaseController):
         )
         if is_down:  # the other site might be promoted before this server is back
             store.forget_confirmation(self.pair.name)
-        # A running server could still be writable. Term -1 tells the other nodes that this node has not acted on
-        # the record yet, so they wait.
+        # Unless the server is known to be down, it could still be writable. So report the term -1 instead of the
+        # record's term. That tells the other nodes that this node has not acted on the record yet, so they wait.
         return NodeState(
             self.pair.node, self.pair.site, record.term if is_down else -1, problem=str(error.args[-1])
         )
@@ -87,7 +87,8 @@ class Controller(BaseController):
         is_active = record.active == own.site
         if is_active and own.member and not record.moving:
             self.confirm(own, states, record)
-        # During a switch, the new active site needs the other site's writes. Otherwise, the passive site does.
+        # Replicate from the other site in two cases: this site is passive and no switch is running, or this site
+        # is becoming active and still needs the other site's last writes.
         if is_active == record.moving:
             self.follower.follow(server, own, states, record)
             self.finish_switch(own, states, record)
@@ -144,7 +145,7 @@ class Controller(BaseController):
         return own
 
     def update_delay(self, own: NodeState, record: Record) -> None:
-        """Update the delay: compare this node's position with the positions that the other site has reported."""
+        """Measure the replication lag, by comparing this node's position with those reported by the other site."""
         expiry = self.lease_expiry(record)
         if self.is_confirmed(record) and not record.moving and (expiry is None or seconds_since_boot() < expiry):
             self.delay.reset(seconds_since_boot())

@@ -121,8 +121,8 @@ def start_first_node(name: str) -> None:
         if pair.mode == "galera":
             save_server_id(position)
         engine.start_as_first("0", str(pair.domain))
-        # Set gtid_slave_pos to the copy's position, because the copied value dates from when the source node was
-        # last a replica. The other members inherit the new value.
+        # The gtid_slave_pos in the copied data is outdated: it dates from when the sending node was last a
+        # replica. So set it to the copy's position. The other nodes of this site get the new value with the data.
         if pair.engine == "mariadb":
             engine.sql(f"SET GLOBAL gtid_slave_pos = '{position}'")
 
@@ -136,6 +136,6 @@ def release(name: str) -> None:
 
 
 def server_steps(name: str) -> Steps:
-    """Return the steps with which a restore stops and releases the server."""
+    """Return the operations that stop the server and allow it to start again. A restore uses them too."""
     engine = engine_for(name)
     return Steps(engine, DataDirectory(engine))

@@ -1,6 +1,7 @@
 """Decide what a node is allowed to do, given the other nodes' states and the record that names the active site.
 
-All functions are pure. state.py explains histories, and record.py explains terms.
+All functions are pure. A site begins a new "history" each time it starts to accept writes (see state.py). The
+record's "term" is a number that grows whenever an operator chooses the active site (see record.py).
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -60,7 +61,10 @@ def preferred_sources(sources: Sequence[NodeState]) -> Sequence[NodeState]:
 
 
 def is_outdated_report(source: NodeState, node: NodeState) -> bool:
-    """Return whether the source's report is outdated, because `node` has a newer history of the source's site."""
+    """Return whether the state that the source has reported is outdated.
+
+    That is the case if `node` has already received a newer history that the source's site has written.
+    """
     return node.history is not None and node.history.site == source.site and shares_history(source, node)
 
 
@@ -82,7 +86,8 @@ def last_agreement(agreed_at: Mapping[str, float], other_site: Sequence[str], wi
     promotion, the returned time therefore stops advancing.
 
     Args:
-        agreed_at: For each other node whose record has the same term, when its last answered request was sent.
+        agreed_at: For each other node whose record has the same term, when this node sent the last request that
+            the other node answered.
         other_site: All nodes of the other site.
         witness: The witness, if there is one.
     """

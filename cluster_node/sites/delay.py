@@ -4,8 +4,8 @@ from collections import deque
 
 from cluster_node.mysql import positions
 
-# The limit for stored reports of the other site. It is enough for about a day. Beyond the limit, each new report
-# replaces the newest stored report, so the delay is overestimated.
+# At most this many of the other site's position reports are stored, which is enough for about a day. When the
+# limit is reached, each new report replaces the newest stored report. The delay is then overestimated.
 MAX_SAMPLES = 100_000
 
 
@@ -36,7 +36,10 @@ class Delay:
             self.complete_at = self.waiting.popleft()[0]
 
     def reset(self, complete_at: float | None) -> None:
-        """Forget all reports. Call this if this node has the latest data, or positions are not comparable."""
+        """Forget all reports.
+
+        Call this method if this node has the latest data, or if the two sites' positions cannot be compared.
+        """
         self.waiting.clear()
         self.complete_at, self.last_report = complete_at, None
 

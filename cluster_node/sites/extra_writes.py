@@ -81,7 +81,7 @@ def skip_history_writes(lines: Iterable[bytes]) -> Iterator[bytes]:
 
 
 def save(pair_name: str, fork: str, name: str) -> dict[str, Any]:
-    """Write all transactions after the position `fork` to the file NAME.sql. Return a summary.
+    """Write all transactions after `fork`, the last position that both sites share, to NAME.sql. Return a summary.
 
     The summary is also written to NAME.json. Raises RefusedError if a transaction is missing from the logs.
     """

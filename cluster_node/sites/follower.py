@@ -1,4 +1,4 @@
-"""Replicate from the other site. One member of this site receives the changes and passes them to the rest."""
+"""Replicate from the other site. One member of this site receives the changes and passes them on to the others."""
 
 from collections.abc import Sequence
 
@@ -116,7 +116,7 @@ class Follower:
 
         Each source is first asked whether it has those changes, because MariaDB would silently skip missing
         changes. The previous source is tried last. The other sources are tried in reverse order of their names,
-        because the first node is often the writer.
+        to spare the first node, which is often the one that accepts the writes.
         """
         replies = []
         for source in sorted(

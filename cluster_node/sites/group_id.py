@@ -1,6 +1,6 @@
 """Make all Galera nodes of both sites use the same server ID in their GTIDs.
 
-Each member assigns the GTIDs for its group's writes independently, with the server ID that it found at startup.
+Each member assigns the GTIDs for its group's writes independently, with the server ID that it chose at startup.
 The first node of a group uses its `server_id` setting. After a crash, a member uses the server ID of its last
 transaction, which might come from the other site. If the members use different IDs, they assign different GTIDs to
 the same write. Therefore, `server_id` must equal the server ID in the GTIDs of the existing data.

@@ -1,7 +1,8 @@
 """Manage the two-site databases and shares on this node. Usage: sites STEP [ARGUMENT ...]
 
   run                      run the service
-  guard                    run the service that makes a share read-only when its lease expires
+  guard                    run the service that makes a share read-only when its lease expires, that is, when the
+                           site has been out of contact with the witness and the other site for too long
   healthy                  fail if the service's status file is missing or out of date
   record PAIR < RECORD     store the record of the active site, unless a newer record is stored
   confirm PAIR TERM        let this site accept writes without contacting the other site
@@ -13,6 +14,8 @@
   put PAIR seed|other      move the data directory aside; on the seed (the node that ran `fetch`), install the copy
   begin PAIR               start the server with the copied data
   release PAIR             allow the server to start again
+
+PAIR is the name of a database or a share that has two sites.
 
 The result is JSON. On failure, the program prints the reason and exits with code 1.
 """
@@ -39,7 +42,7 @@ from cluster_node.sites.shares import lease_guard
 
 
 def check_health() -> None:
-    """Raise RefusedError if the report of any pair is missing or out of date."""
+    """Raise RefusedError if the service's status file for any database or share is missing or out of date."""
     for path in map(store.report_file, read_all_pairs()):
         if not os.path.exists(path) or time.time() - os.stat(path).st_mtime > FRESH_SECONDS:
             raise RefusedError(f"the service is not updating {path}")

@@ -90,5 +90,5 @@ class Peers:
         return {node: reply for node, reply in replies.items() if reply.state and reply.observed > oldest}
 
     def agreed(self, term: int) -> dict[str, float]:
-        """For each node whose record has this term, return when its last answered request was sent."""
+        """For each peer whose record has this term, return when the last request that it answered was sent."""
         return {node: reply.asked for node, reply in self.answers.copy().items() if reply.term == term}

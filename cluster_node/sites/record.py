@@ -33,7 +33,7 @@ class Record:
     def moved_to(self, site: str, now: float) -> "Record":
         """Return the record that stops all writes, so that `site` can catch up and then take over.
 
-        The term is taken from the clock. As a result, if both sites are promoted while they cannot reach each
+        The new term is the current time. As a result, if both sites are promoted while they cannot reach each
         other, the later promotion wins.
         """
         return replace(self, active=site, term=max(self.term + 1, int(now)), step=0, moving=True)
@@ -46,6 +46,7 @@ class Record:
 def lease_terms(witness: str | None, seconds: int) -> str:
     """Return the settings of a lease as text.
 
-    A promotion relies on the lease only if the text in the record matches the settings in the topology.
+    The active site stores this text in the record. When the other site is promoted, `cluster` relies on the lease
+    to stop the old site's writes only if the stored text matches the settings in the topology.
     """
     return f"{witness} {seconds}" if witness else ""

@@ -30,13 +30,14 @@ from cluster_node.sites.state import NodeState
 
 ENABLED_UNIT_LINK = "/etc/systemd/system/multi-user.target.wants/cluster-sites.service"
 PERIOD, SHORT_PERIOD = 1.0, 0.1
-# After the record of the active site has changed, clients are waiting. So the checks run every SHORT_PERIOD for a
-# while: normally for HURRY_SECONDS, but for MOVING_SECONDS if the writes are moving to another site.
+# When the record that names the active site changes, clients have to wait until the nodes have acted on it. So
+# after a change, the checks run every SHORT_PERIOD for a while: normally for HURRY_SECONDS, but for MOVING_SECONDS
+# if the writes are moving to another site.
 HURRY_SECONDS, MOVING_SECONDS = 3.0, 20.0
 
 
 class CheckLoop:
-    """Checks one pair in an endless loop.
+    """Checks one pair (a database or a share with two sites) in an endless loop.
 
     Attributes:
         latest: The time at which this node last read its state, and the state that it read.
@@ -158,10 +159,11 @@ def exit_on_thread_error(error: threading.ExceptHookArgs) -> None:
 
 
 def stop(*_: object) -> None:
-    """Exit the process. The permit to serve clients (see base/site_permit.py) normally stays until it expires.
+    """Exit the process.
 
-    The service is disabled when only one site remains. In that case, remove the permit, and undo the settings that
-    the service made on the server.
+    The permit, a file that allows this node to serve clients (see base/site_permit.py), is normally left in place
+    until it expires. But if the service has been disabled, only one site remains. In that case, remove the permit,
+    and undo the settings that the service made on the server.
     """
     if not os.path.lexists(ENABLED_UNIT_LINK):
         remove_permit()

@@ -12,7 +12,9 @@ from cluster_node.base.site_primary import SERVICE_SETTINGS
 
 @dataclass(frozen=True)
 class BasePair:
-    """The settings of two paired sites. roles/sites/meta/argument_specs.yml describes most fields.
+    """The settings of a "pair": the two sites of a database or a share.
+
+    roles/sites/meta/argument_specs.yml describes most fields.
 
     Attributes:
         node: The name of this node.

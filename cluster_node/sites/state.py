@@ -8,7 +8,7 @@ from typing import Any
 from cluster_node.glusterfs.marks import Mark
 from cluster_node.mysql import positions
 
-MAX_ANCESTORS = 30  # a site that has missed more histories than this needs a new copy of the data
+MAX_ANCESTORS = 30  # see `History`; a site that is more histories behind than this needs a new copy of the data
 
 
 @dataclass(frozen=True)
@@ -20,8 +20,8 @@ class History:
     Attributes:
         id: A random name.
         site: The site that writes this history.
-        group: The UUID that the site's Galera group had when this history began. A restore changes that UUID. In
-            other modes, this field is empty, and a restore deletes the table.
+        group: The UUID that the site's Galera group had when this history began. It is used to detect a restore,
+            which changes that UUID. Without Galera, this field is empty, and a restore deletes the table instead.
         ancestors: The histories that this history continues, oldest first. Each ancestor's ID maps to the last
             position that this history inherited from that ancestor.
     """
@@ -71,7 +71,7 @@ class NodeState:
         needs_copy: True if that problem can only be solved with a new copy of the data.
         mark: Only for shares: which site wrote the files on the node's brick, and when they were copied.
         copy_seconds: Only for shares: how long this node's last copy of the files took.
-        saved: Only for shares: the directories in which a copy has saved the files that it replaced.
+        saved: Only for shares: the directories in which rsync has backed up the files that it replaced.
     """
 
     node: str
@@ -131,7 +131,11 @@ def next_history(own: NodeState, position: str) -> History:
 
 
 def shares_history(node: NodeState, source: NodeState) -> bool:
-    """Return whether a node has the source's history, or an ancestor without writes that the source lacks."""
+    """Return whether the source's history continues the node's data.
+
+    That is the case if both have the same history. It is also the case if the node's history is an ancestor of the
+    source's history, and the node has no writes beyond the position that was inherited from that ancestor.
+    """
     if node.history is None or source.history is None:
         return False
     if node.history.id == source.history.id:

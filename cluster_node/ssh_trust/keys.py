@@ -8,7 +8,7 @@ REQUEST is a JSON object with the keys:
     user: The account that nodes use to connect to each other with SSH.
     make: Whether to create missing keys.
     over_ssh: Whether Ansible reaches this node over SSH.
-    revoked: The IDs of revoked certificates. A key with such a certificate is replaced.
+    revoked: The IDs of revoked certificates. If the user's key has such a certificate, the key is replaced.
 """
 
 import grp
@@ -89,7 +89,10 @@ def make_keys(request: Mapping[str, Any], key: str) -> list[str]:
 
 
 def make_user_key(user: str, key: str) -> None:
-    """Create the key as the user. If root created it, the user could redirect the write with a symbolic link."""
+    """Create the user's key, with the user's privileges.
+
+    If root created the key, the user could redirect the write to another file with a symbolic link.
+    """
     folder = os.path.dirname(key)
     if not os.path.isdir(folder):
         run("runuser", "-u", user, "--", "mkdir", "-m", "700", folder)

@@ -1,7 +1,8 @@
 """Control the replication of a copy (a delayed replica on a standby): its source, its delay and its password.
 
-A copy does not need to preserve changes that it has received but not applied. It requests them again, starting at
-its applied position. See "Global Transaction ID" in MariaDB's documentation.
+If these settings change, MariaDB discards the changes that the copy has received but not applied. That does no
+harm: the copy requests them again, starting at its applied position.
+See "Global Transaction ID" in MariaDB's documentation.
 """
 
 import os

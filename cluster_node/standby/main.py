@@ -1,4 +1,4 @@
-"""Manage the delayed copies of databases on a standby. Usage: standby STEP [DATABASE ...]
+"""Manage a standby node's copies (delayed replicas) of databases. Usage: standby STEP [DATABASE ...]
 
   look                    report the state of all copies
   copy DATABASE [again]   create the copy; with `again`, replace an existing one

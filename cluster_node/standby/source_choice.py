@@ -45,8 +45,8 @@ def best_source(
     """Return the best source, or None if no node has all transactions of the copy.
 
     The current source is kept until it fails. However, if the source is the primary, the copy switches to a
-    replica as soon as one is available. A node whose binary logs begin after the copy's position, for example
-    because it was cloned, is the last resort.
+    replica as soon as one is available. A node's binary logs can begin after the copy's position, for example
+    because the node was cloned. Such a node is chosen only if there is no other candidate.
 
     Args:
         current: The copy's replication status, which names its current source.

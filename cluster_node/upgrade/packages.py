@@ -6,8 +6,8 @@
     {"step": "release", "old": "bookworm", "new": "trixie"}    upgrade the whole system to a new Debian release
 
 The installation runs in a separate systemd unit, so that it continues if the connection is lost. The next request
-waits until the previous request and its installation have ended. Changed configuration files are kept, and apt
-asks no questions.
+waits until the previous request and its installation have ended. Configuration files with local changes are not
+overwritten, and apt asks no questions.
 """
 
 import json
@@ -38,8 +38,8 @@ APT = (
 # Inst nginx [1.0] (1.1 Debian-Security:12/stable-security [amd64])
 UPDATE = re.compile(r"^Inst (\S+) \[([^\]]+)\] \((\S+) (.*) \[\S+\]\)", re.MULTILINE)
 REMOVAL = re.compile(r"^Remv (\S+)", re.MULTILINE)
-# The old systemd-logind refuses the new PAM module, so user@.service would fail at each login until logind is
-# restarted. Open sessions survive the restart.
+# After a release upgrade, systemd-logind is restarted. The old logind refuses the new PAM module, so without the
+# restart, user@.service would fail at each login. Open sessions survive the restart.
 RESTART_LOGINS = "systemctl try-restart systemd-logind.service; systemctl reset-failed 'user@*'"
 REBOOT_MARKER = "/run/reboot-required"
 UNFINISHED_MARKER = "/var/lib/cluster/release-upgrade"  # names the new release until the upgrade is complete
@@ -203,7 +203,10 @@ def read_text(path: str) -> str:
 
 
 def write_text(path: str, text: str) -> None:
-    """Write a file and flush it to disk. Only root can read a new file, because apt sources can have passwords."""
+    """Write a file and flush it to disk.
+
+    A new file is made readable only for root, because apt sources can contain passwords.
+    """
     with open(path, "w", encoding="utf-8", errors="surrogateescape", opener=partial(os.open, mode=0o600)) as file:
         file.write(text)
         file.flush()

@@ -1,9 +1,9 @@
 """Decide whether the network of this node has failed.
 
 This node probes the other load balancers in every round. If a probe gets no reply, the fault can be at either
-end. To find out, this node also probes the backend servers for a while. If those probes fail too, the fault is at
-this node. Time is counted in rounds instead of seconds, so a pause of this program on a busy node does not look
-like a network failure.
+end. To find out which, this node also probes the backend servers for a while. If those probes fail too, the fault
+is at this node. Time is counted in rounds of probes instead of seconds. Otherwise, a pause of this program on a
+busy node would look like a network failure.
 """
 
 import random
@@ -70,7 +70,10 @@ class Network:
         return is_silent and (self.is_isolated or self.servers_respond)
 
     def _check_servers(self) -> None:
-        """Probe some servers periodically. The node counts as isolated only if the servers normally respond."""
+        """Probe some servers periodically, to learn whether they normally respond to probes.
+
+        If they do not, their silence proves nothing, and this node does not count as isolated.
+        """
         if any(probe.answered for probe in (*self.checks, *self.server_probes)):
             self.servers_respond = True
         elif self.rounds % CHECK_ROUNDS == HISTORY_ROUNDS:
@@ -89,7 +92,10 @@ class Network:
 
 
 def probe_histories(probes: Sequence[Probe]) -> dict[Target, str]:
-    """Return the results of each target that replied at least once, oldest first: "+" is a reply, "-" none."""
+    """Return the probe results of each target that replied at least once.
+
+    Each target gets a string with one character per probe, oldest first: "+" for a reply, "-" for no reply.
+    """
     results: dict[Target, str] = defaultdict(str)
     for probe in probes:
         if probe.age:

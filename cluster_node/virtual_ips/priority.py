@@ -17,10 +17,12 @@ LOSSY_ROUNDS = 300  # packet loss is remembered for this many rounds, so that an
 class Priority:
     """The priority change that results from the last round.
 
-    An isolated node gets the state FAULT. Such a node receives no VRRP advertisements, so it would take over the
-    addresses even with the lowest priority. The load balancer must confirm the isolation within `confirm_rounds`
-    rounds, or the node gets LOWEST instead. Without that confirmation, wrong settings could make every node
-    release the addresses.
+    An isolated node (one that reaches no other load balancer and no server) gets FAULT. LOWEST would not be
+    enough: such a node receives no VRRP advertisements, so it would take over the addresses at any priority.
+
+    After `confirm_rounds` rounds of isolation, the load balancer on this node must also report that all servers
+    are down. If it does not, the node gets LOWEST instead of FAULT. Without that check, wrong settings could make
+    every node release the addresses.
 
     Args:
         has_no_server: A function that returns whether the load balancer itself finds all servers down.

@@ -27,7 +27,10 @@ class Probe:
 
 
 class Prober:
-    """Sends probes without waiting for replies. The target's kernel replies unless the listen queue is full."""
+    """Sends probes without waiting for replies.
+
+    The reply comes from the target's kernel, so even a busy target replies, unless its listen queue is full.
+    """
 
     def __init__(self) -> None:
         self.waiting: dict[Probe, socket.socket] = {}

@@ -5,7 +5,9 @@
   start                start this member with its existing data
   prepare              write the configuration before the server starts
   run MEGABYTES        run the server with a Java heap of that size
-  withdraw             do nothing; ZooKeeper and etcd share one set of steps, and only etcd needs this step
+  withdraw             has no effect. `cluster` runs the same steps for ZooKeeper and for etcd. With etcd, this
+                       step removes a node that has lost its data from the member list. With ZooKeeper, `join`
+                       removes the old entry instead.
   join                 add this node to the ensemble
   trim                 remove the members that are not in the topology
   accounts [--check]   update the accounts; with --check, only list the changes
@@ -30,7 +32,7 @@ STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "start": membership.start,
     "prepare": server.prepare,
     "run": server.run,
-    "withdraw": lambda: None,  # not needed: `join` replaces the lost member in one step
+    "withdraw": lambda: None,  # ZooKeeper needs no action here (see the usage text above)
     "join": membership.join,
     "trim": membership.remove_former_members,
     "accounts": accounts.update,

@@ -89,16 +89,16 @@ def start() -> None:
     data_unit.start(server.UNIT)
     server.wait_for_majority(settings)
     server.FIRST_START.unlink(missing_ok=True)
-    # An interrupted `create_ensemble` step leaves behind this file, which would mark the data as disposable.
+    # An interrupted `create_ensemble` leaves INCOMPLETE behind. Remove it, or the data would count as disposable.
     server.INCOMPLETE.unlink(missing_ok=True)
 
 
 def join() -> dict[str, Any]:
     """Copy all data to this node, then add the node to the ensemble.
 
-    If a member is not in the topology, this node replaces that member. The node starts without data, so it always
-    gets a new member number. With an old number, the other members would assume that the node still has the writes
-    that it stored earlier.
+    If a member is not in the topology, this node replaces that member. This node always gets a new member number,
+    because it starts without data. If it kept its old number, the other members would assume that it still has the
+    writes that it stored earlier.
 
     The result's key "aside" holds the path to which old data was moved, or "" if there was none.
     """
@@ -120,8 +120,8 @@ def join() -> dict[str, Any]:
 def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:
     """Remove former members that this node cannot reach, and return the remaining members.
 
-    Such a member can prevent new nodes from joining. A machine that was removed from the topology can still be
-    running, and can even be the leader. But its firewall does not admit nodes that were added later.
+    A former member is a machine that was removed from the topology. It can still be running, and can even be the
+    leader. But its firewall does not admit nodes that were added later, so it can prevent them from joining.
     """
     leaving = [
         number for number in former_members(settings, members) if not is_election_port_open(members[number])

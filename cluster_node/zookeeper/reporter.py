@@ -40,5 +40,6 @@ def format_metrics(service: str, memory_megabytes: int, stats: Mapping[str, str]
     rows |= {name: stats[key] for name, key in METRICS.items() if key in stats}
     if state:
         used = int(stats["zk_approximate_data_size"]) + KEY_BYTES * int(stats["zk_znode_count"])
-        rows["memory_share"] = round(used / (memory_megabytes * 2**20 / 2), 4)  # the other half is for requests
+        # Only half of the heap is meant for the data. The other half is needed for handling requests.
+        rows["memory_share"] = round(used / (memory_megabytes * 2**20 / 2), 4)
     return "".join(f'cluster_zookeeper_{name}{{service="{service}"}} {value}\n' for name, value in rows.items())

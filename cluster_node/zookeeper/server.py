@@ -20,7 +20,7 @@ DATA = FOLDER / "data"
 # ZooKeeper rewrites this file when the membership changes. The unit adds the role's settings before each start.
 CONFIGURATION = DATA / "configuration/zoo.cfg"
 NUMBER, MEMBERS = DATA / "myid", DATA / "configuration/members"
-# While this file exists, the ensemble has never been complete, so no application has used it.
+# This file exists while a new ensemble is being created. No application has used the ensemble yet at that point.
 INCOMPLETE = FOLDER / "incomplete"
 # The unit starts only if the node has data, or if this file exists. Without that condition, nodes that lost their
 # data would start a new ensemble.

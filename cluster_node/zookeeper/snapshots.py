@@ -60,7 +60,10 @@ def write_snapshot(folder: str) -> None:
 
 
 def required_files(names: Iterable[str]) -> list[str]:
-    """Return the last two snapshot files (the last may be incomplete), and the logs from the older snapshot on."""
+    """Return the last two snapshot files, and the logs with all changes after the older of the two.
+
+    Two snapshot files are needed, because the newest one might be incomplete.
+    """
     files = sorted((int(name.split(".")[1], 16), name) for name in names if name.startswith(("snapshot.", "log.")))
     snapshots = [file for file in files if file[1].startswith("snapshot.")][-2:]
     logs = [file for file in files if file[1].startswith("log.")]
@@ -88,7 +91,8 @@ def verify_snapshot(folder: str) -> dict[str, int]:
 def install_snapshot(folder: str, target: str) -> None:
     """Create this member's data below `target` from a snapshot. The restored members form a new ensemble.
 
-    The next leader gets a higher epoch than all earlier leaders. Otherwise, clients would reject the new ensemble.
+    The epoch (the number of the leader election) is raised, so that the next leader gets a higher epoch than all
+    earlier leaders. Otherwise, clients would reject the new ensemble.
     """
     data = Path(f"{target}{DATA}")
     write_members(data, *initial_members(settings_of_node()))

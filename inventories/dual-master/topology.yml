@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../docs/reference/topology.schema.json
-# Two load balancers on existing machines share the traffic. Each holds one virtual IP, and can take over the second IP too.
+# Two load balancers on existing machines share the traffic. Each holds one virtual IP, and can take over the other's IP too.
 # Publish both addresses under one name in DNS. Replace the addresses with yours before you run `cluster up`.
 name: dual-master
 provider: existing
@@ -19,7 +19,7 @@ nodes:
 
 time:
   servers: [lb1, lb2]
-  # upstream: [ntp1.example.com, ntp2.example.com] # your time servers; without them, one node takes its time from the other
+  # upstream: [ntp1.example.com, ntp2.example.com] # your time servers; without them, lb1 and lb2 only agree with each other
 
 load_balancers:
   edge:

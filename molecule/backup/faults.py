@@ -33,7 +33,7 @@ def backup_ids() -> list[str]:
 
 
 def check_failure(command: str, error: str) -> None:
-    """Run a command, and check that it fails with this error and records the error."""
+    """Run a command, and check that it fails with the message `error` and records that message."""
     result = subprocess.run([*PROGRAM, *command.split()], capture_output=True, text=True, check=False)
     print(result.stderr.strip())
     assert result.returncode == 1, result
@@ -76,7 +76,7 @@ def bucket_quota(max_bytes: int) -> Iterator[None]:
 
 
 def set_quota(max_bytes: str) -> None:
-    """Set the bucket's quota. The store is OpenStack Swift, whose native API accepts the S3 access key too."""
+    """Set the bucket's quota. This uses the native API of the store, OpenStack Swift, with the S3 access key."""
     key_id, key = read_access_key()
     context = ssl.create_default_context(cafile=S3["authority"])
     connection = http.client.HTTPSConnection(STORE.hostname or "", STORE.port, context=context)
@@ -98,7 +98,8 @@ def read_access_key() -> tuple[str, str]:
 
 def main() -> None:
     subprocess.run(["systemctl", "stop", "cluster-backup.target"], check=True)
-    for task in ("binlogs", "full", "incremental", "prove", "verify"):  # waits if `binlogs` is still running
+    # `binlogs` comes first: if a scheduled `binlogs` task is still running, starting that task waits for its end.
+    for task in ("binlogs", "full", "incremental", "prove", "verify"):
         run_unit(task)
     before = backup_ids()
     assert len(before) > 1, before

@@ -5,4 +5,4 @@ ansible:
     prepare: prepare.yml
 
 verifier:
-  additional_files_or_dirs: [../standby/test_standby.py] # role standby has no scenario
+  additional_files_or_dirs: [../standby/test_standby.py] # the role `standby` has no scenario of its own

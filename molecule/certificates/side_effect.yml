@@ -6,7 +6,9 @@
   vars_files: [../shared/vars/drift.yml]
   vars:
     drift_unit: ''
-    drift_files: [/etc/hostname] # no certificate is listed, because a repair issues new ones
+    # The test expects each file in drift_files to have its old content after the repair. A repair issues new
+    # certificates, so the certificate files cannot be listed here. /etc/hostname is only a placeholder.
+    drift_files: [/etc/hostname]
     drift_works: >-
       python3 -c 'import pathlib, sys; sys.exit(not pathlib.Path("/etc/cluster/certificates/audit/key.pem").exists())' &&
       [ "$(stat -c %a /etc/cluster/certificates/audit/key.pem)" = 600 ]

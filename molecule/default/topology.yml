@@ -1,4 +1,4 @@
-# The smallest stack with all roles for the operating system, the web tier and monitoring.
+# The smallest cluster that uses all of these roles: those for the operating system, the web tier and monitoring.
 name: m-default
 provider: podman
 network: {subnet: 10.89.110.0/24}

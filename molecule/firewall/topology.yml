@@ -1,5 +1,5 @@
 ---
-# Two nodes with SSH. One also opens a port for an application.
+# Two nodes that accept SSH and one UDP port. Node b also opens a TCP port for an application.
 name: m-firewall
 provider: podman
 network: {subnet: 10.89.118.0/24}

@@ -1,5 +1,5 @@
 ---
-# A group of three nodes, and accounts with all three kinds of rights.
+# A Galera group of three nodes, and one account for each kind of rights: read, write and owner.
 name: m-galera
 provider: podman
 network: {subnet: 10.89.128.0/25}

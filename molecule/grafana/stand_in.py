@@ -2,8 +2,9 @@
 """A stand-in for Grafana, for tests that cannot download the real package.
 
 It runs as the same account and reads the same configuration files as Grafana (see "Configure Grafana" and
-"Provision Grafana" in its documentation): address and certificate, `$__file{}`, the initial password, the data
-sources with their certificates, and the dashboards. It does not display dashboards.
+"Provision Grafana" in Grafana's documentation). It supports these settings: the address and certificate, the
+initial password, the data sources with their certificates, and the dashboards. It also expands `$__file{PATH}` in
+values. It does not display dashboards.
 
 Usage: grafana server --config=FILE
        grafana cli --homepath DIR --config FILE admin reset-admin-password --password-from-stdin
@@ -27,7 +28,7 @@ def expand_files(value):
 
 
 class Settings:
-    """The settings of grafana.ini, and a database with the password."""
+    """The settings in grafana.ini, and a file that replaces Grafana's database and stores the admin password."""
 
     def __init__(self, path):
         parser = configparser.RawConfigParser(strict=True)

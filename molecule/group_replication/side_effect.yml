@@ -42,8 +42,9 @@
       when: drill
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
-        # Test that a server with stuck commits leaves its group. The drill `commits-hang` does not cover this, because
-        # there the server cannot leave, and is killed. So make the check treat the state `User sleep` as a stuck commit.
+        # Test that a server with stuck commits leaves its group. `cluster drill` does not cover this case: with its
+        # fault `commits-hang`, the server is unable to leave the group, and is killed instead. To simulate a stuck
+        # commit, this test runs `SELECT SLEEP`, and makes the detection code treat the state `User sleep` as stuck.
         stuck: |
           import sys, time
           sys.path.insert(0, "/usr/local/lib/cluster/group-member")

@@ -1,5 +1,6 @@
 ---
-# A group of three nodes, and accounts with all three kinds of rights. The nodes run Debian sid, which has MySQL.
+# A replication group of three nodes, and one account for each kind of rights: read, write and owner. The nodes run
+# Debian sid, because that release has MySQL packages.
 name: m-group-replication
 provider: podman
 network: {subnet: 10.89.129.0/24}

@@ -1,4 +1,5 @@
 ---
 ansible:
   playbooks:
-    prepare: ../../playbooks/ssh_trust.yml # the SSH server shows the banner
+    # Configure the SSH server first, so that it shows the login banner that the role `hardening` writes.
+    prepare: ../../playbooks/ssh_trust.yml

@@ -1,5 +1,6 @@
 ---
-# A node holds a virtual IP only while its load balancer works.
+# The test of keepalived needs working load balancers, because a node holds a virtual IP only while its load balancer
+# works.
 - name: Set up web servers
   ansible.builtin.import_playbook: ../../playbooks/web.yml
 

@@ -7,7 +7,7 @@
   vars:
     drift_unit: keepalived
     drift_files: [/etc/keepalived, /etc/systemd/system/keepalived.service.d, /usr/local/lib/keepalived]
-    # each node holds the address for which it has the highest priority
+    # Check that each node holds the virtual IP for which it has the highest priority.
     drift_works: >-
       for try in $(seq 30); do ip -4 -o address show |
       grep -qF {{ keepalived_instances | selectattr('priority', 'equalto', 150) | map(attribute='virtual_address') | first }}

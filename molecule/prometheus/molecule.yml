@@ -4,4 +4,5 @@ ansible:
     prepare: prepare.yml
 
 verifier:
-  additional_files_or_dirs: [../blackbox_exporter/test_blackbox_exporter.py] # role blackbox_exporter has no scenario
+  # The role `blackbox_exporter` has no scenario of its own, so its tests run here.
+  additional_files_or_dirs: [../blackbox_exporter/test_blackbox_exporter.py]

@@ -18,7 +18,8 @@
         redis_persistence: log
         redis_accounts: []
         drift_restarted: false
-        drift_show_service: systemctl show -p MainPID cluster-cache # a reload is expected, so compare only the PID
+        # The role reloads the server here, which is allowed. To detect only a restart, compare only the PID.
+        drift_show_service: systemctl show -p MainPID cluster-cache
         drift_works: "{{ step }} state | grep -q '\"limit_bytes\": 68157440'"
 
     - name: Apply the settings of the topology again

@@ -1,4 +1,5 @@
-# A MySQL primary with two replicas, one of them delayed by an hour, and accounts with all three kinds of rights.
+# A MySQL primary with two replicas, one of which is delayed by an hour. There is one account for each kind of rights:
+# read, write and owner.
 name: m-replication-mysql
 provider: podman
 network: {subnet: 10.89.132.0/24}

@@ -4,4 +4,4 @@ ansible:
     prepare: prepare.yml
 
 verifier:
-  additional_files_or_dirs: [../spare/test_spare.py] # role spare has no scenario
+  additional_files_or_dirs: [../spare/test_spare.py] # the role `spare` has no scenario of its own

@@ -64,7 +64,8 @@
       ansible.builtin.include_tasks: ../shared/tasks/refuse.yml
       vars:
         replication_settings: {innodb_page_size: 8K}
-        drift_show_service: "true" # the first node restarts its server
+        # Do not compare the state of the service, because the first node is expected to restart its server.
+        drift_show_service: "true"
         drift_words: innodb_page_size start-up parameter is 8192|because they failed on db
 
     - name: Refuse an unknown setting

@@ -1,5 +1,6 @@
 ---
-# A primary, two replicas (one delayed by an hour), a spare node, and accounts with all three kinds of rights.
+# A primary, two replicas (one delayed by an hour), and a spare node, which has no data until it replaces another node.
+# The accounts cover all three kinds of rights: read, write and owner.
 name: m-replication
 provider: podman
 network: {subnet: 10.89.131.0/24}

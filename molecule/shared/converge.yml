@@ -2,10 +2,10 @@
 - name: Record the running services
   ansible.builtin.import_playbook: services_before.yml
 
-# A scenario is named after its role, optionally with a dash and a variant, such as replication-mysql.
+# The role's name is taken from the scenario's name. A dash and a variant can follow it, as in replication-mysql.
 - name: Apply the role of the scenario
   hosts: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME', default='base') | split('-') | first }}"
-  # `make drill-roles` uses Ansible's default strategy. Other runs use the strategy that scripts/molecule sets.
+  # `make drill-roles` uses Ansible's default strategy. All other test runs use the one that scripts/molecule sets.
   strategy: >-
     {{ 'linear' if lookup('ansible.builtin.env', 'CLUSTER_DRILL') == '1'
        else lookup('ansible.builtin.env', 'ANSIBLE_STRATEGY', default='linear') }}

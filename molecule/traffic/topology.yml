@@ -1,5 +1,5 @@
-# haproxy and nginx as load balancers, with all algorithms and sticky sessions. nginx and Apache as web servers, with all
-# kinds of sites.
+# The load balancers haproxy and nginx, each with all balancing algorithms and sticky sessions. The web servers nginx and
+# Apache each serve a default page, custom pages, and an application.
 name: m-traffic
 provider: podman
 network: {subnet: 10.89.148.0/24}

@@ -12,12 +12,12 @@ from cluster_cli.security.secrets.redact import encoded_forms
 PERIOD = 0.05  # seconds between two searches
 OLD_PROCESS_AGE = 20  # number of searches after which a process is read less often, to save processor time
 LARGEST = 64 * 1024 * 1024
-# Directories that are written to by programs other than the package manager.
+# The directories that are searched on a node. In the other directories, only the package manager writes files.
 WRITABLE = ("/etc", "/var", "/root", "/home", "/srv", "/opt", "/run", "/tmp", "/dev/shm", "/usr/local")
 
 
 class Canaries:
-    """Known secrets (canaries) that must not appear anywhere."""
+    """Known secrets (canaries) that must not appear anywhere. `needles` lists the strings to search for."""
 
     def __init__(self, secrets: Iterable[str]) -> None:
         self.needles = sorted({form for text in secrets for form in encoded_forms(text)})
@@ -35,10 +35,10 @@ class Canaries:
                     yield path
 
     def search_node(self, container: str) -> dict[str, str]:
-        """Return the files of a lab node that contain a secret, with mode and owner such as "640 root:_chrony"."""
-        patterns = "\n".join(
-            needle for needle in self.needles if "\n" not in needle
-        )  # the single lines of a longer secret are already among the needles
+        """Find a lab node's files that contain a secret. Map each to its mode and owner ("640 root:_chrony")."""
+        # Omit search strings that have several lines, because grep reads one pattern per line. A secret with
+        # several lines is still found, because `needles` also contains its lines as separate strings.
+        patterns = "\n".join(needle for needle in self.needles if "\n" not in needle)
         paths = (
             run_in_container(container, ["grep", "-rlaFs", "--devices=skip", "-f", "-", *WRITABLE], patterns)
             .decode()

@@ -16,7 +16,7 @@ PACKAGES = (
     *("openssh-server", "sudo", "python3", "python3-apt", "procps", "ca-certificates", "nftables"),
     *("auditd", "logrotate", "rsyslog", "rsyslog-relp", "python3-cryptography"),
 )
-# ifupdown manages the first interface, as after an installation of Debian.
+# The script lets ifupdown manage the first network interface, like a normal installation of Debian.
 SETUP_SCRIPT = r"""set -eu
 rm -f /etc/ssh/ssh_host_*
 cat >/etc/systemd/system/host-key.service <<'UNIT'
@@ -49,7 +49,7 @@ TEXT
 
 
 def ensure_image(kind: str = "machine", extra_packages: Sequence[str] = (), extra_commands: str = "") -> Path:
-    """Return the directory with base.qcow2, vmlinuz, initrd.img and `key`, the SSH key.
+    """Return the directory that contains base.qcow2, vmlinuz, initrd.img and an SSH key named `key`.
 
     Args:
         kind: The name of the image. A new image replaces older images of the same kind.
@@ -60,7 +60,7 @@ def ensure_image(kind: str = "machine", extra_packages: Sequence[str] = (), extr
     digest = hashlib.sha256(repr((packages, setup_script, DEFAULT_SUITE)).encode()).hexdigest()[:12]
     folder = cache_dir() / f"{kind}-{digest}"
     if not (folder / "base.qcow2").exists():
-        for old in filter(Path.is_dir, cache_dir().glob(f"{kind}-*")):  # skip lock files with this prefix
+        for old in filter(Path.is_dir, cache_dir().glob(f"{kind}-*")):  # only directories, not lock files
             shutil.rmtree(old)
         folder.mkdir()
         build(folder, packages, setup_script)

@@ -1,6 +1,7 @@
 """A virtual machine with three interfaces. It has its own network namespace, so that it does not affect this host.
 
-It is emulated (TCG), because a nested /dev/kvm may be slow. It boots in 30 s, or in 2 minutes on a busy host.
+QEMU emulates the processor (TCG), because KVM can be slow if this host is itself a virtual machine. The machine
+boots in 30 s, or in 2 minutes on a busy host.
 """
 
 import ctypes
@@ -25,7 +26,8 @@ QEMU = """qemu-system-x86_64 -M q35 -accel tcg,tb-size=128 -cpu max -smp 1 -m 51
 -nodefaults -no-user-config -display none -device virtio-rng-pci"""
 SSH_OPTIONS = (
     *("StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"),
-    *("ConnectTimeout=15", "ServerAliveInterval=10"),  # a power cut does not close connections
+    # Without these timeouts, ssh would hang after a power cut, because the machine never closes the connection.
+    *("ConnectTimeout=15", "ServerAliveInterval=10"),
 )
 
 
@@ -40,7 +42,7 @@ def missing_requirements() -> str:
 
 
 class Machine:
-    """A machine. Its first interface (enp0s4) is for management; the others (enp0s5, enp0s6) share a switch."""
+    """A virtual machine. Its interface enp0s4 is for management. enp0s5 and enp0s6 share a second switch."""
 
     def __init__(self, image: Path, folder: Path, name: str = "cluster-audit") -> None:
         self.image, self.folder, self.netns = image, folder, name
@@ -121,7 +123,7 @@ class Machine:
             connection.recv(4096)
 
     def ssh_responds(self, address: str, source: str = "", seconds: float = 2) -> bool:
-        """Return whether sshd responds at `address`. The client binds to `source` in the switches' namespace."""
+        """Return whether sshd responds at `address`. If `source` is set, connect from that IP address."""
         with self.namespace():
             try:
                 with socket.create_connection(
@@ -141,7 +143,7 @@ class Machine:
         return result.stdout.strip()
 
     def cluster(self, *args: str | Path, seconds: float = 900) -> Done:
-        """Run `cluster WORDS...` from the management network."""
+        """Run `cluster` with these arguments, in the network namespace from which the machine is reachable."""
         start_time = time.monotonic()
         result = self.run_in_namespace(CLUSTER, *args, check=False, seconds=seconds)
         return Done(result.returncode, result.stdout, result.stderr, time.monotonic() - start_time)
@@ -149,7 +151,7 @@ class Machine:
     def run_in_namespace(
         self, *args: str | Path, check: bool = True, seconds: float = 60
     ) -> "subprocess.CompletedProcess[str]":
-        """Run a program in the namespace of the switches."""
+        """Run a program on this host, in the network namespace that contains the machine's switches (bridges)."""
         argv = ["ip", "netns", "exec", self.netns, *map(str, args)]
         result = subprocess.run(
             argv,
@@ -165,7 +167,7 @@ class Machine:
 
     @contextmanager
     def namespace(self) -> Iterator[None]:
-        """During the block, move this thread to the switches' namespace, so that its new sockets are there."""
+        """Move this thread to the switches' network namespace during the block, so it can reach the machine."""
         libc = ctypes.CDLL(None, use_errno=True)
         with (
             Path("/run/netns", self.netns).open() as target_netns,
@@ -180,7 +182,7 @@ class Machine:
 
 @contextmanager
 def booted_machine(build_image: Callable[[], Path], folder: Path, name: str) -> Iterator[Machine]:
-    """Run a machine, and remove it at the end. If this host cannot run one, skip the test (in CI, fail it).
+    """Run a machine, and remove it at the end. If this host cannot run VMs, skip the test (in CI, fail it).
 
     Args:
         build_image: A function that builds the image, and returns its directory.

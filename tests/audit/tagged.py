@@ -1,4 +1,7 @@
-"""Builds and reads Ethernet frames with a VLAN tag (IEEE 802.1Q), because the kernel might not support VLANs."""
+"""Builds and reads Ethernet frames with a VLAN tag (IEEE 802.1Q).
+
+The tests handle these frames themselves, because this host's kernel might not support VLAN interfaces.
+"""
 
 import socket
 import struct
@@ -16,9 +19,9 @@ REQUEST, REPLY = 1, 2
 def resolve_over_vlan(interface: str, tag: int, target: str, source: str, seconds: float = 5) -> str:
     """Send an ARP request for `target` in a VLAN, and return the MAC address that replies, or ""."""
     with raw_socket(interface) as sock:
-        own_mac = sock.getsockname()[
-            4
-        ]  # use the interface's own MAC address; the bridge would not deliver a reply to any other address
+        # Send from the interface's own MAC address. With any other sender address, the bridge would not deliver
+        # the reply to this socket.
+        own_mac = sock.getsockname()[4]
         request = struct.pack("!HHBBH", 1, 0x0800, 6, 4, REQUEST) + own_mac + socket.inet_aton(source)
         request += bytes(6) + socket.inet_aton(target)
         header = b"\xff" * 6 + own_mac + struct.pack("!HHH", ETH_P_8021Q, tag, ETH_P_ARP)

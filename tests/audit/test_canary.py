@@ -1,4 +1,4 @@
-"""Searches for known secrets in everything that a run writes."""
+"""Checks that `cluster` commands leak no secrets, by searching for known secrets in everything they write."""
 
 import os
 import stat
@@ -19,16 +19,19 @@ from tests.audit.labs import both_engines_topology
 from tests.e2e.support.command import CLUSTER, Done, cluster
 
 LAB = both_engines_topology("audit-canary", "10.89.68.0/24")
-# Files that are allowed to hold a plain-text secret, with their mode and owner. Only their service can read them.
+# Files that are allowed to hold a plain-text secret, with their mode and owner. Each is readable only by root
+# and by the service that uses it.
 ALLOWED_FILES = {"/etc/chrony/cluster.keys": "640 root:_chrony"}
 COMMAND_TIMEOUT = 1500  # limit in seconds for a command on a busy machine
-ROTATED_SECRETS = ("ntp_key",)  # only one, because a rotation takes three runs; test_rotation.py rotates others
+# Rotate only one secret to save time, because each rotation applies the topology three times. test_rotation.py
+# rotates other secrets.
+ROTATED_SECRETS = ("ntp_key",)
 BROKEN_PATH = "/etc/chrony/cluster.keys"  # a test puts a directory here, so that the Ansible module crashes
 
 
 @dataclass
 class Evidence:
-    """A lab, all its former and current secrets, and everything that was found during the runs."""
+    """A lab, its former and current secrets, and the command output and process data that the tests search."""
 
     folder: Path
     scratch: Path

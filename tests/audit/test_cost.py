@@ -1,4 +1,7 @@
-"""Compare the time of a first `up` with all security features and with none. The two kinds of run alternate."""
+"""Check that the security features do not slow down the first `cluster up` too much.
+
+The test alternates between runs that have all security features and runs that have none, and compares their times.
+"""
 
 import json
 import os
@@ -12,11 +15,13 @@ from tests.e2e.conftest import running_lab
 from tests.e2e.support.command import CHECKOUT
 
 PAIRS = int(os.environ.get("CLUSTER_COST_PAIRS", "2"))
-MAX_RATIO = 1.85  # measured: 1.66, with seven nodes on two cores; security doubles the verification checks
+# The limit for the time with security features divided by the time without them. With seven nodes on two cores,
+# the measured ratio is 1.66. One cause is that the security features double the number of verification checks.
+MAX_RATIO = 1.85
 
 
 def lab_topology(name: str, third_octet: int) -> dict[str, Any]:
-    """Return the lab of the README with another name, and with another third octet in its subnet."""
+    """Return the topology in inventories/lab, with this name and with this third octet in its subnet."""
     text = (CHECKOUT / "inventories/lab/topology.yml").read_text()
     topology: dict[str, Any] = yaml.safe_load(text.replace("10.89.40.", f"10.89.{third_octet}."))
     return topology | {"name": name}

@@ -1,4 +1,4 @@
-"""Reports of lynis and ssh-audit about a load balancer, a web server and a time server."""
+"""Checks the hardening of a load balancer, a web server and a time server with lynis and ssh-audit."""
 
 import json
 import subprocess
@@ -12,7 +12,7 @@ import pytest
 
 from tests.e2e.conftest import Stack, running_lab
 
-LYNIS_SECONDS = 600  # includes the installation, on a busy machine
+LYNIS_SECONDS = 600  # enough to install and run lynis on a busy machine
 MIN_HARDENING_INDEX = 75  # lowest acceptable lynis score out of 100; a node without hardening scores 60
 REPORT = "/var/log/lynis-report.dat"
 RUN_LYNIS = f"""export LC_ALL=C DEBIAN_FRONTEND=noninteractive
@@ -35,7 +35,7 @@ web: {shop: {nodes: [web1]}}
 """
 
 
-KEY_AND_CERTIFICATE = {"ssh-ed25519", "ssh-ed25519-cert-v01@openssh.com"}  # one host key, signed by the cluster
+KEY_AND_CERTIFICATE = {"ssh-ed25519", "ssh-ed25519-cert-v01@openssh.com"}  # one host key and its certificate
 
 
 @pytest.fixture(scope="module")

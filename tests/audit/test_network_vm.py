@@ -1,6 +1,7 @@
 """Tests the `network` role in a virtual machine: bonds, VLANs, routes, and the rollback of changes.
 
-Containers have no bonds or VLANs, cannot lose power, and do not boot a kernel.
+These tests need a virtual machine, because containers have no bonds or VLANs, cannot lose power, and do not boot
+a kernel.
 """
 
 import os

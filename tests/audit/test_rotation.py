@@ -1,4 +1,4 @@
-"""Secret rotations that run under load, or are killed halfway."""
+"""Checks that a secret rotation rejects no client under load, and can be resumed after it is killed halfway."""
 
 import base64
 import http.client

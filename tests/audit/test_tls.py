@@ -1,4 +1,4 @@
-"""Reports of sslyze about the TLS of haproxy and nginx."""
+"""Checks the TLS protocols, ciphers and certificate chains of haproxy and nginx with the scanner sslyze."""
 
 import json
 import os

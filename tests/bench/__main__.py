@@ -26,8 +26,8 @@ from tests.bench.lab import new_nodes, write_topology
 from tests.bench.tools import TOOLS, Cluster, Shell, Tool
 from tests.bench.usage import Usage, measure
 
-# Each series of runs uses new nodes. The outer key says whether the packages are preinstalled. Each inner entry
-# maps the name of a run to the load balancing weight of web1 in that run.
+# There are two series of runs, and each series starts with new nodes. The outer key says whether the packages are
+# preinstalled. Each inner entry maps the name of a run to the load balancing weight of web1 in that run.
 SERIES = {
     True: {"first run, packages present": 1, "no change": 1, "one weight changed": 2},
     False: {"first run, packages missing": 1},
@@ -40,7 +40,8 @@ def measure_tool(tool: Tool, contents: dict[int, Sequence[Content]]) -> Iterator
     """Set up new nodes with a tool, and yield each kind of run with its resource use.
 
     Args:
-        contents: The content to install, keyed by the weight of web1. The first tool's runs fill this in.
+        contents: The packages, accounts, files and units to install, keyed by the weight of web1. This function
+            fills the dictionary when it measures the first tool, `cluster up`. The other tools read it.
     """
     for with_packages, runs in SERIES.items():
         with new_nodes(tool.folder, with_packages=with_packages) as hosts:

@@ -44,7 +44,7 @@ def run_script(host: Host, script: str, stdin: str = "") -> str:
 
 
 def read_contents(folder: Path) -> list[Content]:
-    """Return the content of all nodes of a cluster that is up."""
+    """Return the packages, accounts, units and files of each node of a running cluster."""
 
     def read_node(host: Host) -> Content:
         changes = json.loads(run_script(host, "python3 -", LIST_CHANGES))

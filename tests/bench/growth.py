@@ -1,7 +1,8 @@
 """Measure how the cost of a run grows with the number of nodes.
 
-Usage: .venv/bin/python -m tests.bench.growth [NODES ...]. The default is 10 and 40 nodes: two load balancers,
-and web servers. One lab grows from each size to the next.
+Usage: .venv/bin/python -m tests.bench.growth [NODES ...]. Each NODES is a cluster size; the default sizes are
+10 and 40. Two of the nodes are load balancers, and the rest are web servers. All sizes are measured in the same
+lab, which gets more nodes for each size.
 """
 
 import os

@@ -15,7 +15,8 @@ from tests.bench.content import run_script
 from tests.bench.tools import BIN, run_checked
 from tests.paths import ROOT
 
-# The packages that the node image has in addition to a minimal server. The SSH server needs openssh-client.
+# The packages that the node image has in addition to a minimal server. PURGE removes them. openssh-client must
+# stay installed, because the SSH server needs it.
 EXTRA_PACKAGES = sorted({*COMMON_PACKAGES, *SERVER_PACKAGES} - {"openssh-client"})
 PURGE = f"""set -e
 export DEBIAN_FRONTEND=noninteractive

@@ -20,9 +20,8 @@ def if_changed(fragment: str) -> Callable[[], bool]:
     return lambda: any(result.did_change() for result in matching)
 
 
-server.shell(
-    commands=["sysctl --system || true"], _if=if_changed("/sysctl.d/")
-)  # containers cannot change all kernel settings
+# Ignore errors of sysctl, because some kernel settings cannot be changed in a container.
+server.shell(commands=["sysctl --system || true"], _if=if_changed("/sysctl.d/"))
 systemd.daemon_reload(_if=if_changed("/systemd/"))
 for unit in node["units"]:
     systemd.service(service=unit, running=True, enabled=True)

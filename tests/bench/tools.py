@@ -87,7 +87,7 @@ class Pyinfra(Tool):
         shutil.copy(Path(__file__).with_name("pyinfra_deploy.py"), self.folder / "pyinfra/deploy.py")
 
     def data(self, content: Content) -> dict[str, object]:
-        """Write the content of a node, and return its data for the inventory."""
+        """Write a node's content to local files for pyinfra. Return the node's variables for the inventory."""
         node_dir = self.folder / "pyinfra" / content.host.name
         files = unpack(content, node_dir / "files")
         lists = {"packages": content.packages, "accounts": content.accounts, "units": content.units}
@@ -123,4 +123,5 @@ class Cluster(Tool):
         run_checked(BIN / "cluster", "up", self.folder, "--yes")
 
 
-TOOLS = (Cluster, Shell, Pyinfra, Playbook)  # Cluster is first, because the others copy its result
+# `Cluster` must run first, because the other tools install what `cluster up` has put on the nodes.
+TOOLS = (Cluster, Shell, Pyinfra, Playbook)

@@ -11,7 +11,8 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 
 TICKS = os.sysconf("SC_CLK_TCK")
-# Sums up utime, stime, cutime and cstime of all processes (proc_pid_stat(5)). PID 1 includes exited processes.
+# Prints a node's processor time: the sum of utime, stime, cutime and cstime of all processes (proc_pid_stat(5)).
+# Processes that have exited are counted too, because their time is included in cutime and cstime of PID 1.
 NODE_TICKS = (
     "cat /proc/[0-9]*/stat | awk '{ sub(/.*\\) /, \"\"); sum += $12 + $13 + $14 + $15 } END { print sum }'"
 )

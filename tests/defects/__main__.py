@@ -3,8 +3,11 @@
 Usage: make defects [GROUP="e2e first"]. GROUP is the beginning of a group's name, such as `unit` or `molecule`.
 
 A defect is a deliberate bug. It names the test that must catch it, and the test group that contains that test.
-All defects of a group are planted together, except those that would hide other defects. Only the named tests run.
-Groups with nodes create the same labs as `make test`, so do not run the two commands at the same time.
+All defects of a test group are planted together. A defect that would hide other defects is planted separately.
+Only the tests that the defects name are run.
+
+Do not run `make defects` and `make test` at the same time. The `molecule` and `e2e` test groups create labs
+(clusters of containers), and both commands would use the same labs.
 
 Exit codes: 0 if all defects were caught, 1 if a defect was missed, 2 if there is no such group.
 """
@@ -41,7 +44,8 @@ def split_into_batches(defects: Iterable[Defect]) -> list[list[Defect]]:
 def find_missed_defects(defects: Sequence[Defect]) -> list[str]:
     """Plant defects of one group, run their tests, and return a line for each defect that was not caught.
 
-    Only a failed test catches a defect. A test that did not start proves nothing.
+    A defect counts as caught only if its test ran and failed. A skipped test, or an error in the test's setup,
+    does not count.
     """
     group = defects[0].group
     print(f"\n=== {group}: {len(defects)} defects", flush=True)

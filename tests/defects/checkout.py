@@ -29,8 +29,9 @@ class Checkout:
     def run(self, argv: Sequence[str], extra_env: Mapping[str, str]) -> int:
         """Run a program of the virtual environment with the variables in `extra_env`, and return its exit code.
 
-        The virtual environment points to the original checkout. PYTHONPATH takes precedence, so the program and
-        all its child processes import this copy. After Ctrl-C, the program gets time to remove its nodes.
+        The program and its child processes must import this copy, although the virtual environment points to the
+        original checkout. The method therefore sets PYTHONPATH, which takes precedence. After Ctrl-C, the method
+        waits for the program to exit, so that the program can remove its lab nodes.
         """
         search_path = f"{self.folder}/.venv/bin:{os.environ['PATH']}"
         environment = {**os.environ, "PATH": search_path, "PYTHONPATH": str(self.folder), **extra_env}

@@ -12,8 +12,8 @@ class Defect:
         file: The path of the file in the checkout.
         old: The text to replace. The file contains it exactly once.
         new: Its replacement.
-        group: A group that `make test` runs: `unit FILE`, `molecule SCENARIO` or `e2e GROUP`.
-        test: The name of the test function. It must not depend on earlier tests.
+        group: The test's group in `make test`: `unit FILE`, `molecule SCENARIO` or `e2e GROUP`.
+        test: The name of the test function. The test must work without the tests that normally run before it.
         alone: Whether the defect is planted alone, because it would hide other defects of its group.
     """
 

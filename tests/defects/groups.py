@@ -1,4 +1,7 @@
-"""The groups of tests that `make test` runs, and their files."""
+"""List the test groups that `make test` runs, and the test files of each group.
+
+A test group has the form `unit FILE`, `molecule SCENARIO` or `e2e GROUP`.
+"""
 
 import ast
 import sys

@@ -84,7 +84,7 @@ WITH_NODES = (
         'event.status == "changed" and not event.diff:',
         "e2e first",
         "test_plan_names_every_change_by_hand_and_up_undoes_it",
-        alone=True,  # the files that the test changes would stay changed for the other tests
+        alone=True,  # with this defect, the test's manual changes would remain and disturb the other tests
     ),
     Defect(
         "An alert fires if a node is down.",

@@ -1,1 +1,1 @@
-"""End-to-end tests on real nodes: the tasks of a user, and failures."""
+"""End-to-end tests on running nodes. They cover what users do with `cluster`, and how a cluster handles faults."""

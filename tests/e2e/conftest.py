@@ -1,4 +1,4 @@
-"""Fixtures with labs that several tests share. Tests repair what they break."""
+"""Fixtures that provide labs (clusters of containers). Tests share these labs, and must repair what they break."""
 
 import json
 import os
@@ -110,13 +110,13 @@ def remove_lab(folder: Path) -> None:
 
 
 def remove_earlier_labs() -> None:
-    """Remove the labs of earlier modules, because memory and inotify instances suffice for only a few labs."""
+    """Remove the labs of earlier test modules. A machine has memory and inotify instances for only a few labs."""
     while ACTIVE_LABS:
         remove_lab(ACTIVE_LABS.pop())
 
 
 def bring_up(folder: Path, text: str, *options: str) -> Done:
-    """Write a topology and run `up`, after removing the remains of an aborted test."""
+    """Write a topology and run `up`. Unless labs are kept, first remove any lab that still exists."""
     if not KEPT_LABS_DIR:
         remove_earlier_labs()
         ACTIVE_LABS.append(folder)
@@ -137,7 +137,11 @@ def reusable_lab_status(folder: Path, text: str) -> Done | None:
 
 
 def lab_folder(folder: Path) -> Path:
-    """Return the directory of a lab: `folder`, or, if CLUSTER_LABS is set, a directory of that name there."""
+    """Return the directory of a lab.
+
+    This is `folder`, unless CLUSTER_LABS is set. In that case, it is the subdirectory of CLUSTER_LABS that has the
+    same name as `folder`.
+    """
     return Path(KEPT_LABS_DIR) / folder.name if KEPT_LABS_DIR else folder
 
 
@@ -181,7 +185,7 @@ def keys(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="session")
 def lab(tmp_path_factory: pytest.TempPathFactory, keys: Path) -> Iterator[Stack]:
-    """Return the three-node lab that is shared by the tests of operators, logs and the firewall."""
+    """Return the three-node lab that the tests of operators, logs and the firewall share."""
     text = with_slow_vrrp(small_lab.topology(keys))
     with running_lab(tmp_path_factory.mktemp("small"), text, "--no-verify") as running_stack:
         yield running_stack

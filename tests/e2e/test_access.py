@@ -46,7 +46,7 @@ def certificate_states(lab: Stack) -> dict[str, str]:
 
 
 def test_a_one_minute_certificate_works(lab: Stack, keys: Path) -> None:
-    """test_an_expired_certificate_is_refused uses this certificate again."""
+    """A new certificate allows a login. test_an_expired_certificate_is_refused reuses it after it has expired."""
     grant(lab, keys, "carol", "--for", "1m", key="short")
     assert login(lab, keys / "short", "carol", "true").returncode == 0
 
@@ -267,7 +267,10 @@ def test_changed_history_is_detected(lab: Stack) -> None:
 
 
 def test_an_expired_certificate_is_refused(lab: Stack, keys: Path) -> None:
-    """The first test of this file created the certificate, which has usually expired by now."""
+    """A login with the one-minute certificate from this file's first test fails after it has expired.
+
+    Usually the minute has passed by now. If not, the test waits.
+    """
 
     def is_refused() -> bool:
         return DENIED in login(lab, keys / "short", "carol", "true").stderr

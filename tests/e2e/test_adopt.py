@@ -1,4 +1,4 @@
-"""`cluster adopt`: machines that already run services become a cluster, and their clients notice at most a reload.
+"""`cluster adopt` turns machines with running services into a cluster. Clients notice no more than a reload.
 
 `make test` runs one of the example configurations in `SET_UPS`. `make drill` also runs the others.
 """
@@ -116,8 +116,8 @@ def take_over(hosts: Machines, set_up: SetUp, folder: Path, *options: str) -> No
 def assert_replicated(hosts: Machines, written: int) -> None:
     """Check that all machines get the rows within ten seconds.
 
-    The limit is short in order to detect a replica that lost its connection. Such a replica needs a minute to
-    notice the loss.
+    The time limit is short so that the check fails if a replica has lost its connection. With a long limit, the
+    replica would notice the loss after a minute, reconnect, and pass the check.
     """
     wait_for("replication", lambda: min(row_counts(hosts)) >= written, 10, every=1)
 

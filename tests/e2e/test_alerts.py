@@ -28,8 +28,8 @@ from .support.monitoring_costs import (
 pytestmark = only_in_drills
 NETWORK = "10.89.83"
 VIP = f"{NETWORK}.100"
-# Both values are percentages of the total memory. The memory alert's threshold is HEADROOM above the usage before
-# the lab starts. A test raises the usage to EXCESS above that threshold.
+# Both values are percentages of the total memory. The threshold of the memory alert is the usage before the lab
+# starts, plus HEADROOM. To fire the alert, a test raises the usage to that threshold plus EXCESS.
 HEADROOM, EXCESS = 12, 3
 COST_SECONDS = 90.0
 LONG_TIMEOUT = 3 * ALERT_TIMEOUT  # alerts that are not urgent fire later
@@ -90,7 +90,8 @@ os.makedirs(folder)
 with open(f"{folder}/cert.pem", "wb") as file:
     file.write(made.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 """
-METRICS_UNITS = "cluster-metrics prometheus-node-exporter"  # restarted, because lab units do not see later mounts
+# Tests restart these units after a mount, because a unit in a lab does not see mounts made after its start.
+METRICS_UNITS = "cluster-metrics prometheus-node-exporter"
 NGINX_CONF = "/etc/nginx/nginx.conf"
 ZONE = "limit_req_zone $server_name zone=slow:1m rate=1r/s;"
 LOCATIONS = (
@@ -174,7 +175,7 @@ def run_sql(stack: Stack, node: str, sql: str) -> str:
 
 
 def test_monitoring_of_eleven_nodes_is_cheap(lab: Stack) -> None:
-    """Measures memory and processor time at the default interval."""
+    """At the default scrape interval, the memory and processor time of monitoring stay within their limits."""
     path = lab.folder / "topology.yml"
     text = path.read_text(encoding="utf-8")
     path.write_text(text.replace("  interval: 2s\n  patience: 4s\n", ""), encoding="utf-8")
@@ -268,7 +269,10 @@ def test_replication_lag_fires_an_alert(lab: Stack, receiver: Receiver) -> None:
 
 
 def test_databases_with_no_or_two_writers_fire_alerts(lab: Stack, receiver: Receiver) -> None:
-    """The primary fails. Then the test turns a replica into a second primary that has its own replica."""
+    """An alert fires when the primary is stopped, and another alert fires when there are two primaries.
+
+    To get two primaries, the test promotes a replica by hand, and makes another replica follow it.
+    """
     primary = lab.status()["databases"]["orders"]["primary"]
     alerts = {("DatabaseNoWriter", "orders"), ("DatabaseServerDown", primary)}
     trigger_alerts(lab, receiver, {primary: "systemctl stop mariadb"}, alerts)

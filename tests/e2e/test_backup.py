@@ -32,7 +32,7 @@ from .support.command import Done, wait_for
 from .support.data_tier import DRILL, only_in_drills
 from .support.lean import without_hardening
 
-# In `make test`, an arbiter takes the place of the third server, because each restore restarts all servers.
+# To save time in `make test`, an arbiter takes the place of the third server. Each restore restarts all servers.
 NODES, ARBITER = (("db1", "db2", "db3"), "") if DRILL else (("db1", "db2"), "arbiter: bak1")
 FILE_NODES = NODES[-2:]  # the nodes whose files are backed up
 TOPOLOGY = f"""
@@ -153,7 +153,10 @@ def test_status_shows_a_passed_restore_test(backups: Backups) -> None:
 
 
 def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path) -> None:
-    """The restored files match the originals. Only the keys from `backup keys --print` decrypt the backup."""
+    """The restored files match the originals.
+
+    The key that `backup keys --print` writes decrypts the backup, and a wrong key does not.
+    """
     assert not own_files_result(backups.cli("backup", "run", "cluster", "-o", "json"))["new"], (
         "`up` did not back up the current topology and secrets"
     )
@@ -225,7 +228,10 @@ def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
 
 
 def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
-    """Rows are deleted by mistake. The restore is killed and repeated, and begins a new series of binary logs."""
+    """A restore brings back rows that were deleted by mistake, even if it is killed and has to be repeated.
+
+    The restore starts a new series of binary logs. The backups from before the restore must remain usable.
+    """
     with shop.ledger("kept") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
     expected = shop.ids_per_node("kept")[0]
@@ -258,7 +264,10 @@ def test_the_running_database_is_restored(shop: Shop, backups: Backups) -> None:
 
 @only_in_drills
 def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups) -> None:
-    """Two tables with a foreign key between them are each restored to the moment before a mistaken UPDATE."""
+    """Two tables are each restored under a new name, as they were before a mistaken UPDATE.
+
+    A foreign key links the two tables. The live table must stay unchanged.
+    """
     constraint = "CONSTRAINT which FOREIGN KEY (good) REFERENCES goods (id)"
     shop.execute("CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), twice INT AS (id * 2) STORED)")
     shop.execute(f"CREATE TABLE sold (id INT PRIMARY KEY, good INT, {constraint})")
@@ -277,7 +286,10 @@ def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups)
 
 
 def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None:
-    """The undo brings the previous data back on every node, and begins a third series of binary logs."""
+    """An undo of an earlier test's restore brings the previous data back on every node.
+
+    Like the restore, the undo starts a new series of binary logs.
+    """
     result = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {result['seconds']} s: {result['stages']}")
     assert shop.ids_per_node("kept") == [{1}] * len(shop.nodes)
@@ -314,7 +326,10 @@ def test_writes_continue_while_the_last_node_receives_the_restored_data(shop: Sh
 
 @only_in_drills
 def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> None:
-    """The restore is killed once during writes. No other node has to send a full copy, and no write is lost."""
+    """A node is restored while clients write, although the restore is killed once and repeated.
+
+    No other node has to send a full copy of the data, and no write is lost.
+    """
     args = ("restore", "main", "--node", "db3")
     with shop.ledger("rotten") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
@@ -384,7 +399,10 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
 
 @only_in_drills
 def test_a_node_that_could_not_catch_up_is_not_restored(shop: Shop, backups: Backups) -> None:
-    """The other nodes no longer have the binary logs after the last backup. The error names alternatives."""
+    """The restore is refused if the other nodes no longer have all changes made after the last backup.
+
+    The error names an alternative.
+    """
     backups.wait_for_binlogs(time.time())
     shop.execute("CREATE TABLE forgotten (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1300))")
     with backups.sources_stopped(shop.nodes):
@@ -427,7 +445,10 @@ def test_a_killed_restore_is_finished_or_undone(
 @only_in_drills
 @pytest.mark.parametrize("trouble", ["small", "away"])
 def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: str) -> None:
-    """If the disk is full or unmounted, no partial backup is listed, errors are reported, and no logs are lost."""
+    """If the backup disk is full or unmounted, the errors are reported.
+
+    No partial backup is listed, and no binary logs are lost.
+    """
     before = backups.ids()
     shop.execute(f"CREATE TABLE {trouble}_store (id INT PRIMARY KEY AUTO_INCREMENT, v VARCHAR(1200))")
     with getattr(backups, trouble)():
@@ -538,7 +559,7 @@ def test_a_lost_node_leaves_no_gap_in_the_binary_logs(shop: Shop, backups: Backu
 
 
 def check_loss_of_the_source(shop: Shop, backups: Backups) -> None:
-    """The node that provided the last binary logs fails and returns. Fetching continues from another node."""
+    """Check that the backup node fetches binary logs from another database node if its current source fails."""
     with shop.ledger("more") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
         backups.wait_for_binlogs(time.time())
@@ -557,7 +578,10 @@ def check_loss_of_the_source(shop: Shop, backups: Backups) -> None:
 
 @only_in_drills
 def test_duration_and_size_of_backups(shop: Shop, backups: Backups) -> None:
-    """Compares the duration of backups with manual copies, and the size of incremental with full backups."""
+    """A full backup takes less than three times as long as running mariabackup by hand.
+
+    After 1 % of the rows have changed, an incremental backup has less than a fifth of the full backup's size.
+    """
     with closing(shop.connect()) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE TABLE big (id INT PRIMARY KEY, v VARCHAR(1300))")
         for start in range(0, MEGABYTES * 760, 5000):
@@ -595,7 +619,7 @@ def test_duration_and_size_of_backups(shop: Shop, backups: Backups) -> None:
 
 @only_in_drills
 def test_effect_of_a_backup_on_applications(shop: Shop, backups: Backups) -> None:
-    """Measures the effect of a backup on applications, on nodes that do not share cores."""
+    """During a backup, sysbench's throughput drops by less than MAX_SLOWDOWN. The nodes use separate cores."""
     target = sysbench.Target(shop.stack, shop.app_node, shop.app_node, "main", shop.address, 3306, shop.password)
     sysbench.install(target)
     with backups.with_separate_cores():
@@ -615,7 +639,7 @@ def test_effect_of_a_backup_on_applications(shop: Shop, backups: Backups) -> Non
 
 @only_in_drills
 def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
-    """Compares the downtime of a restore with the time needed to copy the data files on the same disk."""
+    """Print the downtime of a restore. For comparison, also print how long `cp` needs to copy the data files."""
     shop.execute("CREATE TABLE IF NOT EXISTS big (id INT PRIMARY KEY, v VARCHAR(1300))")
     rows = shop.ids_per_node("big")[0]
     victim = min(rows)

@@ -54,7 +54,7 @@ AFTER_COPY_STARTS = f"until [ -e {COPY_DIR}/ibdata1 ]; do sleep 0.01; done; {{0}
 START_FULL_BACKUP = "systemctl start --no-block cluster-backup@full:main"
 LIST_LEFTOVERS = "ls -d /var/lib/mysql?* /var/lib/mysql/.cluster-aside/* 2>/dev/null | grep -v mysql-files || true"
 GTID_QUERY = "SELECT @@GLOBAL.gtid_executed"
-# Deletes all data of a node. In a lab, the directory is a mount point.
+# Deletes all data of a node. The data directory itself stays, because it is a mount point in a lab.
 WIPE_DATA = "systemctl kill -s KILL mysql; systemctl stop mysql; find /var/lib/mysql -mindepth 1 -delete"
 
 pytestmark = only_in_drills
@@ -82,7 +82,7 @@ def test_backups_start_automatically(backups: Backups) -> None:
 
 
 def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: Backups) -> None:
-    """Backups are taken during writes, and then rows are deleted. The restore goes to an earlier position."""
+    """After backups during writes, rows are deleted. A restore to an earlier position has the exact rows."""
     with shop.ledger("orders") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
         backups.run("--full")
@@ -247,7 +247,10 @@ def pick_secondary(backups: Backups) -> str:
 
 
 def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """The restore is killed once during writes. No other node has to send a full copy, and no write is lost."""
+    """A node is restored while clients write, although the restore is killed once and repeated.
+
+    No other node has to send a full copy of the data, and no write is lost.
+    """
     node = pick_secondary(backups)
     args = ("restore", "main", "--node", node)
     with shop.ledger("rotten") as ledger:
@@ -335,7 +338,10 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
 
 
 def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Backups) -> None:
-    """The password changes after the last backup of the data and of the binary logs, so no backup has it."""
+    """A restored node rejoins its group even if no backup contains the current replication password.
+
+    The test changes the password after the last backup of the data and of the binary logs.
+    """
     node = pick_secondary(backups)
     backups.wait_for_binlogs(time.time())
     with backups.sources_stopped(NODES):
@@ -350,7 +356,7 @@ def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Back
 
 
 def test_a_node_is_not_restored_if_it_could_not_catch_up(shop: MysqlShop, backups: Backups) -> None:
-    """The other nodes no longer have the binary logs after the last backup. Nothing is changed."""
+    """The restore is refused if the other nodes have purged the binary logs written after the last backup."""
     node = pick_secondary(backups)
     backups.wait_for_binlogs(time.time())
     with backups.sources_stopped(NODES):
@@ -379,7 +385,10 @@ def test_the_state_before_a_statement_is_restored(shop: MysqlShop, backups: Back
 
 
 def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """A statement deletes rows by mistake. The restore is killed and repeated. No GTID is used twice."""
+    """A restore brings back rows that were deleted by mistake, even if it is killed and has to be repeated.
+
+    No GTID is used twice.
+    """
     with shop.ledger("kept") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
         position, expected = shop.snapshot("kept")
@@ -416,7 +425,10 @@ def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> 
 
 
 def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) -> None:
-    """The undo brings the previous data back on every node, and starts a third range of GTIDs."""
+    """An undo of the previous test's restore brings the earlier data back on every node.
+
+    Like the restore, the undo skips all GTIDs that were used before it.
+    """
     old_gtids = executed_gtids(shop)
     done = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {done['seconds']} s: {done['stages']}")

@@ -66,7 +66,10 @@ def shop(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> MysqlShop:
 
 
 def test_a_drill_restores_deleted_rows(backups: Backups) -> None:
-    """The binary logs also contain the statements that created the drill's account."""
+    """`cluster drill` deletes rows and restores them from the backups.
+
+    The restore must work although the binary logs also contain the statements that created the drill's account.
+    """
     wait_for("a full backup", lambda: backups.ids("full"), TIMEOUT, every=1)
     assert_drills_passed(drill(backups.stack, "backup/main/rows-deleted", "--force"))
 
@@ -162,7 +165,10 @@ def test_a_killed_restore_of_a_replica_is_finished_or_undone(
 
 
 def test_a_former_primary_fetches_its_own_transactions(shop: MysqlShop, backups: Backups) -> None:
-    """A server ignores replicated transactions with its own server id, unless it is configured otherwise."""
+    """A former primary is restored, and must fetch transactions that it wrote itself after the last backup.
+
+    By default, a server would ignore these transactions, because they have its own server id.
+    """
     backups.wait_for_binlogs(time.time())
     with backups.sources_stopped(NODES):
         shop.execute("CREATE TABLE own (id INT PRIMARY KEY)")
@@ -181,7 +187,7 @@ def test_a_replica_is_not_restored_if_it_could_not_catch_up(shop: MysqlShop, bac
 
 
 def test_a_drill_replaces_a_lost_primary(lab: Stack) -> None:
-    """With two nodes, writes wait until the old primary has rejoined."""
+    """`cluster drill` replaces the primary. As there are only two nodes, writes wait for the old one to rejoin."""
     check_primary_replaced(lab)
 
 

@@ -192,7 +192,10 @@ def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:
     ],
 )
 def test_the_bucket_drills_pass(lab: Stack, site: Site, fault: str, error: str) -> None:
-    """Each drill takes about a minute."""
+    """`cluster drill` simulates each fault of the bucket, and the backup job logs the matching error.
+
+    Each case takes about a minute.
+    """
     wait_for("a full backup", lambda: site.backups.ids("full"), TIMEOUT, every=1)
     since = int(time.time())
     assert_drills_passed(drill(lab, f"backup/main/bucket-{fault}"))

@@ -286,7 +286,10 @@ def disconnect_node(cache: Cache) -> Callable[[Writers], object]:
 
 
 def return_during_failover(cache: Cache, name: str, delay: float) -> Callable[[Writers], object]:
-    """Return a fault that applies the drill `name` to the primary, until `delay` s after a Sentinel notices."""
+    """Return a fault that makes the primary fail and then return while the failover is in progress.
+
+    `name` is the fault of `cluster drill` to inject. It ends `delay` seconds after a Sentinel has noticed it.
+    """
 
     def fault(_: Writers) -> None:
         node = cache.primary()
@@ -344,7 +347,7 @@ FAULTS = {
 
 
 def test_killing_the_primary_loses_nothing(cache: Cache) -> None:
-    """Afterwards, `up` changes nothing, and the new primary keeps its role."""
+    """No confirmed write is lost. After the failover, `up` changes nothing, and keeps the new primary."""
     result = cache.run_fault("node killed", kill_node(cache))
     assert result.gap <= GAP_SECONDS * TIME_FACTOR
     check_up_changes_nothing(cache)
@@ -380,7 +383,10 @@ def test_a_fault_loses_no_confirmed_write(cache: Cache, name: str, replicas: int
 @pytest.mark.parametrize("delay", [0, 0.3, 0.6])
 @pytest.mark.parametrize("name", ["process-frozen", "node-cut-off"])
 def test_a_primary_that_returns_during_a_failover_loses_no_write(cache: Cache, name: str, delay: float) -> None:
-    """Until Sentinel has reconfigured the last replica, that replica could confirm the old primary's writes."""
+    """No replica may confirm a write to the old primary if that write will be lost.
+
+    The risk exists until Sentinel has pointed the last replica at the new primary.
+    """
     result = cache.run_fault(
         f"{name}, back after {delay} s", return_during_failover(cache, name, delay), direct=True
     )
@@ -402,14 +408,17 @@ def test_replicas_reconnect_to_a_primary_that_was_briefly_frozen(cache: Cache) -
 
 @only_in_drills
 def test_sentinels_replace_the_primary_soon_after_they_were_blocked(cache: Cache) -> None:
-    """By default, Sentinels that were blocked would wait 30 seconds before a failover."""
+    """The failover must be quick, although by default Sentinels wait 30 seconds after they were blocked."""
     result = cache.run_fault("blocked Sentinels, node killed", block_sentinels_then_kill(cache))
     assert result.gap <= 2 * GAP_SECONDS
 
 
 @only_in_drills
 def test_a_restarted_primary_waits_for_blocked_replicas(cache: Cache) -> None:
-    """The replicas have writes that are not on the primary's disk."""
+    """No confirmed write is lost if the primary restarts while its replicas hang.
+
+    The replicas then have writes that are not on the primary's disk.
+    """
     cache.run_fault("blocked replicas, server killed -9", kill_with_blocked_replicas(cache))
     check_up_changes_nothing(cache)
 
@@ -442,7 +451,7 @@ def test_a_disconnected_replica_fires_an_alert(cache: Cache, receiver: Receiver)
 
 @only_in_drills
 def test_faults_fire_alerts(cache: Cache, receiver: Receiver) -> None:
-    """Two of three servers and Sentinels fail. Then the data nearly fills the memory."""
+    """Alerts fire when the server and the Sentinel hang on two of three nodes, and when memory is nearly full."""
     cache.wait_until_ready()
     other, survivor = (node for node in NODES if node != cache.primary())
     alerts = {("CacheServerDown", other), ("CacheNoPrimary", "sessions"), ("CacheNoFailover", survivor)}

@@ -214,9 +214,10 @@ def test_a_node_without_its_data_joins_again(lab: Stack, both: list[Service]) ->
 
 
 def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
-    """A new member replays old writes, including data that the other members have already deleted.
+    """Clients can still write while a member joins, even if the old writes add up to more than the quota.
 
-    If this data filled the new member's quota, the whole cluster would refuse writes.
+    A new member replays old writes, including data that the other members have already deleted. If this data
+    filled the new member's quota, all etcd members would refuse writes.
     """
     service = etcd
     first, *_, last = service.nodes
@@ -228,7 +229,7 @@ def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
 
 
 def test_a_member_is_replaced_while_clients_write(lab: Stack, both: list[Service], zookeeper: Service) -> None:
-    """The client becomes a member, and the ZooKeeper leader becomes a client."""
+    """No write is lost when two nodes swap roles: the client node and the node that is the ZooKeeper leader."""
     leader = zookeeper.leader()
     others = [node for node in zookeeper.nodes if node != leader]
     check_fault(both, "member replaced", lambda: change_nodes(lab, f"{', '.join(others)}, n4", leader))
@@ -304,7 +305,7 @@ def test_full_memory_fires_an_alert(monitored: Stack, zookeeper: Service, receiv
 
 
 def test_removed_services_stop_and_keep_their_data(lab: Stack) -> None:
-    """This test must run last, because the lab has no service afterwards."""
+    """etcd and ZooKeeper are removed from the topology. This test must run last, because the others need them."""
     path = lab.folder / "topology.yml"
     text = re.sub(r"(?ms)^coordination:.*?^(?=\w)", "", path.read_text())
     path.write_text(re.sub(r"(?m)^backup:.*\n", "", text))

@@ -61,7 +61,7 @@ KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of ki
 SWITCHOVER_SECONDS = 2.0
 TIME_FACTOR = 1 if DRILL else 3  # factor for time limits, because `make test` runs other labs at the same time
 BENCH_SECONDS = 32
-COPY_RATIO = 3.0  # limit for a node's time to join with 1 GB of data, relative to a plain copy of that data
+COPY_RATIO = 3.0  # an empty node must join in less than this multiple of the time for a plain copy of its 1 GB
 ACCOUNTS = "accounts: {shop: {schemas: [shop], rights: owner}}"
 SMALL_SETTINGS = 'settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}'
 TOPOLOGY = f"""
@@ -232,7 +232,10 @@ def check_verify_while_fenced(database: Database) -> None:
 @pytest.mark.parametrize("order", ORDERS)
 @pytest.mark.parametrize("missing", [False, True], ids=["", "one never returns"])
 def test_losing_all_nodes_at_once_loses_no_write(database: Database, missing: bool, order: str) -> None:
-    """The nodes recover automatically or by a command. With `missing`, the writer stays off until then."""
+    """After a power failure of all nodes, the database recovers, either automatically or through a command.
+
+    With `missing`, the node that accepted writes stays off until the other nodes have recovered without it.
+    """
     if (missing or order != AT_ONCE) and not DRILL:
         pytest.skip("only make drill runs this case")
     skip_other_modes_in_ci(database)
@@ -281,7 +284,10 @@ def recover(database: Database, lost: str) -> None:
 
 @only_in_drills
 def test_galera_restarts_after_its_nodes_failed_one_after_another(galera: Database) -> None:
-    """The node that failed first missed the last membership change, so plain Galera would wait for an operator."""
+    """The group restarts without an operator.
+
+    Galera by itself would not restart here, because the node that failed first missed the last membership change.
+    """
 
     def fault(ledger: Ledger) -> None:
         first = galera.writer()
@@ -311,7 +317,11 @@ def diverge(galera: Database, stop: str) -> str:
 
 @only_in_drills
 def test_a_crashed_galera_node_that_cannot_catch_up_gets_a_full_copy(galera: Database) -> None:
-    """The extra row simulates a recovered position that is behind the node's data."""
+    """If a node cannot apply the missed writes after a crash, it automatically gets a full copy of the data.
+
+    In a real crash, this happens if the recovered position is older than the node's data. The test simulates that
+    with a row that the node already has when the group writes it.
+    """
     node, journal = diverge(galera, "kill --signal=KILL"), "journalctl -q -u cluster-galera-catch-up -t python3"
     wait_for("a restart for a full copy", lambda: "full copy" in galera.stack.on(node, journal), 120, every=1)
     wait_for(f"{node} to serve reads again", lambda: galera.is_ready(node), 180, every=1)
@@ -348,7 +358,7 @@ def galera(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Database:
 
 @only_in_drills
 def test_up_restarts_a_group_whose_servers_all_stopped(galera: Database) -> None:
-    """Only a comparison of all positions shows which node has the latest data."""
+    """`up` must compare the positions of all nodes, to start the group from the node with the latest data."""
 
     def fault(_: Ledger) -> None:
         kill_all_servers(galera)
@@ -361,7 +371,10 @@ def test_up_restarts_a_group_whose_servers_all_stopped(galera: Database) -> None
 
 @only_in_drills
 def test_up_completes_an_interrupted_start_of_the_group(galera: Database) -> None:
-    """The last node bootstraps the group, as if `up` had been killed after that step. This takes half a minute."""
+    """`up` lets the other nodes join a group that only one node has started so far.
+
+    The test bootstraps the group by hand, as if `up` had been killed after that step. It takes half a minute.
+    """
     galera.settle()
     stack, first = galera.stack, galera.nodes[-1]
     for node in galera.nodes:
@@ -373,7 +386,11 @@ def test_up_completes_an_interrupted_start_of_the_group(galera: Database) -> Non
 
 @only_in_drills
 def test_a_lost_node_that_returns_forms_no_second_group(galera: Database) -> None:
-    """A node crashes while it is the only member, and has a write that the others lack. Takes about a minute."""
+    """A node that returns after the others have recovered without it must refuse to start.
+
+    The node crashed while it was the only member, so it has a write that the others lack. The test takes about a
+    minute.
+    """
     galera.settle()
     stack, (lost, *others) = galera.stack, galera.nodes
     for node in others:
@@ -467,9 +484,10 @@ OLD_DATA_PATHS = {
 
 @only_in_drills
 def test_a_node_whose_data_is_a_mount_point_gets_a_copy(database: Database) -> None:
-    """The old data is copied aside, because a mount point cannot be renamed.
+    """`rejoin --clone` works and keeps the old data, although a mount point cannot be renamed.
 
-    Only MariaDB needs `small_disk`. In a lab, MySQL's data directory is always a mount point.
+    For MariaDB, `small_disk` turns the data directory into a mount point. MySQL's data directory is always a mount
+    point in a lab.
     """
     if database.mode is GALERA:
         pytest.skip("a Galera node fetches the missing data by itself")

@@ -1,4 +1,8 @@
-"""A delayed replica does not slow writes, still has deleted data until its delay ends, and is promoted last."""
+"""Test a delayed replica.
+
+It must not slow down writes. It must keep deleted data until its delay is over. In a failover, it must be the last
+choice for the new primary.
+"""
 
 import json
 from collections.abc import Iterator

@@ -1,7 +1,8 @@
 """`cluster drill` with full disks.
 
-`cluster drill` refuses these faults in a lab, so the tests use machines with tmpfs disks. No other test checks how
-these drills affect clients. The module takes about ten minutes, so only `make drill` runs it.
+`cluster drill` refuses to fill a disk in a lab. So the tests declare their nodes as existing machines, and give
+them small tmpfs disks. No other test checks how these drills affect clients. The module takes about ten minutes,
+so only `make drill` runs it.
 """
 
 from collections.abc import Iterator

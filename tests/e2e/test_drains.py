@@ -45,7 +45,7 @@ SLOW_SECONDS = 0.3
 
 
 def slow_get(address: str, timeout: float) -> tuple[int, str]:
-    """Connect, wait, and then send a request. Because of the wait, a connection is nearly always open."""
+    """Connect, wait, and then send a request. The wait makes it likely that a drain meets an open connection."""
     connection = http.client.HTTPConnection(address, 80, timeout=timeout)
     try:
         connection.connect()

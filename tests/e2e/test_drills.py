@@ -45,7 +45,8 @@ logs: {nodes: [bak1]}
 backup: {nodes: [bak1]}
 monitoring: {nodes: [lb2], interval: 5s}
 """
-# The web servers, the database and the cache share their nodes, so multi-node faults target only the database.
+# The web servers, the database and the cache share their nodes, so a fault on several of these nodes hits all
+# three services. Such faults are therefore listed only for the database.
 OUTAGE_FAULTS = (
     "load-balancer/edge/port-blocked",
     "load-balancer/edge/servers-cut-off",
@@ -58,9 +59,10 @@ OUTAGE_FAULTS = (
     "logs/receivers/certificate-expired",
     "logs/sender/certificate-expired",
 )
-# A drill with --force may fail because of an outage, and for the further reasons listed here. An alert can be
-# missing, because the only monitoring node is one of the killed load balancers. The cache can lose writes, because
-# only its last snapshot survives if all its nodes fail.
+# The tests accept that a drill with --force fails because of an outage. For the drills listed here, they accept a
+# further reason. When both load balancers are killed, an alert can be missing, because one of them is the only
+# monitoring node. When all of the cache's nodes are killed, writes can be lost, because only the last snapshot
+# survives.
 OTHER_REASONS = {
     "load-balancer/edge/two-nodes-killed": ["no alert detected"],
     "load-balancer/edge/all-nodes-killed": ["no alert detected"],
@@ -105,7 +107,7 @@ def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) ->
     ],
 )
 def test_a_sender_loses_only_the_documented_records(shop: Stack, fault: str, fewest: int, most: int) -> None:
-    """The client writes 300 records during the fault."""
+    """The client writes 300 records during the fault. Between `fewest` and `most` records may be lost."""
     row = run_forced_drill(shop, f"logs/sender/{fault}", "records of ")
     [lost] = [client["lost"] for client in row["clients"] if client["name"].startswith("records of ")]
     assert fewest <= lost <= most
@@ -120,7 +122,10 @@ def test_a_drill_keeps_a_copy_that_a_user_restored(shop: Stack) -> None:
 
 
 def test_the_backup_of_a_killed_drill_is_repeated(shop: Stack) -> None:
-    """The cluster is healthy again only after a backup has succeeded. The test takes about a minute."""
+    """Kill a drill that makes a backup fail, and check that the cluster becomes healthy again.
+
+    The cluster is healthy only after the backup has been repeated successfully. The test takes about a minute.
+    """
     shop.settle()
     kill_drill(shop, "backup/main/repository-damaged", "fault", 10)
 
@@ -150,7 +155,7 @@ def test_the_backups_are_intact_after_all_drills(shop: Stack) -> None:
 
 @pytest.mark.parametrize("target", ["edge/shop", "database/main"])
 def test_bench_follows_the_weights_and_hardly_any_request_fails(shop: Stack, target: str) -> None:
-    """Requests follow the weights, and hardly any fails during a reload or while a server is drained."""
+    """Servers get requests in proportion to their weights. Hardly any request fails during a reload or a drain."""
     done = cluster("bench", target, "-C", shop.folder, "-o", "json")
     assert done.code == 0, done
     parts = {row["part"]: row for row in done.json["parts"]}

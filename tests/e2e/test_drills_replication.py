@@ -61,7 +61,11 @@ def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None
 
 
 def test_the_primary_returns_after_the_replicas_have_dropped_their_connections(shop: Stack) -> None:
-    """The replicas drop the connections after 20 s. Without TCP resets, the primary would hang for 15 minutes."""
+    """Cut off the primary for 30 s, and check that the cluster is soon healthy again.
+
+    The replicas drop their connections to the primary after 20 s. If the primary did not get TCP resets for these
+    connections afterwards, it would hang for 15 minutes.
+    """
     row = run_forced_drill(shop, "database/main/node-cut-off", options=("--seconds", "30"))
     assert row["moments"]["healthy"] < 120
 

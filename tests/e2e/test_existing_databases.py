@@ -158,7 +158,11 @@ def check_two_servers_refused(site: Site, first: str, second: str) -> None:
 
 @pytest.mark.parametrize("mode", ["replication"])
 def test_two_machines_in_use_are_refused(site: Site, mode: str) -> None:
-    """`make test` runs only this test of the module. Resolving the error would take minutes, so it is omitted."""
+    """`up` refuses to join two servers that both have data.
+
+    This is the only test of the module that `make test` runs. It stops at the error, because resolving the
+    conflict and running `up` again would take minutes.
+    """
     del mode
     check_two_servers_refused(site, "db2", "db1")
 
@@ -193,7 +197,10 @@ def test_existing_rows_reach_every_node(site: Site, mode: str, node: str, runnin
 @only_in_drills
 @pytest.mark.parametrize("mode", ["galera"])
 def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) -> None:
-    """A spare, a standby or a backup node does not need the existing server. `up` must not just stop it."""
+    """`up` refuses to make a machine a spare, a standby or a backup node while its database server has data.
+
+    These roles would stop the existing server.
+    """
     del mode
     site.install_servers({"db3": "shop"})
     nodes, arbiter = ("db1", "db2"), {"arbiter": "db3"}
@@ -213,7 +220,10 @@ def test_a_server_in_use_is_not_stopped_for_another_role(site: Site, mode: str) 
 @only_in_drills
 @pytest.mark.parametrize("mode", ["replication"])
 def test_a_small_disk_is_refused_before_a_change(site: Site, mode: str) -> None:
-    """The error reports the lack of space. `up` succeeds after the disk has grown, even on a mount point."""
+    """`up` reports the lack of space, and succeeds after the disk has grown.
+
+    The data directory is a mount point here, which must work too.
+    """
     del mode
     site.install_servers({"db2": "shop"})
     site.run("db1", "mkdir -p /var/lib/mysql && mount -t tmpfs -o size=200M tmpfs /var/lib/mysql")
@@ -228,7 +238,7 @@ def test_a_small_disk_is_refused_before_a_change(site: Site, mode: str) -> None:
 @only_in_drills
 @pytest.mark.parametrize("mode", ["replication"])
 def test_a_failed_replica_stops_the_run_and_the_reason_is_shown(site: Site, mode: str) -> None:
-    """The existing server continues to run, and the next `up` succeeds."""
+    """A replica cannot start, because its port is taken. The existing server keeps running; a later `up` works."""
     del mode
     site.install_servers({"db2": "shop"})
     address = site.machines.addresses["db1"]

@@ -48,7 +48,10 @@ MANUAL_SETUP = {
 
 @pytest.fixture(scope="module")
 def used(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machines]:
-    """Return machines with manually configured services. Only `make drill` builds a Debian 12 image, too."""
+    """Return machines with manually configured services.
+
+    Both run Debian 13 in `make test`. In `make drill`, one runs Debian 12, for which a second image is built.
+    """
     releases = {"edge": "bookworm" if DRILL else "trixie", "app": "trixie"}
     with machines.running("services-e2e", SUBNET, releases, tmp_path_factory.mktemp("key")) as hosts:
         for name, command in MANUAL_SETUP.items():

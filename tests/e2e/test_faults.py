@@ -43,7 +43,10 @@ def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     ],
 )
 def test_the_virtual_ip_leaves_a_node_that_cannot_serve(stack: Stack, fault: str, reason: str) -> None:
-    """Each case takes five seconds. No other test runs cluster-vip-watch.service with a real fault."""
+    """cluster-vip-watch.service gives up the virtual IP during the fault, and logs the reason.
+
+    No other test runs that service with a real fault. Each case takes five seconds.
+    """
     stack.settle()
     journal = f"journalctl -q -u cluster-vip-watch --since @{int(time.time())}"
     with injected_fault(stack, f"load-balancer/edge/{fault}", "lb1"):

@@ -129,7 +129,7 @@ def test_vrrp_works_after_a_cold_start(lab: Stack) -> None:
 
 @only_in_drills
 def test_without_the_vrrp_rule_a_cold_start_has_two_holders(lab: Stack) -> None:
-    """This proves that the previous test can fail."""
+    """Without the firewall rule for VRRP, both nodes take the virtual IP. So the previous test is able to fail."""
     for node in ("lb1", "lb2"):
         rule = '/l4proto 112 counter name "vrrp"/d'
         lab.on(node, f"sed -i '{rule}' /etc/cluster/firewall.nft && systemctl reload cluster-firewall")
@@ -279,7 +279,7 @@ def test_the_old_rules_return_if_the_control_machine_is_killed(lab: Stack, locko
 
 @only_in_drills
 def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
-    """The rules and the rollback timer of a killed run still exist. The next run succeeds, without a rollback.
+    """A killed run left its rules and its rollback timer behind. The next run must succeed, without a rollback.
 
     The timer is set to fire long after the next run has changed the firewall.
     """
@@ -305,7 +305,10 @@ def test_up_continues_after_an_unconfirmed_run(lab: Stack) -> None:
 
 
 def test_an_excluded_control_machine_is_refused_before_a_change(lab: Stack, tmp_path: Path) -> None:
-    """The topology lists the lab's nodes as existing machines, and `firewall.operators` omits this machine."""
+    """`up` refuses rules that would lock it out, because `firewall.operators` omits this machine.
+
+    For this test, the topology lists the lab's nodes as existing machines.
+    """
     key = lab.workspace.paths.operator_key
     nodes = "".join(f"  {name}: {{address: {address}}}\n" for name, address in ADDRESSES.items())
     (tmp_path / "topology.yml").write_text(

@@ -26,7 +26,7 @@ def full(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 def test_up_succeeds_and_a_second_one_changes_nothing(full: Path) -> None:
-    """The first run passes the verification, and a second one that applies every role changes nothing."""
+    """The first run passes the verification. A second run applies every role again, and changes nothing."""
     first = cluster("up", full, "-o", "json", timeout=2400)
     assert first.code == 0, first
     second = cluster("up", full, "--full", "-o", "json", timeout=1200)

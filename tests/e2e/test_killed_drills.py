@@ -16,8 +16,9 @@ pytestmark = only_in_drills
 
 KILLS = 20
 ADDRESS = "10.89.201.100"
-# The longest delay before a kill, in seconds after each event: the drill starts, or the drill announces its fault.
-# The second event is needed because, on a busy machine, a kill timed from the start would rarely hit the fault.
+# A drill is killed after a random delay. The delay is counted either from the start of the drill, or from the
+# moment when the drill announces its fault. These are the maximum delays in seconds. The second starting point is
+# needed because, on a busy machine, a kill that is timed from the start would rarely happen during the fault.
 MAX_KILL_DELAY = {"start": 4, "fault": 19}
 TOPOLOGY = """
 name: e2e-killed
@@ -44,7 +45,7 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 @pytest.mark.parametrize("number", range(KILLS))
 def test_a_killed_drill_leaves_nothing_behind(shop: Stack, number: int) -> None:
-    """The seed chooses the drill and the time of the kill."""
+    """Kill a random drill at a random time. The random seed SEED determines both."""
     rng = random.Random(f"{SEED} {number}")
     [event] = rng.choices(list(MAX_KILL_DELAY), list(MAX_KILL_DELAY.values()))
     chosen = catalogue.random_drills(catalogue.list_drills(shop.workspace.topology), KILLS, SEED)[number]
@@ -53,6 +54,10 @@ def test_a_killed_drill_leaves_nothing_behind(shop: Stack, number: int) -> None:
 
 @pytest.mark.parametrize("fault", ["node-cut-off", "node-frozen", "configuration-broken", "network-slow"])
 def test_a_node_ends_its_fault_without_the_control_machine(shop: Stack, fault: str) -> None:
-    """After the previous fault, the virtual IP may still be returning to its preferred node."""
+    """A node ends its fault by itself after the control machine is lost.
+
+    The test first waits for the virtual IP, which may still be returning to its preferred node after the previous
+    test.
+    """
     wait_for("the preferred node", lambda: shop.status()["virtual_ips"][ADDRESS]["holders"] == ["a"], 60, every=1)
     lose_control_machine(shop, f"load-balancer/edge/{fault}", "a")

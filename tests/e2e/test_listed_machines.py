@@ -72,7 +72,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
 
 
 def test_a_node_moves_to_another_machine_and_back(site: Site) -> None:
-    """The machine `three` is unused before and afterwards."""
+    """The node `two` moves to the unused machine `three` and back, and no request fails."""
     with Load(ADDRESS, pause=0.2) as load:
         for new, old in (("three", "two"), ("two", "three")):
             run_ok("node", "replace", "two", "--address", site.machines.addresses[new], "-C", site.folder, "--yes")

@@ -72,7 +72,7 @@ def kill_sender(lab: Stack) -> None:
 
 
 def kill(lab: Stack, service: str, node: str, seconds: float = 0.0) -> None:
-    """Kill a sender or a receiver. If systemd has not restarted it after `seconds`, the test does so."""
+    """Kill a sender or a receiver. After `seconds`, start it again unless systemd has already done so."""
     with injected_fault(lab, f"logs/{service}/process-killed", node):
         time.sleep(seconds)
 
@@ -98,7 +98,7 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
 
     with injected_fault(lab, "logs/receivers/process-stopped", "lb1"):
         stopped_at = time.monotonic()
-        lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")  # only the child of the unit's program
+        lab.on("lb2", "pkill -KILL -x -u cluster-log-receiver rsyslogd")  # kills rsyslogd, but not its parent
         wait_for(
             "`cluster logs` to get the lines from lb2 while lb1's receiver is stopped",
             lb2_serves_the_lines,
@@ -149,7 +149,8 @@ def kill_repeatedly(lab: Stack, service: str, node: str) -> None:
 @only_in_drills
 @pytest.mark.parametrize(
     ("service", "node", "a_kill"),
-    # The lines in transit are resent to a killed receiver, except in rare cases (1 of 14,000 in 24 kills).
+    # After a receiver is killed, the sender resends the lines that were in transit. Rarely, a line is still lost:
+    # 1 of 14,000 lines in 24 kills.
     [("sender", "web1", 0), ("receivers", "lb2", 1)],
 )
 def test_repeated_kills_lose_at_most_the_lines_in_transit(
@@ -184,7 +185,10 @@ def test_repeated_kills_of_a_sender_lose_no_line_while_a_receiver_restarts(lab: 
 
 @only_in_drills
 def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
-    """The small disk of a receiver is filled. The other receiver, which also has the audit trail, continues."""
+    """Fill the small disk of the receiver lb2, and check that lb2 gets all lines after space is freed.
+
+    Meanwhile, the receiver lb1, which also has the audit trail, must continue to store lines.
+    """
     marker, total = f"mark{time.time_ns()}", 3000
     lab.on("lb2", "systemctl stop cluster-log-receiver")
     lab.on("lb2", "mount -t tmpfs -o size=32m none /var/log/cluster && systemctl start cluster-log-receiver")
@@ -211,7 +215,7 @@ def test_a_full_disk_of_a_receiver_loses_nothing(lab: Stack) -> None:
 
 @only_in_drills
 def test_a_full_disk_of_a_sender_loses_nothing(lab: Stack) -> None:
-    """The sender's queues get a small disk, which is full while a service logs."""
+    """Fill the disk of the sender's queues while a service logs. All lines must arrive after space is freed."""
     marker, total, queues = f"mark{time.time_ns()}", 2000, "/var/lib/private/cluster-log-sender"
     mount = (
         f"cp -a {queues} /run/queues && mount -t tmpfs -o size=32m none {queues} && cp -a /run/queues/. {queues}"
@@ -285,7 +289,7 @@ def test_rotated_files_are_shown_too(lab: Stack) -> None:
 
 
 def test_the_request_log_of_the_web_server_is_collected(lab: Stack) -> None:
-    """The log file of nginx is collected. After the sender is killed, it does not resend the whole file."""
+    """The log file of nginx is collected. A sender that restarts after a kill does not resend the whole file."""
     marker, total, max_duplicates = f"mark{time.time_ns()}", 50, 20
     program = (
         "import urllib.request as r\nfor n in range({}, {}):\n"

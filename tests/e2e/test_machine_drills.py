@@ -44,12 +44,14 @@ time: {{servers: [machine]}}
 slo: {{outage: 10m, failed_requests: 100}}
 {service}
 """
-# The machine runs one of these services at a time, because it is too slow to collect the web server's access log.
+# The machine runs only one of these services at a time. With both, it would have to collect the web server's
+# access log, and it is too slow for that.
 WEB, LOGS = "web: {shop: {nodes: [machine]}}", "logs: {nodes: [machine], queue: 64m}"
-TIMEOUT = 1800  # seconds per command; this long because the machine is emulated
+TIMEOUT = 1800  # seconds per command; the limit is high because the emulated machine is slow
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 FREE_BLOCKS = "stat -f -c %a /var/log/cluster"  # in blocks
-# Creates a file that never reaches the disk. To do so, it turns off the kernel's writeback after 30 seconds.
+# Creates a file that never reaches the disk. The kernel normally writes such data after 30 seconds, so the command
+# turns that periodic writeback off.
 WRITE_UNSYNCED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
 
 
@@ -115,7 +117,7 @@ def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Mac
 
 def test_a_full_disk_is_freed(machine: Machine) -> None:
     machine.ssh("systemctl disable --now nginx")
-    machine.ssh("journalctl --rotate --vacuum-time=1s")  # a new sender would need minutes for the old records
+    machine.ssh("journalctl --rotate --vacuum-time=1s")  # otherwise, sending old records would take minutes
     apply_service(machine, LOGS)
     # The verdict is "unmeasured" because the test client of logs needs a second node.
     drill(machine, "logs/receivers/disk-full", lambda: int(machine.ssh(FREE_BLOCKS)) == 0, verdict="unmeasured")

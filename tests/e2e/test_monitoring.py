@@ -1,6 +1,7 @@
 """Faults fire alerts, which reach their receiver. When a fault ends, its alert is reported as resolved.
 
-`make test` causes the fast faults, all at the same time. `make drill` causes the others.
+`make test` covers the faults whose alerts fire quickly, and causes them all at the same time. `make drill` covers
+the other faults.
 """
 
 import base64
@@ -189,7 +190,10 @@ def test_the_page_agrees_with_status(lab: Stack, browser: Browser) -> None:
 
 
 def test_the_page_shows_the_last_runs(lab: Stack, browser: Browser) -> None:
-    """The page lists the lab's `cluster up` run. As soon as a new run ends, it appears first, with its user."""
+    """The status page lists the run of `cluster up` that created the lab.
+
+    When a new run ends, the page lists that run first, together with the user who started it.
+    """
     up = latest_run(lab, "up")
     assert (up, "ok") in wait_for_page(lab, browser).runs
     assert cluster("verify", lab.folder, "--role", "ntp").code == 0
@@ -354,7 +358,10 @@ def test_a_missing_grafana_package_stops_nothing_else(lab: Stack) -> None:
 
 
 def test_monitoring_uses_little_memory(lab: Stack) -> None:
-    """The scrape interval is two seconds. test_alerts.py measures more nodes at the default interval."""
+    """Measure the memory that monitoring uses on a node, with a scrape interval of two seconds.
+
+    test_alerts.py measures more nodes, at the default interval.
+    """
     usage = measure_costs(lab, ("mon1", "web1"), 5)
     print(*usage, sep="\n")
     assert {row.unit for row in usage if row.node == "web1"} == {"prometheus-node-exporter", "cluster-metrics"}
@@ -376,7 +383,10 @@ def test_a_forecast_reports_that_the_history_is_too_short(lab: Stack) -> None:
 
 @only_in_drills
 def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
-    """A 100 GB disk has filled by 2.5 GB a day for two weeks. 25 GB remain, so it will be full in ten days."""
+    """The forecast must predict that a 100 GB disk will be full in ten days.
+
+    In the generated metrics, the disk's usage has grown by 2.5 GB a day for two weeks, and 25 GB are still free.
+    """
     lab.on("mon1", f"python3 -c '{GENERATE_METRICS}' > /root/planted.txt")
     lab.on(
         "mon1", "cd /var/lib/prometheus && promtool tsdb create-blocks-from openmetrics /root/planted.txt metrics2"
@@ -430,7 +440,7 @@ def test_the_history_of_metrics_is_restored(lab: Stack) -> None:
 
 
 def test_a_real_browser_renders_the_page(browser: Browser, tmp_path: Path) -> None:
-    """The browser uses TLS and a user's certificate. Without the certificate, it gets no page."""
+    """Chromium shows the status page if it presents a user's TLS certificate, and gets no page without one."""
     address = browser.addresses[0]
     with browser.as_chromium(tmp_path) as chromium:
         # On a busy machine, the first start of Chromium can reach its time limit before the page has loaded.
@@ -482,7 +492,10 @@ UNMOUNT_SMALL_DISK = (
 
 @only_in_drills
 def test_prometheus_recovers_from_a_full_disk(lab: Stack, receiver: Receiver) -> None:
-    """Prometheus loses the state of its alerts, but reports its own failure. It recovers when space is freed."""
+    """With a full disk, Prometheus must still report its own failure, although it loses the state of its alerts.
+
+    It must recover when space is freed.
+    """
     lab.on("mon1", MOUNT_SMALL_DISK)
     lab.settle(ALERT_TIMEOUT)
     expected = {("PrometheusStoresNothing", "mon1")}

@@ -1,6 +1,7 @@
 """Existing machines with unusual settings.
 
-They have domains and capital letters in their host names, a custom SSH port, a dot in the user name, and IPv6.
+The tests check that `cluster` works with host names that contain domains and capital letters, with a custom SSH
+port, with a dot in the user name, and with IPv6.
 """
 
 import time
@@ -142,7 +143,10 @@ def test_the_notify_program_is_called_on_each_state_change(site: Site) -> None:
 
 
 def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) -> None:
-    """The program hangs for one address, and fails for the other. This test kills lb2, so it must be last."""
+    """The notify program hangs for one virtual IP, and fails for the other. Both IPs must still fail over.
+
+    This test kills lb2, so it must be the last test.
+    """
     site.run("lb1", INSTALL_NOTIFY.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
     start = int(time.time())
     gaps = measure_outages(VIPS, lambda: site.machines.kill("lb2"))

@@ -200,9 +200,10 @@ def test_a_writer_continues_when_the_server_loses_power(stack: Stack, client: Ma
 
 
 def test_a_new_key_is_used_after_the_next_up(stack: Stack, client: Machine) -> None:
-    """`ktadd` keeps the old key in the file, so earlier tickets stay valid.
+    """After the server's Kerberos key is changed, both an existing mount and a new mount must work.
 
-    The servers restart one by one. Tickets then work only if old and new connections reach the same server.
+    `ktadd` keeps the old key in the keytab, so earlier tickets stay valid. `up` restarts the NFS servers one by
+    one. After that, tickets work only if old and new connections reach the same server.
     """
     client.ssh(f"kadmin.local ktadd -k /root/server.keytab nfs/{HOST}")
     set_keytab(stack.folder, client)

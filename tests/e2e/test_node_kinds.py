@@ -137,13 +137,16 @@ def test_changes_to_required_nodes_are_refused(lab: Stack) -> None:
 
 
 def test_nodes_with_data_are_added_and_removed(lab: Stack) -> None:
-    """The added and removed nodes store none of the share's data, because a share has a fixed number of copies."""
+    """Add and remove nodes of the cache and of etcd under load.
+
+    The test does not add or remove nodes that store the share, because a share has a fixed number of copies.
+    """
     with leaving_no_trace(lab):
         run_under_load(lab, "node add data4 data5 --like data3 --address 10.89.211.24", "node remove data2 data3")
 
 
 def test_a_node_with_data_is_drained_and_replaced(lab: Stack) -> None:
-    """data1 is the primary of the cache, and has a copy of the share."""
+    """Under load, drain a cache replica. Then replace data1, the cache's primary, which also stores the share."""
     replica = cache_replicas(lab)[0]
     run_under_load(lab, f"node drain {replica}", f"node undrain {replica}", "node replace data1")
 

@@ -1,4 +1,7 @@
-"""The user's playbooks run before or after a stage of `up`, and only after a change. A failure stops the run."""
+"""The user's playbooks run before or after a stage of `cluster up`.
+
+A playbook runs again only if something has changed. A playbook that fails stops `cluster up`.
+"""
 
 from collections.abc import Iterator
 from pathlib import Path

@@ -194,7 +194,10 @@ def test_one_ctrl_c_stops_after_the_current_task_and_the_next_up_succeeds(stack:
 
 
 def test_two_ctrl_c_stop_at_once(stack: Stack, tmp_path: Path) -> None:
-    """While the run is active, `up` from a second control machine is refused. After Ctrl-C, no process remains."""
+    """Pressing Ctrl-C twice stops a run immediately, and leaves no process behind.
+
+    Before that, the test also checks that the active run makes `up` from a second control machine fail.
+    """
     process = start_up_until(stack, "base")
     args = ("--only", "base", "--no-verify")
     refused = cluster("up", stack.folder, *args, env={"XDG_STATE_HOME": str(tmp_path)})
@@ -263,7 +266,7 @@ def test_a_failed_reload_stops_the_run_without_effect_on_clients(stack: Stack) -
 
 
 def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> None:
-    """`up` must stop the node's services. With its old configuration, the node would claim a virtual IP."""
+    """`up` must stop the removed node's services. Otherwise the node would claim the virtual IP as before."""
     path, address = stack.folder / "topology.yml", "10.89.62.100"
     original = path.read_text()
     assert stack.holder(address) == "lb1"

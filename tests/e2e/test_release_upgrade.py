@@ -27,7 +27,7 @@ pytestmark = only_in_drills
 EXAMPLE = (CHECKOUT / "inventories/three-tier/topology.yml").read_text(encoding="utf-8")
 INTERRUPTIONS = 10
 EXIT_CODES = {None: (0,), signal.SIGINT: (130, -signal.SIGINT), signal.SIGKILL: (-signal.SIGKILL,)}
-MACHINES = ("db1", "db2", "db3")  # only three, because apt takes minutes per machine; db1 and db2 run all tiers
+MACHINES = ("db1", "db2", "db3")  # only three, because apt takes minutes per machine; db1 and db2 serve all tiers
 SERVICES = """
 time: {servers: [db1, db2]}
 load_balancers:
@@ -48,7 +48,7 @@ databases:
     settings: {innodb_buffer_pool_size: 128M, max_connections: 100}
 """
 CHANGES = (
-    "add web3 --like web2 --no-apply",  # the third command sets up all four new nodes
+    "add web3 --like web2 --no-apply",  # not applied yet: the third command sets up all four new nodes
     "add lb3 --like lb2 --no-apply",
     "add db4 db5 --like db3",
     "drain web1 lb1 db5",

@@ -1,4 +1,7 @@
-"""Package repositories in the topology: they need a key, provide only the named packages, and can be removed."""
+"""Test package repositories that the topology declares.
+
+A repository needs the right signing key, provides only the packages that the topology names, and can be removed.
+"""
 
 import re
 from collections.abc import Iterator

@@ -138,7 +138,7 @@ def switch(sites, target, run):
 
 
 def lose_site(sites, lost, run):
-    """Cut a site off, kill it while clients write to it, and promote the other site.
+    """Cut a site off from the network, kill its nodes while clients write to it, and promote the other site.
 
     Return the clients, and the seconds from the start of the promotion until the first write.
     """
@@ -239,7 +239,11 @@ def test_copying_continues_when_its_receiver_or_its_source_dies(sites):
 
 
 def test_a_switch_needs_only_a_majority_of_each_site(sites):
-    """The brick of east3 stays writable, because the services that would make it read-only are stopped."""
+    """A site switch must succeed although one node of the old site, east3, does not take part.
+
+    The test stops the services that would make the GlusterFS brick of east3 read-only, so that brick stays
+    writable.
+    """
     sites.stack.on("east3", "systemctl stop cluster-share-lease cluster-sites")
     wait_for(
         "`site switch --dry-run` to report the stopped services of east3",

@@ -199,7 +199,10 @@ def test_one_copy_continues_with_the_arbiter(share: Share) -> None:
 
 
 def test_a_node_cannot_read_a_share_that_it_does_not_mount(share: Share) -> None:
-    """The node `client` mounts another share, so it has a valid certificate and passes the firewall."""
+    """The node `client` must not be able to read the share `uploads`.
+
+    That node has a valid certificate and passes the firewall, because it mounts the share `thumbs`.
+    """
     server = share.stack.workspace.inventory.host("fs1").address
     attempt = (
         "mkdir -p /run/other; mount -t glusterfs {}:/{} /run/other >&2; "
@@ -222,7 +225,10 @@ def test_the_next_up_rebuilds_a_node_that_lost_its_disk(share: Share) -> None:
 
 @pytest.mark.parametrize("nodes", [("fs1", "fs2", "client"), ("fs1", "fs2", "fs3")], ids=["away", "back"])
 def test_a_copy_moves_to_another_node(share: Share, nodes: tuple[str, ...]) -> None:
-    """Clients keep writing. When the copy moves back, fs3 still has its old copy, with an outdated file."""
+    """Move one copy of the share (a GlusterFS brick) from fs3 to another node and back, while clients write.
+
+    When the copy moves back, fs3 still has its old files, and one of them is outdated.
+    """
     topology = share.stack.folder / "topology.yml"
 
     def move() -> None:
@@ -272,7 +278,7 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
 
 
 def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:
-    """GlusterFS stops on one node, whose copy then misses a new file. Another node loses its mount."""
+    """Alerts fire if GlusterFS stops on a node, if that node then lacks a new file, and if a mount is lost."""
     topology = share.stack.folder / "topology.yml"
     topology.write_text(topology.read_text() + MONITORING.replace("PORT", str(receiver.port)))
     up(share)

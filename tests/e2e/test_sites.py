@@ -1,8 +1,9 @@
 """A database at two sites: a planned switch, a disaster, the return of the lost site, and the switch back.
 
 `make test` runs one such cycle with two data nodes and an arbiter per site. No other test shows that replication
-between sites loses no write. `make drill` uses inventories/two-sites in each replication mode, and runs five
-cycles, each with an interrupted command. It also tests faults of single nodes and of the link, and a restore.
+between sites loses no write. `make drill` uses inventories/two-sites in each replication mode. It runs five
+cycles, and interrupts one command in each cycle. It also tests faults of single nodes, faults of the link between
+the sites, and a restore.
 
 The test clients record the outcome of each write in a "ledger" (cluster_node/drill/ledger.py).
 """
@@ -27,7 +28,8 @@ from .support.lean import with_slow_vrrp, without_hardening
 from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
 from .support.two_sites import DATABASE_NAMES, OTHER_SITE, ROWS, TwoSites
 
-# `make test` runs two labs at a time, so its limits only detect a hang. `make drill` has the real limits.
+# `make drill` has the real time limits. `make test` is slower, because it runs two labs at a time, so its limits
+# are generous and only detect a hang.
 GAP_SECONDS, PROMOTION_SECONDS = (5, 60) if DRILL else (30, 120)
 CYCLES = 5 if DRILL else 1
 
@@ -67,7 +69,7 @@ def switch(sites, target, run):
 
 
 def lose_site(sites, lost, run):
-    """Cut a site off, kill it while clients write to it, and promote the other site.
+    """Cut a site off from the network, kill its nodes while clients write to it, and promote the other site.
 
     Return the ledger of writes, and the seconds from the start of the promotion until the first write.
     """
@@ -84,7 +86,10 @@ def lose_site(sites, lost, run):
 
 
 def rejoin_site(sites, lost, ledger, run):
-    """Start the lost site. Check that `rejoin` saves exactly the missing writes to a file that can be replayed."""
+    """Start the lost site, and check the file that `cluster site rejoin` writes.
+
+    The file must contain exactly the writes that the active site lacks, and it must be possible to replay it.
+    """
     active, records = OTHER_SITE[lost], ledger.records()
     present = {row.number for rows in sites.rows(ledger.table, active).values() for row in rows}
     missing = {record.number for record in records if record.kind == OK} - present
@@ -256,5 +261,8 @@ def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
 
 @only_in_drills
 def test_replication_barely_slows_the_active_site(sites):
-    """Keep this test last, because the second site needs minutes to apply the test's writes."""
+    """With replication to the second site, the throughput must be at least 95 % of the throughput without it.
+
+    Keep this test last, because the second site needs minutes to apply the test's writes.
+    """
     assert following_cost.compare(sites)["equal_shares"] >= 0.95

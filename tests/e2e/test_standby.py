@@ -49,7 +49,7 @@ databases:
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 """
 MEMBERS = {"main": ("g1", "g2"), "orders": ("rep1", "rep2")}
-REPLICATION_TIMEOUT = 90  # seconds; after a source has failed, the standby prefers other sources for a minute
+REPLICATION_TIMEOUT = 90  # seconds; long, because a standby avoids a failed source node for a minute
 pytestmark = only_in_drills
 
 
@@ -269,7 +269,7 @@ def test_a_spare_replaces_a_dead_node(shop: Shop) -> None:
     )
     assert shop.database_status("orders")["acknowledging"] == 1
     assert shop.up() == 0
-    shop.follows("orders", "rep1")  # not free1, which lacks the binary logs from before it copied the data
+    shop.follows("orders", "rep1")  # not free1, whose binary logs begin only when it received the data
 
 
 def test_a_replaced_node_that_returns_is_ignored(shop: Shop) -> None:

@@ -134,7 +134,7 @@ def issue_certificate(authority: Authority, *, not_before: datetime, days: int =
 
 
 def test_renewals_under_load_fail_no_request(tls: Stack) -> None:
-    """The certificates of haproxy and nginx are renewed by the same command."""
+    """No request fails while one command renews the certificates of both haproxy and nginx."""
     context = client_context(tls)
     before = {address: fetch_serial(context, address, 443, "shop.example.com") for address in (LB1, LB2)}
     shop = secure_shop(tls)
@@ -170,7 +170,10 @@ def test_a_second_run_changes_nothing(tls: Stack) -> None:
 
 
 def test_expired_certificate_and_wrong_key_are_noticed_and_renewed(tls: Stack) -> None:
-    """lb1 gets an expired certificate. On lb2, the key file is overwritten while nginx keeps running."""
+    """The checks report an expired certificate and a wrong key, and `cluster certs renew` repairs both.
+
+    lb1 gets the expired certificate. On lb2, the key file is overwritten while nginx keeps running.
+    """
     install_certificate(
         tls,
         "lb1",
@@ -231,7 +234,7 @@ def test_a_plan_shows_expiry_dates_and_creates_nothing(tls: Stack) -> None:
 
 
 def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Stack, tmp_path: Path) -> None:
-    """A command fails only if it needs the root CA's key, and it then names the reason."""
+    """While the root CA's key is offline, only a command that needs this key fails. Its error explains why."""
     (tmp_path / "pass").write_text("correct horse battery staple\n")
     args = ("-C", tls.folder, "--passphrase-file", tmp_path / "pass", tmp_path / "root.key")
     assert cluster("certs", "take-offline", *args).code == 0
@@ -250,7 +253,7 @@ def test_with_an_offline_root_renewals_work_but_new_domains_are_refused(tls: Sta
 
 
 def test_an_operator_supplied_certificate_is_validated_and_used(tls: Stack) -> None:
-    """The operator's certificate is checked before any change, and then used."""
+    """An operator's certificate is refused if its key is wrong. With the right key, haproxy serves it."""
     now = datetime.now(UTC)
     scope = Scope(frozenset({"example.com"}), frozenset({"10.89.122.0/25"}))
     external_ca = new_issuing_ca(new_root_ca("example", now), "example", scope, now)

@@ -23,7 +23,8 @@ BALANCERS = {"haproxy": "10.89.74.11", "nginx": "10.89.74.12"}
 IDLE_SECONDS = 4.0  # seconds; longer than server_timeout and client_timeout
 LONG_IDLE_SECONDS = 65.0  # longer than the default time limits of nginx and Apache
 UPLOAD_BYTES = 200_000_000  # bytes
-# Ports that forward to web servers. Each is listed twice, because requests alternate between nginx and Apache.
+# The load balancer ports that forward to web servers. Requests alternate between nginx and Apache, so each port is
+# listed twice in order to reach both web servers.
 WEB_PORTS, WEB_GRPC_PORTS = (82, 82), (88, 88)
 TOPOLOGY = """
 name: e2e-traffic
@@ -162,7 +163,7 @@ def test_host_and_path_choose_the_backend(address: str, host: str, path: str, no
 
 
 def test_servers_can_be_outside_of_the_cluster(address: str) -> None:
-    """The test runs the backend server itself, on the control machine."""
+    """A load balancer forwards requests to a server that is not a node. That server runs in the test process."""
     with ThreadingHTTPServer(("10.89.74.1", 3020), application.HttpHandler) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         wait_for(
@@ -234,7 +235,10 @@ def test_applications_pass_the_verification(stack: Stack) -> None:
 @only_in_drills
 @pytest.mark.usefixtures("stack")
 def test_grpc_calls_stay_open_while_the_client_is_idle() -> None:
-    """Port 88 forwards to both web servers in turn."""
+    """An idle gRPC call outlasts the default time limits, with and without a web server behind the load balancer.
+
+    Port 88 is called twice, because it forwards to nginx and Apache in turn.
+    """
     endpoints = [(address, port) for address in BALANCERS.values() for port in (85, *WEB_GRPC_PORTS)]
     with ThreadPoolExecutor(len(endpoints)) as pool:
         calls = [pool.submit(protocols.grpc, item, idle_seconds=LONG_IDLE_SECONDS) for item in endpoints]

@@ -1,4 +1,4 @@
-"""`up` on a new cluster, and again without changes."""
+"""Tests of `cluster up` on a new cluster, and of a second `cluster up` that has nothing to change."""
 
 import json
 import os
@@ -15,8 +15,8 @@ VIP = "10.89.60.100"
 COLD_SECONDS = 120  # limit for seven nodes on two idle cores
 BIN = Path(sys.executable).parent
 ONE_OF_EACH_KIND = ("lb1", "web1", "ops1")
-WITH_ALL_ROLES = ("lb1", "web1")  # plain Ansible takes three times as long as `cluster up`
-# This command appends a line to all files that roles have written, and prints their names. It skips the files in
+WITH_ALL_ROLES = ("lb1", "web1")  # few nodes, because plain Ansible takes three times as long as `cluster up`
+# This command appends a line to all files that roles have written, and prints the files' names. It skips those in
 # SHARED, because other programs are allowed to add lines to them.
 APPEND_TO_FILES = """python3 -c '
 import json
@@ -45,7 +45,7 @@ def test_the_first_up_is_verified_in_time(stack: Stack) -> None:
 
 def test_a_second_up_changes_nothing(stack: Stack) -> None:
     """Neither a normal run nor one with --full changes anything."""
-    node_filter = () if DRILL else ("--node=ops1",)  # the plain Ansible test covers the other kinds of nodes
+    node_filter = () if DRILL else ("--node=ops1",)  # test_plain_ansible_changes_nothing covers lb1 and web1
     for options in ((), ("--full", *node_filter)):
         done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options, program=CLUSTER)
         assert done.code == 0, done
@@ -95,10 +95,11 @@ def test_plain_ansible_changes_nothing(stack: Stack) -> None:
 
 
 def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
-    """The test changes all managed files on one node of each kind.
+    """`cluster plan` reports every manual change, and `cluster up` undoes all of them.
 
-    It also changes a service, a sysctl and the firewall on web2. All changes are made together, so that one `plan`
-    and one `up` are enough. The file list comes from the node, so the files of new roles are covered too.
+    The test changes all managed files on one node of each kind. It also changes a service, a sysctl and the
+    firewall on web2. All changes are made together, so that one `plan` and one `up` are enough. The file list
+    comes from the node, so the files of new roles are covered too.
     """
     clean = cluster("plan", stack.folder, "-o", "json")
     assert (clean.code, clean.json["changes"]) == (0, []), clean

@@ -32,8 +32,8 @@ def run(*args: object, cwd: Path) -> None:
 def test_a_pip_installation_sets_up_a_cluster(tmp_path: Path) -> None:
     """An installation from a git URL works.
 
-    pip builds the wheel of the last commit and installs the newest packages that pyproject.toml allows. All other
-    tests use the versions of the lock file.
+    pip builds a wheel from the last commit, and installs the newest dependencies that pyproject.toml allows. All
+    other tests use the dependency versions in the lock file.
     """
     remove_earlier_labs()
     environment, shop = tmp_path / "environment", tmp_path / "shop"

@@ -18,7 +18,7 @@ from cluster_cli.nodes.collect import Program, collect
 
 SOURCE = Path(client_on_node.__file__).read_text()
 RESPONSE_TIMEOUT = 4.0  # seconds within which a healthy cluster responds
-HANDSHAKE_WAIT = 0.01  # seconds to wait if only the TLS handshake matters
+HANDSHAKE_WAIT = 0.01  # seconds to keep a connection open if only the TLS handshake matters
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,10 @@ class HttpResponse:
 
 
 def is_reachable(node: Any) -> bool:
-    """Return whether this machine can reach a node's own address. SSH might use a different route."""
+    """Return whether this machine can reach a node's address directly.
+
+    A working SSH connection does not prove that, because SSH might use another address or a jump host.
+    """
     direct = node.vars["ansible_host"] == node.address and "ProxyJump" not in node.vars["ansible_ssh_common_args"]
     return direct or any(port_responds(node.address, port) for port in {SSH_PORT, node.vars["ansible_port"]})
 
@@ -103,7 +106,7 @@ def fetch_certificate(node: Any, address: str, port: int, tls_settings: Tls, *, 
 def stays_open(
     node: Any, address: str, port: int, tls_settings: Tls | None, seconds: float, *, proxied: bool = False
 ) -> bool:
-    """Return whether a connection stays open. A load balancer closes it at once if no server is up."""
+    """Return whether a connection stays open. A load balancer closes it at once if no backend server is up."""
     tls_fields = asdict(tls_settings) if tls_settings else {}
     return send(node, Request(address, port, seconds=seconds, proxied=proxied, **tls_fields)).is_open
 

@@ -4,7 +4,8 @@ Each test module verifies one Ansible role, and its directory is named after tha
 molecule scenarios use the same modules. `cluster verify` passes the cluster as `config.cluster_workspace`. Other
 callers set the environment variable CLUSTER_TOPOLOGY.
 
-Slow steps run before the tests, on all nodes at the same time. A module declares them in two dictionaries:
+To save time, the slow steps that gather data run before the tests, on all nodes at the same time. A module
+declares these steps in two dictionaries:
 
 COLLECT  Maps a name to a "question" for the node. A question is a shell command, a Python program, a query
          from units.py or files.py, or a function that takes the node and returns one of these. All questions
@@ -140,7 +141,11 @@ def databases(pytestconfig: pytest.Config) -> Mapping[str, Database]:
 
 @pytest.fixture(scope="session")
 def paired(databases: Mapping[str, Database]) -> set[str]:
-    """Return the databases that form two-site pairs. The tests of the role `sites` check which one is writable."""
+    """Return the names of the databases that are one half of a two-site pair.
+
+    Other tests do not require such a database to accept writes, because the tests of the role `sites` check
+    which half of a pair is writable.
+    """
     return {
         site
         for name, database in databases.items()

@@ -24,5 +24,5 @@ print(request(False), request(True))
 
 
 def question(settings: str, path: str) -> Program:
-    """Return a program for COLLECT that requests `path` from the server named in the file `settings`."""
+    """Return a program for COLLECT that requests `path` from the server whose settings file is `settings`."""
     return Program(REQUESTS, (settings, path))

@@ -2,6 +2,6 @@
 
 
 def managed_rows(rows: str, accounts: list[dict[str, object]]) -> list[str]:
-    """Return the rows (user, host) of the accounts in the topology, and of the cluster's own accounts."""
+    """Return the rows (user, host) of the accounts in the topology, and of the accounts of `cluster` itself."""
     names = {account["name"] for account in accounts}
     return [row for row in rows.splitlines() if row.split("\t")[0] in names or row.startswith("cluster")]

@@ -1,6 +1,6 @@
 """Questions for COLLECT (see conftest.py) about the content and the permissions of files.
 
-One program answers them for all files of a node.
+On each node, a single program answers all these questions.
 """
 
 import json

@@ -19,15 +19,16 @@ Report = Callable[[str, object], None]  # pytest's record_property
 NO_SERVER = 503  # haproxy's status if all servers are down; another test reports that case
 MIN_RATE_LIMIT = 100  # a frontend with a lower rate limit is skipped, because the tests could exceed its limit
 QUEUE_SECONDS = (
-    7.0  # seconds; longer than a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
+    7.0  # seconds; more than the time a load balancer queues a connection (roles/haproxy: __haproxy_wait_seconds)
 )
 
 
 def hold_seconds(backend: dict[str, Any]) -> float:
     """Return how many seconds a connection must stay open to show that it has reached a server.
 
-    The time is long for database backends, whose connections the load balancer can queue. The test rarely waits
-    that long, because a database server sends data at once.
+    The time is long for database backends, because the load balancer can queue their connections: a queued
+    connection stays open without having reached a server. The test rarely waits that long, because the wait ends
+    when data arrives, and a database server sends data at once.
     """
     return QUEUE_SECONDS if backend.get("one_at_a_time") else 0.5
 
@@ -97,7 +98,7 @@ def is_testable(frontend: dict[str, Any], endpoint: Endpoint) -> bool:
     ]
     is_rerouted = any(f"{endpoint.path}/".startswith(f"{path.rstrip('/')}/") for path in routed_paths)
     is_limited = frontend.get("limit", {}).get("requests", MIN_RATE_LIMIT) < MIN_RATE_LIMIT
-    # the tests of the role redis cover such a frontend
+    # a cache's frontend is covered by the tests of the role redis
     is_cache = "option tcp-check" in endpoint.backend.get("config", "")
     return not (is_rerouted or is_limited or is_cache or endpoint.backend.get("protocol") == "grpc")
 
@@ -188,7 +189,7 @@ def check_tcp_frontends(
 
 
 def check_sticky_sessions(node: Any, engine: str, applications: Container[str]) -> None:
-    """Check that clients of sticky backends stay on one server. Skip the test if there are none."""
+    """Check that clients of sticky backends stay on one server. Skip the test if no backend is sticky."""
     sticky = [endpoint for endpoint in endpoints(node, engine, "http") if endpoint.backend["sticky"] != "none"]
     if not sticky:
         pytest.skip("no backend of this node is sticky")

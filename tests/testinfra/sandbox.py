@@ -8,7 +8,7 @@ from cluster_cli.base.outcome import Outcome
 
 
 def question(service: str) -> Units:
-    """Return a question for COLLECT that prints systemd's rating, and then the accounts of the workers."""
+    """Return a question for COLLECT that prints systemd's rating, then the worker processes' accounts."""
     return Units((service,), "sandbox")
 
 
@@ -34,7 +34,7 @@ def check_exposure(outcome: Outcome, maximum: float) -> None:
 
 
 def check_account(outcome: Outcome, account: str) -> None:
-    """Fail if the worker processes run as another account."""
+    """Fail unless all worker processes run as `account`."""
     accounts = worker_accounts(outcome)
     assert accounts == {account}, (
         f"its workers run as {', '.join(sorted(accounts)) or 'no account'}, expected {account}"

@@ -108,11 +108,12 @@ def names_in_log(messages: str, prefix: str) -> frozenset[str]:
 
 
 def log_in_to_node(node: Any) -> Login:
-    """Log in with the account that nodes use among each other. The node must present its own host certificate.
+    """Log in to the account for logins between nodes. The node must present its own host certificate.
 
-    ssh offers three user certificates in order: one for another address, one for another principal, and a valid
-    one. ssh stops at the first certificate that the server accepts. The login prints the umask, the core dump
-    limit and the idle timeout.
+    The login also tests that the server refuses invalid certificates. ssh offers three user certificates in order:
+    one for another address, one for another principal, and a valid one. ssh stops at the first certificate that
+    the server accepts, so it offers all three only if the first two are refused. The remote command prints the
+    umask, the core dump limit and the idle timeout.
     """
     certificates = [
         UserCertificate(NODE_PRINCIPAL, source="192.0.2.1"),

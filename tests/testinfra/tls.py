@@ -1,4 +1,8 @@
-"""TLS settings of test clients. A client trusts the cluster's CA, or else an external certificate's own chain."""
+"""TLS settings of test clients.
+
+A client normally trusts the cluster's CA. If a frontend's certificate comes from the user or from an ACME service,
+the client trusts the chain of that certificate instead.
+"""
 
 from dataclasses import dataclass
 from functools import cache

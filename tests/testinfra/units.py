@@ -1,6 +1,6 @@
 """Questions for COLLECT (see conftest.py) about systemd units.
 
-One program answers them for all units of a node.
+On each node, a single program answers all these questions.
 """
 
 import json

@@ -1,4 +1,8 @@
-"""Plugins of the collection can import each other by their Ansible names. Property tests have no time limit."""
+"""Set up all unit tests.
+
+This makes the Ansible collection importable as `ansible_collections`, the name by which its plugins import each
+other. It also removes Hypothesis's time limit for property tests.
+"""
 
 import sys
 from pathlib import Path

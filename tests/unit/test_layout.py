@@ -22,7 +22,7 @@ REQUIRED_FILES = (
     "molecule/{role}/molecule.yml",
     "tests/testinfra/{role}/test_{role}.py",
 )
-TESTED_IN_SCENARIO = {  # roles that another role's scenario tests, which saves a minute each
+TESTED_IN_SCENARIO = {  # roles that are tested in another role's Molecule scenario, which saves a minute each
     "nfs_ganesha": "glusterfs",  # it exports the GlusterFS volumes
     "share_mounts": "glusterfs",  # it mounts the GlusterFS volumes
     "blackbox_exporter": "prometheus",  # only Prometheus uses it
@@ -58,7 +58,10 @@ def test_a_role_without_its_own_scenario_is_tested_in_another_scenario(role: str
 
 @pytest.mark.parametrize("scenario", ["default", "database", "traffic"])
 def test_a_shared_scenario_has_nodes_for_every_role_it_tests(scenario: str) -> None:
-    """Otherwise Ansible would skip the role's play, and the role would not be tested."""
+    """The topology of a Molecule scenario that tests several roles has at least one node for each of these roles.
+
+    Otherwise Ansible would skip the role's play, and the role would not be tested.
+    """
     folder = ROOT / "molecule" / scenario
     imported = re.findall(
         r"import_playbook: \.\./(\w+)/side_effect\.yml\n  vars: {role_tested: (\w+)}",
@@ -88,7 +91,10 @@ def lab_subnets() -> list[tuple[IPv4Network, str]]:
 
 
 def test_subnets_of_labs_do_not_overlap() -> None:
-    """A killed lab leaves its network behind, which would block the next lab with the same subnet."""
+    """No two files in the repository give their labs overlapping subnets.
+
+    A killed lab leaves its network behind, which would block the next lab with the same subnet.
+    """
     subnets = lab_subnets()
     files = {path for _, path in subnets}
     assert files >= {str(path.relative_to(ROOT)) for path in ROOT.glob("molecule/*/topology.yml")}

@@ -129,8 +129,8 @@ def own_files_line(node: str, rows: list[Document]) -> Text:
 def database_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup.
 
-    The table also has a row for each restore of the database, because each restore is a boundary. Binary logs
-    from after a restore cannot be applied to a backup from before that restore.
+    The table also has a row for each restore of the database. The user needs to see the restores, because binary
+    logs from after a restore cannot be applied to a backup from before that restore.
     """
     rows = [header_row(*HEADER)]
     for backup in backups:

@@ -7,7 +7,9 @@ from rich.console import Console, ConsoleOptions, RenderResult
 from rich.text import Text
 
 GAP = 2
-MIN_WRAP_WIDTH = 24  # a row's last cell starts on a new line if it would have to wrap to fewer characters
+# If a row's last cell does not fit, and fewer than this many characters remain in the line, the cell starts on a
+# new line.
+MIN_WRAP_WIDTH = 24
 INDENT = 4
 Cell = str | Text
 

@@ -16,7 +16,7 @@ class OutputConsole(Console):
             self.width = UNLIMITED_WIDTH
 
     def on_broken_pipe(self) -> None:
-        """Raise BrokenPipeError for closed_pipe.py to handle. By default, rich would exit with code 1."""
+        """Raise BrokenPipeError, which closed_pipe.py handles. Otherwise rich would exit with code 1."""
         raise BrokenPipeError
 
 

@@ -15,7 +15,7 @@ Document = Mapping[str, Any]
 
 
 def forecast_text(document: Document) -> Group:
-    """Return the resources that will run out, followed by a summary of the remaining resources."""
+    """Return the resources that will run out, followed by a summary of all other resources."""
     rows = document["resources"]
     unreachable = [
         Text(f"{node} does not answer: {row['why']}", style="red")
@@ -44,7 +44,10 @@ def run_out_time(row: Document) -> str:
 
 
 def summary_lines(document: Document) -> Iterator[Text]:
-    """Yield a line for each unclear forecast. Then count the resources that are steady or lack enough history."""
+    """Yield a line for each resource that might run out, but whose history is too irregular to say when.
+
+    Then yield the number of resources with too little history, and the number of those that will not run out.
+    """
     rows, period = document["resources"], short_duration(document["within_seconds"])
     for row in rows:
         if row["state"] == UNCLEAR:

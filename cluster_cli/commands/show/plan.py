@@ -27,9 +27,9 @@ STYLES = {
 
 
 def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None) -> None:
-    """Print the summary, and usually the changes.
+    """Print a summary of the plan, followed by each change with its diff.
 
-    On a terminal, the changes are printed only if they fit on the screen or the user asked for them.
+    On a terminal, the changes are printed only if they fit in half of the screen, or if the user asked for them.
 
     Args:
         detail: "quiet" prints only the summary; "verbose" always prints the changes.

@@ -1,4 +1,7 @@
-"""Ask before deleting lab nodes that were removed from the topology, or that are stopped and cannot restart."""
+"""Ask the user before deleting lab nodes, which are containers.
+
+This concerns nodes that were removed from the topology, and stopped nodes that cannot be started again.
+"""
 
 import sys
 from collections.abc import Callable

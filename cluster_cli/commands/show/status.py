@@ -198,7 +198,10 @@ def gather_health(workspace: Workspace) -> dict[str, Health]:
 
 
 def node_health(name: str, row: Mapping[str, Any], document: Document) -> Health:
-    """Return "bad" for an unreachable node, "warn" if it has a problem or is down in a backend, else "ok"."""
+    """Return the health of a node: "ok", "warn" or "bad".
+
+    It is "bad" if the node is unreachable, and "warn" if the node has a problem or a load balancer sees it down.
+    """
     if not row["reachable"]:
         return "bad"
     has_problem = any(problem.startswith(f"{name}:") for problem in document["problems"])
@@ -206,7 +209,10 @@ def node_health(name: str, row: Mapping[str, Any], document: Document) -> Health
 
 
 def down_servers(document: Document) -> set[str]:
-    """Return the servers that are down in a backend, except for servers that are in reserve."""
+    """Return the servers that a load balancer sees down.
+
+    Reserve servers do not count: if a backend uses one server at a time and one is up, the others are in reserve.
+    """
     backends = (
         entry for balancer in document["load_balancers"].values() for entry in balancer["backends"].values()
     )

@@ -91,7 +91,7 @@ def render_frame(document: Document, recent: RecentChanges, interval: float) -> 
 
 
 def run_lines(runs: Sequence[Mapping[str, Any]]) -> Iterator[Text]:
-    """Yield the last runs of `cluster`, newest first."""
+    """Yield a line for each recent run of the `cluster` command, newest first."""
     if runs:
         yield Text("last runs", style="bold")
     for row in runs:

@@ -2,8 +2,8 @@
 
 A joining node reports its last change. If another node still has all newer changes in its cache (gcache), the
 joining node receives just those changes. Otherwise the joining node receives a full copy. As a safety margin,
-Galera does not count on the oldest 1/128 of the cached changes. The margin is at most a million changes (Galera's
-gcs/src/gcs_group.cpp, group_find_ist_donor).
+Galera treats the oldest 1/128 of the cached changes as unavailable. The margin is at most a million changes
+(Galera's gcs/src/gcs_group.cpp, group_find_ist_donor).
 """
 
 from collections.abc import Mapping

@@ -36,7 +36,7 @@ COPY_HINT = (
 
 
 def preconditions(live: LiveDatabase, node: str) -> Preconditions:
-    """Return the preconditions for restoring the node: it gets no writes, and another node is healthy."""
+    """Check the conditions for restoring a node: the node must get no writes, and another node must be healthy."""
     nodes = member_states(live)
     others = [name for name, row in nodes.items() if name != node and is_healthy_member(row)]
     hint = "see: cluster status; after an outage of all nodes: cluster recover"
@@ -69,7 +69,7 @@ def cache_states(live: LiveDatabase, node: str) -> dict[str, Cache]:
 
 
 def remaining_changes(live: LiveDatabase, node: str, restored: RestoredPosition) -> str:
-    """Return a sentence about the changes the node will fetch. Raises ClusterError if it cannot join by IST."""
+    """Describe the changes that the node will fetch. Raises ClusterError if the node cannot join by IST."""
     other_caches = cache_states(live, node)
     if reason := refusal_reason(restored, other_caches):
         hint = COPY_HINT.format(node=node, database=live.name)
@@ -122,7 +122,7 @@ def start_node(live: LiveDatabase, node: str) -> None:
 
 
 def refuse_diverged_gtids(live: LiveDatabase, node: str) -> None:
-    """Raise ClusterError if the node's GTIDs differ from the other nodes' GTIDs, which would break backups."""
+    """Raise ClusterError if the node's GTIDs differ from the other nodes'. A difference would break backups."""
     other = next(name for name, row in member_states(live).items() if name != node and is_healthy_member(row))
     domain = int(live.query(other, "SELECT @@wsrep_gtid_domain_id")[0][0])
     before, node_sequence, after = (

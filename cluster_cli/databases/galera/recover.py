@@ -46,8 +46,8 @@ def state_line(node: str, state: NodeState) -> str:
 def plan_recovery(live: LiveDatabase, outage: Outage, excluded: tuple[str, ...]) -> Plan:
     """Return a plan that names the node to start. Raises ClusterError if the nodes' data is from different groups.
 
-    If any server is running and waiting for its group, the plan names no node. The position of such a server's
-    last change can be read only after the server has been stopped.
+    If any server is running and waiting for its group, the plan names no node yet. The nodes cannot be compared at
+    that point, because the position of a server's last change can be read only after the server has been stopped.
     """
     decision = plan_bootstrap(outage.states, list(outage.states))
     if decision.refused:

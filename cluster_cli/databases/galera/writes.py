@@ -24,7 +24,7 @@ def block(live: LiveDatabase, nodes: Sequence[str]) -> None:
 def allow(live: LiveDatabase, node: str) -> None:
     """Make a node's server writable.
 
-    If the database has two sites, do nothing, because the active site's nodes make themselves writable.
+    If the database has two sites, do nothing, because a service on the active site's nodes makes them writable.
     """
     if pair_of(live.workspace.topology, live.name) is None:
         live.query(node, "SET GLOBAL read_only = OFF")

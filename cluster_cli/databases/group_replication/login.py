@@ -13,11 +13,13 @@ CHANNEL = "group_replication_recovery"
 
 
 def set_passwords(live: LiveDatabase, node: str) -> None:
-    """Set the replication passwords on a server outside its group, so that this server and other nodes can join.
+    """Set the replication passwords on a server that has not yet joined its group.
 
-    The role `group_replication` sets the passwords in the same way. The SQL statements are sent on standard input.
-    They bypass the binary log, because they would otherwise become transactions that only this node has. If a
-    statement fails, ClusterError is raised with the server's message.
+    This server needs the passwords to join the group, and to accept logins from other nodes that join later. The
+    role `group_replication` sets the passwords in the same way.
+
+    The SQL statements are sent on standard input. They bypass the binary log, because they would otherwise become
+    transactions that only this node has. If a statement fails, ClusterError is raised with the server's message.
     """
     paths = live.workspace.paths
     secret = Secrets.open(paths.secrets, paths.name).entry(
@@ -29,7 +31,8 @@ def set_passwords(live: LiveDatabase, node: str) -> None:
 def password_statements(account: str, passwords: Sequence[str]) -> Iterator[str]:
     """Yield the SQL statements that set the passwords of the replication user.
 
-    `passwords` has the valid passwords: one, or two during a rotation. The node itself uses the first to log in.
+    `passwords` lists the valid passwords. Normally there is one, but during a password rotation there are two. The
+    node uses the first password when it logs in to other nodes.
     """
     user = f"{quote_identifier(account)}@`%`"
     set_password = f"ALTER USER {user} IDENTIFIED WITH caching_sha2_password BY"

@@ -3,7 +3,7 @@
 Normally, a joining node catches up from the binary logs of the other members. In two cases, MySQL sends a full
 copy (a clone) instead: if the members no longer have the needed logs, or if the node is more than
 `group_replication_clone_threshold` transactions behind (MySQL's manual, "Distributed Recovery"). To avoid a full
-copy, this module first checks the logs, and raises the threshold during the join.
+copy, this module first checks that a member has the needed logs. It also increases the threshold during the join.
 """
 
 import time
@@ -37,7 +37,7 @@ from cluster_node.mysql.gtid_sets import GtidSet, union
 # MySQL's error messages if the server is starting to join its group, or is already fetching changes.
 ALREADY_JOINING = ("START or STOP GROUP_REPLICATION is ongoing", "with a running replica io thread")
 JOIN_SECONDS = 86400.0  # the time limit for the whole join
-NON_MEMBER_SECONDS = 180.0  # how long a running server may remain neither a member nor recovering
+NON_MEMBER_SECONDS = 180.0  # how long to wait for a running server to become a member or to start catching up
 POLL_SECONDS = 1.0
 LAST_ERRORS = (
     f"journalctl -u mysql -u {JOIN_UNIT} -n 40 --no-pager -o cat | "
@@ -88,7 +88,7 @@ def remaining_changes(live: LiveDatabase, node: str, restored: RestoredPosition)
 
 
 def purged_gtids(live: LiveDatabase, nodes: Sequence[str]) -> dict[str, GtidSet]:
-    """Return the transactions that are no longer in the binary logs of these nodes, by node."""
+    """Return, for each of these nodes, the transactions that are no longer in its binary logs."""
     results = collect_outcomes(live, nodes, PURGED_GTIDS_COMMAND)
     return {name: GtidSet.parse(result.stdout) for name, result in results.items() if result.rc == 0}
 

@@ -92,8 +92,10 @@ def carry_out(live: LiveDatabase, plan: Plan) -> None:
 def start_group(live: LiveDatabase, plan: Plan) -> list[str]:
     """Stop replication on all nodes, start the group on one node, and let the others join.
 
+    Return the nodes whose server responded.
+
     With MySQL 9.7.4, a commit during a membership change can block forever. To avoid that, the nodes join one at
-    a time, and clients are admitted last. Return the nodes whose server responded.
+    a time, and clients are allowed to connect only afterwards.
     """
     responding = [name for name, row in member_states(live).items() if row["state"] is not None]
     others = [name for name in responding if name != plan.node]
@@ -116,9 +118,10 @@ def start_group(live: LiveDatabase, plan: Plan) -> list[str]:
 
 
 def refuse_changed(nodes: Mapping[str, Mapping[str, Any]], plan: Plan) -> None:
-    """Raise ClusterError unless the plan's nodes are all offline and the chosen node still has all transactions.
+    """Check that the plan's nodes are all offline, and that the chosen node still has all transactions.
 
-    After the plan was made, the old group might have regained its majority and accepted writes.
+    Raises ClusterError otherwise. The check is needed because the old group might have regained its majority and
+    accepted writes after the plan was made.
     """
     included = {name: nodes[name] for name in (plan.node, *plan.details["included"])}
     if any(row["state"] != OFFLINE for row in included.values()) or find_complete_node(included) != plan.node:
@@ -141,7 +144,7 @@ def query_gtids(live: LiveDatabase, node: str, query: str) -> GtidSet:
 
 
 def wait_for_member(live: LiveDatabase, node: str) -> None:
-    """Wait for a node to join. Give up after a short time, because a node may need hours to catch up."""
+    """Wait for a node to join, but only for MEMBER_SECONDS, because a node may need hours to catch up."""
     deadline = time.monotonic() + MEMBER_SECONDS
     while time.monotonic() < deadline and not is_healthy_member(member_states(live)[node]):
         live.report(node, "joining; clients will be admitted afterwards")

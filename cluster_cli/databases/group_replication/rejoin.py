@@ -30,9 +30,9 @@ INODE_COMMAND = (
     f"stat -c %i {DATA_DIR}/mysql.ibd"  # a clone replaces this file, so a new inode shows that it succeeded
 )
 # This script preserves a node's old data before a clone replaces it. It copies the data to a directory next to the
-# data directory. If there is enough space only on the data directory's file system, the script writes a tar
-# archive inside the data directory instead. A plain copy is not possible there, because the server would load the
-# tablespaces in any subdirectory.
+# data directory. If the data does not fit there, but fits on the data directory's own file system, the script
+# writes a tar archive inside the data directory instead. It must be an archive, because the server would find
+# plain copies of the tablespace files in any subdirectory and load them.
 SET_ASIDE_SCRIPT = f"""set -eu
 megabytes() {{ echo $(($1 / 1048576)); }}
 room() {{ df --output=avail --block-size=1 "$1" | tail -1; }}
@@ -142,7 +142,8 @@ def set_aside(live: LiveDatabase, node: str) -> str:
 def clone_donor(live: LiveDatabase, node: str, donor: str, saved_path: str) -> None:
     """Replace the data of a node with that of the donor (MySQL's manual, "Cloning Remote Data").
 
-    The node logs in to the donor with the password of its recovery channel. The password is sent only over TLS.
+    The node logs in to the donor with the password that the node has stored for its replication channel
+    `group_replication_recovery`. The password is sent only over TLS.
     """
     address, port = live.address(donor), DATABASE_PORT
     wait_for_server(live, node)
@@ -165,7 +166,7 @@ def clone_donor(live: LiveDatabase, node: str, donor: str, saved_path: str) -> N
 
 
 def clone_wait_command(old_inode: str) -> str:
-    """Return the shell command that waits until a clone has replaced mysql.ibd, which had `old_inode`."""
+    """Return a shell command that waits for a clone to finish, that is, for mysql.ibd to get a new inode."""
     return f"""for second in $(seq {RESTART_SECONDS}); do
         now=$({INODE_COMMAND}) && [ "$now" != {old_inode} ] && exit 0
         sleep 1

@@ -37,7 +37,8 @@ def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:
     )
     has_two_sites = pair_of(live.workspace.topology, live.name) is not None
     with pause_writes(live, old):
-        # The group refuses to change a primary that replicates from the other site, so stop that replication.
+        # With two sites, the current primary may replicate from the other site. The group refuses to switch to
+        # a new primary while that replication is running, so stop it first.
         live.query(old, f"STOP REPLICA; {statement}" if has_two_sites else statement, STATEMENT_SECONDS)
         if (actual_primary := find_primary(member_states(live))) != new:
             reason = f"{actual_primary or 'no node'} is the primary"

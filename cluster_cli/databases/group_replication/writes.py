@@ -55,8 +55,10 @@ def block(live: LiveDatabase, _nodes: Sequence[str]) -> None:
 def allow(live: LiveDatabase, node: str) -> None:
     """Make the primary and all future primaries writable.
 
-    The current primary is made writable first, because only a writable primary can enable the member action. If
-    the database has two sites, nothing is done here, because the nodes make their primary writable themselves.
+    The current primary is made writable first, because only a writable primary can enable MEMBER_ACTION.
+
+    If the database has two sites, this function does nothing. In that case, a service on the nodes makes the
+    primary writable.
     """
     if pair_of(live.workspace.topology, live.name):
         return

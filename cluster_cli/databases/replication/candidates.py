@@ -30,7 +30,10 @@ def find_lost_primary(live: LiveDatabase, states: NodeStates) -> str:
 
 
 def root_source(states: NodeStates, node: str | None) -> str | None:
-    """Return the node at the top of a node's replication chain. An interrupted failover can create a chain."""
+    """Follow the replication sources upwards from `node`, and return the node at the top of the chain.
+
+    An interrupted failover can leave such a chain, in which a replica replicates from another replica.
+    """
     seen = {node}
     while node and (state := states[node]) and state.follows in states and state.follows not in seen:
         seen.add(node := state.follows)
@@ -57,9 +60,11 @@ def comparable_nodes(states: NodeStates, old_primary: str) -> dict[str, NodeStat
 def promotable_nodes(nodes: Mapping[str, NodeState]) -> dict[str, NodeState]:
     """Return the comparable nodes that can replace the old primary.
 
-    A node without a replication source qualifies only if it has everything that the replicas received. Such a node
-    is a former primary that did not rejoin. It can have transactions that never reached its successor. MariaDB has
-    reused the sequence numbers of those transactions for other writes.
+    Every replica qualifies. A node without a replication source is a primary from an earlier time that never
+    rejoined. It qualifies only if its history contains everything that the replicas received.
+
+    Comparing sequence numbers would not be enough for such a node. It can have transactions that never reached
+    the next primary, and MariaDB on the next primary has used the same sequence numbers for other writes.
     """
     received = [state.latest_position for state in nodes.values() if state.follows]
     return {

@@ -7,7 +7,7 @@ from cluster_cli.databases.mode import ApplierState
 from cluster_cli.databases.plan import refusal_error, refuse_unknown_nodes
 from cluster_cli.databases.replication import nodes
 
-TIMEOUT_SECONDS = 1800  # long, because the node checks all received changes before it resumes
+TIMEOUT_SECONDS = 1800  # long, because the node checks all received changes before it resumes applying them
 
 
 def applier_state(live: LiveDatabase, node: str) -> ApplierState:

@@ -1,8 +1,8 @@
 """After the primary is lost, promote the replica that received the most changes.
 
-A write is acknowledged as soon as one replica has received it, even if that replica has not applied it. To avoid
-losing such a write, the positions of all replicas are compared, and the new primary applies its relay log before
-it accepts writes.
+A write is acknowledged as soon as one replica has received it, even if that replica has not applied it. Two
+measures keep such a write from being lost. First, the positions of all replicas are compared. Second, the new
+primary applies its relay log before it accepts writes.
 """
 
 from collections.abc import Mapping, Sequence
@@ -114,7 +114,10 @@ def refuse_loss(
 
 
 def refuse_held(candidates: Candidates, node: str, lines: tuple[str, ...]) -> None:
-    """Raise ClusterError if the new primary needs unapplied changes from a node that `db hold` has paused."""
+    """Raise ClusterError if the failover needs changes from a node that `cluster db hold` has paused.
+
+    That is the case if the paused node is the new primary, or has received changes that the new primary lacks.
+    """
     latest = candidates[node].latest_position
     for name, state in candidates.items():
         if state.held and (name == node or positions.distance(state.latest_position, latest)):
@@ -148,9 +151,10 @@ def stop_replication(live: LiveDatabase, old: str, candidates: Sequence[str]) ->
 def choose_and_catch_up(live: LiveDatabase, plan: Plan, received: Mapping[str, str], latest: str) -> str:
     """Return the node to promote, and make sure that it receives all changes up to the position `latest`.
 
-    After the plan was made, another node might have received more changes than the planned node. Normally, that
-    other node is then promoted instead. But if the other node is delayed, or if the operator chose the planned
-    node with --to, the planned node fetches the missing changes and is promoted.
+    Another node might have received more changes than the node that the plan names, for example after the plan
+    was made. Normally, the node with the most changes is then promoted instead. There are two exceptions: the
+    node with the most changes is delayed, or the operator chose the planned node with --to. In both cases, the
+    planned node fetches the missing changes and is promoted.
     """
     if not positions.distance(latest, received[plan.node]):
         return plan.node
@@ -165,7 +169,8 @@ def choose_and_catch_up(live: LiveDatabase, plan: Plan, received: Mapping[str, s
 def fetch_missing(live: LiveDatabase, node: str, source: str, goal: str) -> None:
     """Let a node fetch the changes that only `source` has.
 
-    If `source` is delayed, it must first apply its changes up to the position `goal`. Otherwise `goal` is empty.
+    If `source` is delayed, it first applies its changes up to the position `goal`. For a `source` without a delay,
+    the caller passes an empty `goal`.
     """
     if goal:
         live.report(source, f"applying its delayed changes now, so that {node} can fetch them")
@@ -196,8 +201,8 @@ def stop_old_primary(live: LiveDatabase, old: str) -> str:
 def stop_receiving(live: LiveDatabase, node: str) -> str:
     """Make a node stop receiving changes, and return the position up to which it has received them."""
     result = run_step(live, node, "stop_receiving", seconds=60)
-    # On a node without a replication source, older versions of the node's program return no `position`, and report
-    # the node's position as `received`. So both fields are combined.
+    # Combine both fields, because the node may have an older version of the program that runs this step. If the
+    # node has no replication source, older versions report its position in `received` and omit `position`.
     return positions.combine((str(result["received"] or ""), str(result.get("position", ""))))
 
 

@@ -9,9 +9,9 @@ GTID = re.compile(r"\bGTID (\d+-\d+-\d+)")
 def first_position(text: str) -> tuple[str, str] | None:
     """Return the GTID position at the start of a binary log, and the log's first transaction.
 
-    `text` contains the first lines of mariadb-binlog's output. The first transaction is returned only if the
-    position is empty, which the log shows as `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT). If the
-    text is not from a binary log, the result is None.
+    `text` contains the first lines of mariadb-binlog's output. The log shows an empty start position as
+    `Gtid list []` (MariaDB's documentation, GTID_LIST_EVENT). Only in that case is the first transaction returned;
+    otherwise the second value is "". If the text is not from a binary log, the result is None.
     """
     list_match, first_match = GTID_LIST.search(text), GTID.search(text)
     if list_match is None:

@@ -44,7 +44,7 @@ def writers(states: NodeStates) -> list[str]:
 
 
 def fenced_primaries(states: NodeStates) -> list[str]:
-    """Return the nodes that would accept writes if the database were not fenced."""
+    """Return the nodes that would accept writes if `cluster db fence` had not made the database read-only."""
     return [node for node, state in states.items() if state and state.is_fenced_primary]
 
 

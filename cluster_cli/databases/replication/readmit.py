@@ -62,7 +62,7 @@ def preconditions(live: LiveDatabase, node: str) -> Preconditions:
 
 
 def primaries(states: NodeStates) -> list[str]:
-    """Return the nodes that accept writes, or would accept them if the database were not fenced."""
+    """Return the nodes that accept writes, or would accept them if `cluster db fence` had not blocked writes."""
     fenced = [
         name
         for name, state in states.items()
@@ -122,8 +122,8 @@ def primary_node(live: LiveDatabase) -> tuple[str, NodeState]:
 def oldest_log(live: LiveDatabase, node: str) -> tuple[str, str]:
     """Return the start position and first transaction of a node's oldest binary log. An unknown value is empty.
 
-    Both values are read from the log file, not with SQL. While its writes are waiting for a replica, a server does
-    not respond to queries about binary logs.
+    Both values are read from the log file, because SQL might hang: a server does not answer queries about binary
+    logs while its writes are waiting for a replica's acknowledgement.
     """
     result = live.run(node, OLDEST_LOG_COMMAND, seconds=QUERY_SECONDS)
     position = logs.first_position(result.out)

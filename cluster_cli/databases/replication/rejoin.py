@@ -29,8 +29,9 @@ APPLY_SECONDS = 0.5  # how long a replica gets to apply its first change before 
 
 
 def compare(live: LiveDatabase, node: str) -> Comparison:
-    """Return how the node can rejoin the database. A stopped server must be started before the comparison.
+    """Return how the node can rejoin the database.
 
+    The data of a stopped server cannot be compared, so the result then includes a step that starts the server.
     Raises ClusterError if there is no primary to follow, or if the node does not respond.
     """
     refuse_unknown_nodes(live, node)
@@ -70,7 +71,8 @@ def describe_loss(node: str, state: NodeState, errant: str) -> str:
     if state.blank:
         return ""
     folder = "/var/lib/mysql.before-TIME"
-    # MySQL treats each folder in its data directory as a database, so only MariaDB can store the old data in it.
+    # Only with MariaDB can the old data be kept inside the data directory. MySQL would treat the folder with the
+    # old data as a database.
     if not positions.is_gtid_set(state.history):
         folder += " (or cluster-aside/before-TIME in /var/lib/mysql if that is a mount point)"
     aside_text = f"the data of {node} will be moved aside on the node, to {folder}"
@@ -98,7 +100,8 @@ def describe_errant_changes(state: NodeState, history: str) -> str:
         return "unknown, because its server is not running"
     if errant := positions.missing_transactions(state.history, history):
         return ", ".join(errant)
-    # MySQL commits unacknowledged writes at its next start, so they count as changes. MariaDB rolls them back.
+    # With MySQL, writes that no replica has acknowledged also count as changes that only this node has, because
+    # the server commits them at its next start. MariaDB rolls such writes back.
     if state.stalled and positions.is_gtid_set(state.history):
         return f"unacknowledged writes of {state.stalled} clients that are waiting for a replica"
     return f"the primary reports: {state.error}" if state.diverged else ""

@@ -77,7 +77,7 @@ def describe_backlog(live: LiveDatabase, old: str | None, new: str) -> str:
 
 
 def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:
-    """Make the old primary read-only, promote `new` after it has caught up, and point other nodes at `new`."""
+    """Make `old` read-only, promote `new` after `new` has caught up, and point the other nodes at `new`."""
     assert old, "the plan always names the old primary"
     with pause_writes(live, old):
         last_position = str(run_step(live, old, "close", seconds=20)["position"])

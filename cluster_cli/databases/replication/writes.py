@@ -30,7 +30,7 @@ def block(live: LiveDatabase, _nodes: Sequence[str]) -> None:
 
 
 def check_allow(live: LiveDatabase) -> WriteState:
-    """Return the node to make writable: a node that already accepts writes, or else the one with most replicas.
+    """Return the node to make writable: a node that already accepts writes, or else the node with most replicas.
 
     Raises ClusterError if any node did not respond, or has changes that the chosen node lacks.
     """

@@ -13,7 +13,10 @@ STEP_SECONDS = 30.0
 
 
 def standby_state(live: LiveDatabase, node: str) -> tuple[dict[str, Any], tuple[str, ...]]:
-    """Return the state of a standby, and a line that describes it. Raises ClusterError if it does not respond."""
+    """Return a standby's state, both as data and as a line of text.
+
+    Raises ClusterError if the standby does not respond.
+    """
     result = live.run(node, STATE_COMMAND)
     report = parse_reports(Outcome(result.rc, result.out, result.err)).get(live.name)
     if report is None:

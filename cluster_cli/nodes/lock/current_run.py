@@ -31,7 +31,10 @@ def active_run(outputs: Iterable[str]) -> Row | None:
 
 
 def active_local_run(lock: Path) -> Row | None:
-    """Return the run that holds the cluster's local lock file, if it is from this account and machine, or None."""
+    """Return the run that holds the cluster's local lock file.
+
+    This finds only a run that this account started on this machine. If there is none, the result is None.
+    """
     with suppress(OSError, ValueError, KeyError, TypeError):
         owner = json.loads(lock.with_suffix(".owner.json").read_text())
         if owner["host"] == platform.node() and Path("/proc", str(owner["pid"])).exists():

@@ -27,7 +27,9 @@ Reply = Mapping[str, Any]
 
 @dataclass
 class Lease:
-    """The locks that one run holds on the nodes. They form a lease: they expire unless the run renews them.
+    """The locks that one run (one execution of a `cluster` command) holds on the nodes.
+
+    The locks form a lease: they expire unless the run renews them.
 
     Attributes:
         run: The name of the run.
@@ -108,14 +110,17 @@ class Lease:
             self.extend(start_time)
 
     def check(self) -> None:
-        """Raise ClusterError (exit 75) if the lock is lost or expired, because another run may have started."""
+        """Raise ClusterError (exit 75) if the lock is lost or expired. Another run may then have started."""
         if self.hosts and boot_seconds() > self.expires_at and not self.lost_error:
             self.renew()
         if self.lost_error or (self.hosts and boot_seconds() > self.expires_at):
             raise self.lost_error or lock_lost_error({})
 
     def release(self) -> dict[str, list[str]]:
-        """Release the lock. Return the commands that are still running, by node. The nodes will kill them."""
+        """Release the lock. Return, for each node, the commands of this run that are still running there.
+
+        The nodes kill those commands after GRACE_SECONDS.
+        """
         self.stop_event.set()
         if self.renewal_thread:
             self.renewal_thread.join(5)  # wait, because a renewal after the release would take the lock again

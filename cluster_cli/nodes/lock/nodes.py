@@ -42,7 +42,8 @@ def contact_and_lock(
 def lock_known_nodes(workspace: Workspace, lease: Lease, action: str, notify: Notify) -> None:
     """Take or check the lock on all nodes whose host key is stored.
 
-    A run uses this function instead of `contact_and_lock` if it does not first check SSH access to every node.
+    Some runs do not start by checking SSH access to every node. They use this function instead of
+    `contact_and_lock`.
     """
     known_hosts = workspace.paths.known_hosts
     hosts = [host for host in workspace.inventory.hosts if contact.fingerprints(known_hosts, host)]

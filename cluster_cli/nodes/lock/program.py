@@ -1,7 +1,9 @@
-"""Manage a run's lock on a node. This file is sent to the node's Python, followed by a call to `main`.
+"""Manage the lock that a run (one execution of a `cluster` command) holds on a node.
 
-The lock is a lease: it expires unless the run renews it. It is stored in a file in /run. The name of an
-interrupted run stays in the file, so the next run can first stop the interrupted run's remaining processes.
+The source of this file is sent to Python on the node, with a call to `main` appended.
+
+The lock is a lease: it expires unless the run renews it. It is stored in a file in /run. If a run is interrupted,
+its name stays in the file. The next run uses that name to find and stop the processes that are left over.
 
 All times are seconds since the node booted, including time spent suspended (CLOCK_BOOTTIME, clock_gettime(2)). So
 the clocks of different machines are never compared, and changing the system time does not affect the lock.
@@ -72,9 +74,9 @@ def take(request: Row, file: TextIO, lease: Row, now: float) -> Row:
 def renew(request: Row, file: TextIO, lease: Row, now: float) -> Row:
     """Extend the lock.
 
-    The lock is missing if the node restarted, or if another run took and released it meanwhile. A missing lock is
-    taken again only if the request sets `again`. The caller sets `again` if its lease has not expired yet. In
-    that case, no other run can have taken the lock, so a restart must have removed it.
+    The lock can be missing for two reasons: the node restarted, or another run took the lock and released it.
+    Only after a restart is it safe to take the lock again. The caller can rule out another run if its own lease
+    has not expired yet, and it then sets `again` in the request. Without `again`, a missing lock is not taken.
     """
     if lease and lease["run"] != request["run"]:
         return taken_reply(lease, now)

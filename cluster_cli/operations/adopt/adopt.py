@@ -70,9 +70,10 @@ def topology_text(topology_draft: Draft) -> str:
 
 
 def unmanaged_ports(document: Mapping[str, Any], machines: Sequence[Machine]) -> list[dict[str, object]]:
-    """Return `firewall.open` entries for the ports of unmanaged services, so that the firewall keeps them open.
+    """Return `firewall.open` entries that keep the ports open for services that `cluster` does not manage.
 
-    Only the topology's nodes and `firewall.open` entries are parsed, so that errors elsewhere in it do not matter.
+    Of the new topology, only the nodes and the existing `firewall.open` entries are parsed. So this function also
+    works if other parts of the topology are invalid.
     """
     nodes = {name: {"address": entry["address"]} for name, entry in document["nodes"].items()}
     firewall = {"firewall": document["firewall"]} if document["firewall"]["open"] else {}

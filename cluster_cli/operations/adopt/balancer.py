@@ -15,8 +15,8 @@ class Balancer:
         node: The name of the machine.
         settings: The fields of the load balancer in the topology.
         notes: The configuration lines that the user must review.
-        ports: The ports of sections that were copied to `config`, each with its source line. The firewall
-            must open these ports.
+        ports: The ports that the firewall must open, each with the configuration line that names it. They belong
+            to sections that were copied unchanged to the topology field `config`.
     """
 
     node: str
@@ -38,7 +38,8 @@ class Balancer:
 def used_backends(frontends: Mapping[str, Any], config: str = "") -> set[str]:
     """Return the names of the backends that frontends, routes and `config` fields refer to.
 
-    `config` is the `config` field of the load balancer itself. Each word in any `config` field counts as a name.
+    A `config` field holds raw configuration text, so each word in it is treated as a possible backend name. Each
+    frontend can have such a field. The argument `config` is the field of the load balancer itself.
     """
     names: set[str] = set(config.split())
     for frontend in strip_sources(frontends).values():

@@ -1,4 +1,4 @@
-"""Combine the load balancers of machines that serve the same clients into one load balancer of the topology."""
+"""Combine the load balancers found on several machines into one topology entry, if they serve the same clients."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network

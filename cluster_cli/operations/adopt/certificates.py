@@ -18,8 +18,10 @@ RENEWAL_ADVICE = "Copy it again after each renewal, or use `tls: {acme: true}`"
 def local_copy_path(path: str, source: SourceLine, notes: list[ReviewNote]) -> str:
     """Return the path for the local copy of a file, relative to the topology file.
 
-    `cluster adopt` does not copy private keys by itself, so an instruction for the user is added to `notes`.
-    Directories stay part of the path, because several websites often have certificates with the same file name.
+    `cluster adopt` does not copy private keys, so an instruction to copy the file by hand is added to `notes`.
+
+    The local path includes the file's directories, except for a common prefix such as /etc/ssl/. The file name
+    alone would be ambiguous, because the certificates of several websites often have the same file name.
     """
     prefix = next((candidate for candidate in COMMON_PREFIXES if path.startswith(candidate)), "")
     copy = f"{FOLDER}/{path.removeprefix(prefix)}"

@@ -38,7 +38,10 @@ def unmanaged_notes(machines: Sequence[Machine]) -> Iterator[ReviewNote]:
 
 
 def topology_entries(machines: Sequence[Machine], nodes: Mapping[str, str]) -> Iterator[str]:
-    """Yield a `databases` entry for each database cluster, and for each primary with replicas (primary first)."""
+    """Yield a `databases` entry for each Galera cluster, each MySQL group, and each primary that has replicas.
+
+    In the entry for a primary with replicas, the primary is listed first.
+    """
     running = [member for member in machines if member.replication["version"]]
     groups: dict[str, list[Machine]] = {}
     for machine in running:

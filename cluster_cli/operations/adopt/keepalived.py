@@ -9,7 +9,7 @@ from typing import Any
 from cluster_cli.operations.adopt.keepalived_blocks import Block, parse_blocks
 from cluster_cli.operations.adopt.source import ReviewNote, Sourced, SourceLine
 
-INSTANCE_KEYWORDS = frozenset(  # the topology has fields for these keywords, or the cluster sets them
+INSTANCE_KEYWORDS = frozenset(  # the topology has fields for these keywords, or `cluster` sets them
     [
         *("state", "interface", "virtual_router_id", "priority", "advert_int", "unicast_src_ip", "unicast_peer"),
         *("virtual_ipaddress", "version", "nopreempt", "garp_master_delay", "garp_master_repeat"),
@@ -22,7 +22,7 @@ GLOBAL_KEYWORDS = frozenset(
         *("vrrp_garp_master_repeat", "vrrp_garp_master_refresh", "max_auto_priority"),
     ]
 )
-# Matches a script that checks whether the load balancer's process is running. The cluster checks that anyway.
+# Matches a script that checks whether the load balancer's process is running. `cluster` adds its own check.
 PROCESS_CHECK = re.compile(r"(killall|pidof|pgrep|is-active)\b.*\b(haproxy|nginx)\b")
 TRACKING_ADVICE = (
     "a virtual IP moves if the load balancer stops or does not answer; there is no field for other conditions"
@@ -102,7 +102,10 @@ def is_process_check(block: Block) -> bool:
 
 
 def parse_instance_block(node: str, block: Block, notes: list[ReviewNote]) -> Iterator[Instance]:
-    """Yield an `Instance` for each virtual IP of a `vrrp_instance`. Only the first gets `virtual_router_id`."""
+    """Yield an `Instance` for each virtual IP of a `vrrp_instance`.
+
+    Only the first virtual IP keeps the block's `virtual_router_id`. The `router_id` of the others is 0.
+    """
     extra_lines = [line for line in block.children if line.words[0] == "track_interface"]
     for line in block.children:
         if line.words[0] not in INSTANCE_KEYWORDS and line not in extra_lines:
@@ -166,12 +169,17 @@ def block_text(block: Block) -> str:
 
 
 def common_prefix(ip: str, all_instances: Sequence[Instance]) -> int:
-    """Return the shortest prefix length that any machine has for a virtual IP, so no machine loses a route."""
+    """Return the prefix length for a virtual IP.
+
+    If the machines disagree, the shortest prefix (the largest subnet) is used, so that no machine loses a route.
+    """
     return min(instance.prefix for instance in all_instances if instance.ip == ip)
 
 
 def virtual_ips(all_instances: Sequence[Instance], network: IPv4Network) -> list[dict[str, Any]]:
-    """Return the field `virtual_ips` of a load balancer. Each virtual IP prefers its highest-priority node.
+    """Return the field `virtual_ips` of a load balancer.
+
+    The preferred node for a virtual IP is the node that has the highest VRRP priority for it.
 
     `network` is the subnet of the nodes. A virtual IP outside that subnet gets the field `interface`.
     """

@@ -11,8 +11,9 @@ MAX_DEPTH = 10  # how deeply parameters can be nested in other parameters
 def expand_parameters(files: Mapping[str, str]) -> Iterator[tuple[str, list[tuple[int, str]]]]:
     """Yield each file's path and numbered lines, with known parameters replaced and their definitions removed.
 
-    A parameter has the value of its most recent definition. But included files are processed here after the file
-    that includes them. So if a parameter is used before any definition, a definition from later on applies.
+    A parameter has the value of its most recent definition. If no definition has been seen yet, the last
+    definition in any file is used. This fallback is needed because this function reads an included file only after
+    the whole including file, so it can see a parameter's use before its definition.
     """
     by_path = {path: list(parse_statements(text)) for path, text in files.items()}
     values = {name: text for parsed in by_path.values() for _, name, text in parsed if name}

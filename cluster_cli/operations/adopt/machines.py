@@ -97,7 +97,7 @@ def resolve_ssh_config(destination: str, options: Sequence[str]) -> dict[str, st
     rows = (line.partition(" ") for line in process.stdout.splitlines())
     config: dict[str, str] = {}
     for name, _, value in rows:
-        # Keep the first value, because the first `identityfile` is the user's choice.
+        # ssh prints `identityfile` once per key. Keep the first value, which is the key that the user chose.
         config.setdefault(name, value)
     return config
 
@@ -160,7 +160,8 @@ def ssh_settings(machine: Machine, address: str) -> Iterator[tuple[str, Any]]:
         yield "sudo", False
     if config["port"] != "22":
         yield "port", int(config["port"])
-    # `local_ips` includes the virtual IPs. `host` must not be a virtual IP, which can move to another node.
+    # Set `host` only if the user did not connect by the machine's name or one of its addresses. This also keeps a
+    # virtual IP out of `host`, which matters because a virtual IP can move to another node.
     local_ips = [str(interface.ip) for _, interface in machine.addresses]
     if config["hostname"] not in (address, machine.name, *local_ips):
         yield "host", config["hostname"]

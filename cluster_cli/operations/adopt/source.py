@@ -1,8 +1,9 @@
 """Track which configuration lines each value of a new topology came from.
 
-Each configuration line must be expressed in the topology, match a setting that the cluster makes anyway, or be
-listed for the user to review. Every value records its source lines, which makes it possible to find the lines
-that fit none of these three cases. So no directive is lost silently, even if this code does not know it.
+The purpose is that no directive is lost silently, not even a directive that the converters do not recognize. Each
+configuration line must be expressed in the topology, match a setting that `cluster` applies anyway, or be listed
+for the user to review. Every value records its source lines, which makes it possible to find the lines that fit
+none of these three cases.
 """
 
 from collections.abc import Iterable, Iterator

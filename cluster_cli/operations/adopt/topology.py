@@ -73,7 +73,7 @@ def draft_topology(name: str, machines: Sequence[Machine]) -> Draft:
 
 
 def main_address(machine: Machine, virtual_ips: Sequence[str]) -> IPv4Interface:
-    """Return the address of a node: the one that SSH uses, or else the first one that is not a virtual IP."""
+    """Return the address that SSH uses for a node, or else the node's first address. Virtual IPs are skipped."""
     candidates = [address for _, address in machine.addresses if str(address.ip) not in virtual_ips]
     return next(
         (candidate for candidate in candidates if str(candidate.ip) == machine.ssh["hostname"]), candidates[0]

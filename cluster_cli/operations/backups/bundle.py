@@ -49,8 +49,8 @@ class Bundle:
         files: The contents of the topology file and of the files that it refers to, by relative path.
         secrets: All secrets as plain text.
         known_hosts: The stored SSH host keys.
-        vault_key: The current vault key. It is empty if the key comes from CLUSTER_VAULT_KEY_FILE and nothing in
-            `files` is encrypted.
+        vault_key: The current vault key. If the user supplies the key through CLUSTER_VAULT_KEY_FILE, it is
+            included only if something in `files` is encrypted. Otherwise this attribute is empty.
         old_keys: The earlier vault keys, newest first.
     """
 
@@ -97,7 +97,7 @@ def compress_archive(archive: bytes) -> bytes:
 
 
 def read_bundle(data: bytes, where: str) -> Bundle:
-    """Return the bundle in an archive. Raises ClusterError if the archive is invalid or has another format."""
+    """Read a bundle from an archive. Raises ClusterError if the archive is invalid or its format is not FORMAT."""
     try:
         with tarfile.open(fileobj=io.BytesIO(gzip.decompress(data))) as tar:
             members = {info.name: file.read() for info in tar if (file := tar.extractfile(info))}

@@ -1,4 +1,4 @@
-"""Keep encrypted copies of the topology and secrets (see bundle.py) on nodes that have no backup repository."""
+"""Store encrypted copies of the topology and secrets (see bundle.py) on nodes that have no backup repository."""
 
 import json
 from collections.abc import Iterable

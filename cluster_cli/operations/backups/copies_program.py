@@ -1,6 +1,7 @@
 """Keep copies of the cluster's own files (topology, secrets and keys) on a node. The copies arrive encrypted.
 
-This file is sent to the node's Python, followed by a call of `main`. A copy is named "ID.DIGEST.vault".
+The source of this file is sent to Python on the node, with a call of `main` appended. Each copy is one file, named
+"ID.DIGEST.vault".
 """
 
 import json
@@ -52,7 +53,7 @@ def versions(folder: Path) -> list[Path]:
 
 
 def store(folder: Path, digest: str, encrypted: str) -> None:
-    """Store a new version, and delete the oldest ones."""
+    """Store a new copy, and delete all but the newest MAX_COPIES copies."""
     if not encrypted.startswith(VAULT_HEADER):
         raise SystemExit("error: the cluster's own files are not encrypted, so they are not stored")
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)

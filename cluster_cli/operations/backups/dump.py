@@ -33,8 +33,8 @@ COUNT_CLIENTS = """
 SELECT COUNT(*) FROM information_schema.processlist
 WHERE user NOT IN ('', 'system user', 'event_scheduler', 'root', 'mysql') AND user NOT LIKE 'cluster%'
 """
-# These options dump a consistent snapshot of all InnoDB rows, and its GTID position. To read the position,
-# MySQL briefly blocks writes.
+# These commands dump a consistent snapshot of all InnoDB rows, together with the snapshot's GTID position. MySQL
+# briefly blocks writes while it reads that position.
 DUMP_COMMANDS = {
     "mariadb": (
         "mariadb-dump",
@@ -202,8 +202,9 @@ def node_to_dump(live: LiveDatabase, requested: str | None) -> str:
 def suitable_nodes(status: Mapping[str, Any], requested: str | None = None) -> list[str]:
     """Return the nodes that can be dumped, sorted by increasing lag.
 
-    Replicas are preferred, but delayed replicas are skipped. Lagging replicas are skipped too, unless all
-    replicas lag; in that case, the one with the least lag is used. If no replica remains, the primary is used.
+    Only running replicas without a configured delay are considered at first. The result is all of them that are up
+    to date. If all of them lag, the result is the replica with the least lag. If there is no such replica at all,
+    the result is the primary.
 
     Args:
         status: The database's entry in the document of `cluster status`.

@@ -21,8 +21,8 @@ from cluster_cli.nodes import ssh
 
 # This program runs the dump command on the node, and compresses its output. If the dump fails, the program does
 # not finish the gzip stream, so that the receiver notices the failure.
-# mysqldump writes a statement that disables the binary log while the dump is being loaded. Replicas would then not
-# get the loaded data, so the program comments that statement out.
+# The program also comments out mysqldump's statement that disables the binary log while the dump is being loaded.
+# Otherwise the loaded data would not reach the replicas.
 PROGRAM = r"""
 import json, re, subprocess, sys, time, zlib
 command, rate = json.loads({arguments!r})
@@ -45,7 +45,7 @@ finally:
 sys.exit(process.returncode)
 """
 CHUNK_BYTES = 1 << 16
-# The GTID position is near the start or the end of the dump, so this many bytes of each are kept in memory.
+# The GTID position is near the start or the end of the dump. So this many bytes at each end are kept in memory.
 HEAD_BYTES, TAIL_BYTES = 1 << 16, 1 << 16
 TRAILER = b"-- Dump completed"
 # Matches the line with the GTID position. MariaDB writes the position with --gtid; from version 10.11 on, it is at
@@ -109,7 +109,7 @@ def dump_program(command: Sequence[str], rate: float | None) -> str:
 def remote_python(host: Host) -> list[str]:
     """Return the command that runs a Python program from standard input on the node.
 
-    The command uses its own SSH connection, so that it does not block other commands.
+    The command uses a separate SSH connection, so that the transfer does not block other commands.
     """
     sudo = "sudo -n " if host.vars["ansible_become"] else ""
     return [*ssh.argv(host, "ControlMaster=no", "ControlPath=none"), f"{sudo}nice -n 19 python3 -I -"]

@@ -44,9 +44,11 @@ def file_set(workspace: Workspace, name: str) -> FileSet:
 def selected_backups(workspace: Workspace, source: Host, name: str, request: RestoreRequest) -> BackupIds:
     """Return the id of the backup to restore, by node.
 
-    By default, each node gets its latest backup. If the request names a backup, only that backup is returned. If
-    the files are a service's snapshots, only one backup is returned, because a snapshot holds the data of all
-    nodes. Raises ClusterError if there is no backup.
+    By default, each node gets its latest backup. If the request names a backup, only that backup is returned.
+    Raises ClusterError if there is no backup.
+
+    Some file sets consist of snapshots of a service's data. For those, only one backup is returned, because one
+    snapshot holds the data of all the service's nodes.
     """
     reply = list_backups((source,))[source.name]
     rows = [backup for backup in reply["backups"] if backup["kind"] == "files" and backup["files"] == name]
@@ -146,11 +148,12 @@ def restore_error(source: Host, backup_id: str, output: bytes) -> ClusterError:
 def restore_in_place(
     workspace: Workspace, name: str, request: RestoreRequest, yes: bool, *, absent: bool = False
 ) -> RestoreResult:
-    """Restore files to their original paths on all their nodes. Existing files are moved aside.
+    """Restore a file set to its original paths on all its nodes. Existing files are moved aside.
 
-    If the file set consists of a service's snapshots, the service is stopped while its files are replaced. If an
-    earlier restore was interrupted, it is continued. If `absent` is set, only missing paths are restored. For
-    snapshots, `absent` means that they are restored only if the service has no data.
+    If an earlier restore was interrupted, it is continued. If `absent` is set, only missing paths are restored.
+
+    If the file set consists of a service's snapshots, the service is stopped while its files are replaced. With
+    `absent`, such a file set is restored only if the service has no data on any node.
 
     Raises ClusterError with exit code 2 if the user does not confirm, and 1 if a node fails.
     """
@@ -207,7 +210,10 @@ def delete_previous(workspace: Workspace, name: str, request: RestoreRequest, ye
 
 
 def run_on_all(workspace: Workspace, name: str, request: RestoreRequest, step: str, title: str) -> RestoreResult:
-    """Run a step on every node of a file set. During the step `undo`, the file set's service is stopped."""
+    """Run a step on every node of a file set.
+
+    If the file set consists of a service's snapshots, that service is stopped during the step `undo`.
+    """
     files = file_set(workspace, name)
     hosts = [workspace.host(node) for node in files.nodes]
     arguments = {"database": name, "step": step}

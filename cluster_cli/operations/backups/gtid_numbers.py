@@ -1,7 +1,8 @@
 """Choose the transaction numbers of a restored database. They must be higher than any number used before.
 
-MariaDB counts its transactions in sequence, so the restore only has to set the next number. MySQL instead tracks
-sets of numbers. So the restore marks a range of more than a million numbers as executed, and MySQL skips them.
+MariaDB numbers its transactions with a counter, so the restore only has to set that counter. MySQL instead keeps
+the set of numbers that it has executed. So the restore adds a range of more than a million numbers to that set,
+and MySQL skips those numbers.
 """
 
 from collections.abc import Iterable

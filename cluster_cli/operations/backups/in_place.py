@@ -178,8 +178,8 @@ def new_restore(
 def refuse_unreachable(live: LiveDatabase) -> None:
     """Raise ClusterError (exit 4) unless all backup nodes respond.
 
-    All of them are needed, because each must record the restore. Backups from before a restore cannot be combined
-    with backups from after it.
+    Every backup node must record that a restore took place. Otherwise it might later combine backups from before
+    the restore with backups from after it, which do not fit together.
     """
     for node, reply in list_backups(backup_nodes(live.workspace, live.name)).items():
         if reply.get("why"):
@@ -195,8 +195,8 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
         raise ClusterError(
             f"{note.database} cannot be restored now", why=notes.describe(note), hint="see: cluster status"
         )
-    # `note.at` is the time as the user typed it, in the time zone of the machine that started the restore.
-    # `note.to` has the time in UTC, so it is preferred.
+    # For the time to restore to, prefer `note.to`, which is in UTC. `note.at` is the time as the user typed it,
+    # so it depends on the time zone of the machine that started the restore.
     at = note.to.replace(" UTC", "+00:00") if note.to.endswith(" UTC") else note.at
     restore_point = node_request(RestoreRequest(note.database, at or None, note.backup or None, note.source))
     requested = node_request(request)

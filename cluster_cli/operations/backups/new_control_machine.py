@@ -1,4 +1,7 @@
-"""`cluster init --from`: fetch the cluster's own files from a node to a new control machine."""
+"""`cluster init --from`: set up a new control machine from a backup on a node.
+
+The backup holds the "cluster's own files": the topology, the files that it refers to, the secrets and the keys.
+"""
 
 import subprocess
 import tempfile
@@ -42,8 +45,8 @@ def restore_from_node(folder: Path, destination: str, recovery_key: str, ssh_key
 def fetch_own_files(destination: str, ssh_key: Path | None) -> CommandResult:
     """Fetch a node's latest backup of the cluster's own files.
 
-    Any host key is accepted. That is safe because the recovery key is not sent, and the node's reply is used only
-    if the recovery key decrypts it.
+    Any SSH host key is accepted. That is safe for two reasons. The recovery key, which decrypts the backup, is
+    never sent to the node. And the node's reply is used only if the recovery key decrypts it.
     """
     if destination.startswith("-"):
         raise ClusterError(f'"{destination}" is not a node', hint="give the node as USER@ADDRESS", code=Exit.USAGE)

@@ -103,7 +103,8 @@ def parse_reply(reply: ssh.CommandResult) -> dict[str, Any]:
 def run_unit(host: Host, verb: str, database: str, notify: Notify) -> dict[str, Any]:
     """Start a job's systemd unit on a node, and wait until the job finishes.
 
-    The unit keeps running if the connection is lost, so an unreachable node is retried for two minutes.
+    The unit keeps running if the connection is lost. So if the node becomes unreachable, this function keeps
+    trying to reach it for two minutes.
 
     Returns:
         A dictionary with `ok` (whether the job succeeded), `why` (the error) and `result` (the job's JSON output).

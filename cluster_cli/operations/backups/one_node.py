@@ -186,9 +186,10 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
 
 
 def latest_request(backup: str | None) -> NodeRequest:
-    """Return a request for the latest restore position from which the restored node can catch up with the others.
+    """Return a request that asks a backup node to restore data that is as recent as possible.
 
-    The key `seat` asks the backup node to report this replication position. The reply uses the same key.
+    The restore ends at the latest replication position from which the restored node can catch up with the other
+    nodes. `"seat": True` asks the backup node to report that position. Its reply has the position under `seat`.
     """
     return {"backup": backup or "", "gtid": "", "at": "", "seat": True}
 
@@ -219,7 +220,7 @@ def latest_source(
 
 
 def node_with_latest_data(node_positions: Mapping[str, str]) -> str:
-    """Return the backup node with the latest data. If several have the same position, return the first.
+    """Return the backup node with the latest data. If several have the same position, return the first of them.
 
     `node_positions` has the GTID position up to which each node can restore. If two positions have diverged, the
     position with more transactions is chosen.
@@ -234,7 +235,7 @@ def node_with_latest_data(node_positions: Mapping[str, str]) -> str:
 
 
 def restored_position(plan: Mapping[str, Any]) -> RestoredPosition:
-    """Return the position that the restored data would have. Its group UUID is only known after the restore."""
+    """Return the position that the restored data would have. The Galera group's UUID is not yet known."""
     position = plan["seat"]
     return RestoredPosition(position["gtid"], position.get("group", ""), position["seqno"])
 

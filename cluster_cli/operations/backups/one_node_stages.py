@@ -1,8 +1,9 @@
 """These stages restore one node from a backup, or undo such a restore. The other nodes stay in use.
 
-Steps that can fail come first: the data is restored on a backup node, and the database is checked again before the
-server of the restored node is stopped. A file on that node, the "restore note", records the progress. Each stage
-can be repeated.
+The node's server is stopped as late as possible, after the steps that are likely to fail. First the data is
+restored on a backup node and copied to the database node, and the database is checked again.
+
+A file on the database node, the "restore note", records the progress. Each stage can be repeated.
 """
 
 from cluster_cli.base.errors import ClusterError

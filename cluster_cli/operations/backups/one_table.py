@@ -120,8 +120,8 @@ def new_table_name(table: str, purpose: str, now: datetime) -> str:
 def copy_table(servers: Servers, name: tuple[str, str], new_table: str) -> int:
     """Copy the table under a temporary name, compare the checksums, and rename the copy. Return the row count.
 
-    Foreign keys and triggers are left out, because the existing table already has foreign keys and triggers with
-    the same names.
+    The copy gets no foreign keys and no triggers, because their names would conflict with those of the existing
+    table.
     """
     (schema, table), source, target = name, servers.source, servers.target
     on_source, on_target = (

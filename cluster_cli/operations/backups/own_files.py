@@ -1,4 +1,4 @@
-"""Back up and restore the cluster's own files: topology, files that it refers to, secrets and keys.
+"""Back up and restore the cluster's own files: the topology, the files that it refers to, the secrets and keys.
 
 These files are encrypted on the control machine, and no node can decrypt them.
 """

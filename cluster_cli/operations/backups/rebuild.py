@@ -2,9 +2,9 @@
 
 The recovery sheet is the printed list of keys that `cluster backup keys --print` creates.
 
-The command does not change what already exists: a directory with the topology, a repository on its backup node, a
-database with tables, and files on nodes. So you can run the command again after an interruption. It also works if
-only the control machine was lost.
+The command does not change what already exists: a directory that contains the topology, a repository that is on
+the backup node, a database that has tables, and files on nodes. So you can run the command again after an
+interruption. The command also works if the nodes are intact and only the control machine was lost.
 """
 
 import subprocess
@@ -69,9 +69,9 @@ INSTALL_SCRIPT = """\
 set -e; install -d -m 700 {1}; for name in {2}; do touch {1}/$name; done; mkdir -p -m 700 {0}/locks
 for part in snapshots keys index data config; do [ -e {0}/$part ] || mv {0}/.coming/$part {0}/; done
 rm -rf {0}/.coming; sync"""
-# This script pauses the backups on a new backup node until the data has been restored. It is used if the
-# repository is in a bucket, and therefore need not be copied to the node. A node that already knows the
-# repository's id is not new, so its backups continue.
+# This script pauses the backups on a new backup node until the data has been restored. It is used instead of
+# INSTALL_SCRIPT for a repository in a bucket, because such a repository is not copied to the node. A node that
+# already knows the repository's id is not new, so the script does not pause its backups.
 MARK_WAITING = """set -e; test -e $(dirname {0})/repository && echo known && exit
 install -d -m 700 {0}; for name in {1}; do touch {0}/$name; done; sync"""
 
@@ -112,7 +112,7 @@ def restore_own_files(
 
 
 def install_host_keys(workspace: Workspace, restored: Path) -> None:
-    """Install the restored host keys, unless this machine already has host keys for the cluster."""
+    """Install the restored SSH host keys of the nodes, unless this machine already has the cluster's host keys."""
     if restored.exists() and not workspace.paths.known_hosts.exists():
         write(workspace.paths.known_hosts, restored.read_bytes())
         restored.unlink()
@@ -179,7 +179,8 @@ def install_repository(rebuilt: RebuiltCluster, run: Run, reachable: Sequence[st
 def find_in_bucket(rebuilt: RebuiltCluster, run: Run, host: Host, target: str) -> None:
     """Check that the repository is in the node's bucket. On a new node, pause backups until the data is restored.
 
-    Raises ClusterError if the repository is missing, because this command never writes to a bucket.
+    Raises ClusterError if the repository is not in the bucket. The user must then copy it there, because this
+    command never writes to a bucket.
     """
     secrets = Secrets.open(rebuilt.workspace.paths.secrets, rebuilt.workspace.paths.name)
     key = secrets.entry(backup_repository(host.name)).value
@@ -344,9 +345,10 @@ def refuse_other_data(live: LiveDatabase, rows: Sequence[Mapping[str, Any]], bac
 def best_request(
     rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool
 ) -> RestoreRequest | None:
-    """Return the request for the best restore point that the backup node can reach.
+    """Return the request for the best restore point that the backup node is able to restore.
 
-    Returns None if there is no backup. Raises ClusterError if backups exist, but no restore point is reachable.
+    `restore_points` defines which point is best. Returns None if there is no backup. Raises ClusterError if
+    backups exist, but the node can restore none of the points.
     """
     refuse_unclear_history(rows, name, rebuilt.store.node)
     source = rebuilt.workspace.inventory.host(rebuilt.store.node)
@@ -365,7 +367,7 @@ def best_request(
 
 
 def refuse_unclear_history(rows: Sequence[Mapping[str, Any]], name: str, backup_node: str) -> None:
-    """Raise ClusterError if the right data might be in the backups from before the database's last restore.
+    """Raise ClusterError if the data that the user wants might be in backups from before the last restore.
 
     That is the case if no full or incremental backup was made after that restore. It is also the case if the
     database was replaced by a new, empty one, and both the old and the new database have backups.
@@ -414,14 +416,14 @@ def restore_points(rows: Sequence[Mapping[str, Any]], name: str) -> list[tuple[s
 def transaction_count(position: str) -> int:
     """Return the number of transactions up to a GTID position.
 
-    For MariaDB, this is the sequence number of the database's only domain, or 0 for an empty position. For MySQL,
-    it is the size of the GTID set.
+    For MariaDB, this is the sequence number in the position, or 0 for an empty position. There is only one
+    sequence number, because a database has only one GTID domain. For MySQL, it is the size of the GTID set.
     """
     return len(GtidSet.parse(position)) if ":" in position else int(position.rsplit("-", 1)[-1] or 0)
 
 
 def restore_file_set(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
-    """Restore the files of a file set that are missing on the nodes."""
+    """Restore a file set, but only the files that are missing on the nodes."""
     if not any(row["kind"] == "files" and row["files"] == name for row in rows):
         resume_backups(rebuilt, name)
         return "were never backed up"

@@ -1,6 +1,7 @@
 """Write, parse and check the recovery sheet.
 
-The sheet has everything that is needed to restore the data without this machine, and even without this tool.
+The sheet is a printable list of keys and instructions. With it, the data can be restored from the backups without
+this machine, and even without the `cluster` command.
 """
 
 import hashlib
@@ -251,7 +252,7 @@ def sheet_recovery_key(text: str, where: str) -> str:
 
 
 def parse_keys(text: str, where: str) -> dict[str, str]:
-    """Return the keys in a sheet, even if some are missing. Raises ClusterError (exit 2) if a key is mistyped."""
+    """Return the keys in a sheet, which may be incomplete. Raises ClusterError (exit 2) if a key is mistyped."""
     return {
         OWN_FILES_KEY if name == RECOVERY_KEY else node: value
         for node, name, value in parse_entries(text, where)

@@ -23,9 +23,9 @@ def run_request(
 ) -> dict[str, Any]:
     """Store a request on a backup node, run the job that reads it, and return a result like that of `run_unit`.
 
-    If the job is still running from an interrupted command, wait for the job to finish. If it handled the same
-    request, its result is used. Otherwise, the job is run again. Raises ClusterError if the request cannot be
-    stored.
+    An earlier, interrupted command may have started the job already. In that case, wait for the job to finish.
+    If the job handled a request equal to `request`, use its result. If it handled a different request, run the job
+    again. Raises ClusterError if the request cannot be stored.
     """
     for _ in range(MAX_ATTEMPTS):
         write_request(host, FILE_NAMES[verb].format(database), request)

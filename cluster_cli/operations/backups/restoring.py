@@ -68,7 +68,7 @@ class RestoreResult:
 
 
 def node_request(request: RestoreRequest) -> dict[str, str]:
-    """Return the request for a backup node. Raises ClusterError (exit 2) for an invalid time."""
+    """Convert a request to the format that a backup node reads. Raises ClusterError (exit 2) for a bad time."""
     point = {"backup": request.backup or "", "gtid": "", "at": ""}
     if not request.at:
         return point
@@ -93,8 +93,8 @@ def parse_time(text: str) -> datetime:
 def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Restore a database to a separate instance on a backup node, and start a server on the restored data.
 
-    Raises ClusterError with exit code 2 if a name is invalid, and with exit code 1 if the point in time cannot be
-    reached.
+    Raises ClusterError with exit code 2 if a name is invalid, and with exit code 1 if the backups do not allow a
+    restore to the requested point in time.
     """
     host, database = (
         source_node(workspace, request),
@@ -137,7 +137,7 @@ def restore_to_scratch(
 
 
 def discard(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
-    """Stop the server of the separate instance, and delete its data."""
+    """Stop the separate instance that `restore` started on a backup node, and delete the instance's data."""
     host, database = (
         source_node(workspace, request),
         only_database(selected_databases(workspace, request.database)),
@@ -177,7 +177,7 @@ def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
     """Return text lines that tell the user which backups a restore uses."""
     backups, log_count = plan["copies"], len(plan["binlogs"])
     logs_text = f", then {log_count} backups of binary logs" if log_count else ""
-    later = plan.get("later")  # nodes with an earlier version do not send this key
+    later = plan.get("later")  # an older version of the backup program does not send this key
     extra_lines = (
         (f"not applied: {later} later backups of binary logs; --at selects a later state",) if later else ()
     )

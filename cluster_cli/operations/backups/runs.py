@@ -49,7 +49,7 @@ def run_all(
     """
     selected = resolve_selection(workspace, database)
     if database != OWN_FILES:
-        backup_nodes(workspace)  # raises an error if there are none
+        backup_nodes(workspace)  # raises an error if the cluster has no backup nodes
     hosts = own_files.copy_hosts(workspace) if selected.own_files else ()
     rows: list[dict[str, Any]] = []
     arguments = {"database": database, "steps": list(steps)}

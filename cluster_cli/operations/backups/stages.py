@@ -1,9 +1,10 @@
-"""These stages restore a running database, or undo such a restore.
+"""Restore a running database, or undo such a restore, in a series of steps called "stages".
 
-Steps that can fail come first: the data is restored on a backup node and copied to one database node, the "seed".
-In a Galera group, the data is also copied to a second node. After that, writes are blocked (the database is
-"fenced"), the servers are stopped, and the data is replaced. Applications can write again as soon as a write would
-survive the loss of a node. The remaining nodes copy the data while the database is in use.
+The steps that can fail come first, while the database is still unchanged: the data is restored on a backup node
+and copied to one database node, the "seed". In a Galera group, the data is also copied to a second node. After
+that, writes are blocked (the database is "fenced"), the servers are stopped, and the data is replaced.
+Applications can write again as soon as enough nodes are running for a write to survive the loss of one node. The
+remaining nodes copy the data while the database is in use.
 
 A file on the nodes, the "note", records the progress. Each stage can be repeated, and does only what is missing.
 
@@ -50,7 +51,7 @@ class Job:
         live: The running database.
         source: The backup node.
         note: The progress of the restore, as it is stored on the nodes.
-        restore_point: The request for the backup node.
+        restore_point: The request that tells the backup node which point to restore.
         results: Values that the stages collect for the command's output.
     """
 
@@ -75,7 +76,10 @@ Stage = tuple[str, str, Callable[[Job], None]]
 
 
 def copy_data(job: Job) -> None:
-    """Restore the data on the backup node, and copy it to the nodes of `first_nodes`. Live data is not changed."""
+    """Restore the data on the backup node, and copy it to the nodes that `first_nodes` returns.
+
+    The data that the running database uses is not changed.
+    """
     states, nodes = data_states(job.live), first_nodes(job.live, job.note)
     copied = all(states[node]["incoming"] for node in nodes)
     if copied or states[job.seed]["before"] or job.note.phase != notes.RESTORING:
@@ -105,8 +109,8 @@ def complete_request(job: Job, states: Mapping[str, exchange.DataState]) -> Node
 def first_nodes(live: LiveDatabase, note: Note) -> tuple[str, ...]:
     """Return the nodes that get the data directly from the backup node, the seed first.
 
-    All other nodes copy the data from these nodes. In a Galera group, these first nodes all get the same group
-    UUID and position, so they do not copy from each other.
+    All other nodes copy the data from these first nodes. In a Galera group, the first nodes all get the same group
+    UUID and position. Galera therefore sees that their data is identical, and copies nothing between them.
     """
     return required_nodes(live, note.seed) if note.group else (note.seed,)
 
@@ -152,7 +156,7 @@ def block_writes(job: Job) -> None:
 
 
 def make_read_only(live: LiveDatabase, running: Sequence[str]) -> None:
-    """Make running servers read-only. A failure is only reported, because the servers will stop soon."""
+    """Make running servers read-only. A failure is reported but not raised, because the servers will stop soon."""
     try:
         get_mode(live).writes.block(live, running)
     except ClusterError as error:
@@ -162,7 +166,8 @@ def make_read_only(live: LiveDatabase, running: Sequence[str]) -> None:
 def fetch_last_logs(job: Job) -> None:
     """Back up the last binary logs before the data is replaced.
 
-    A failure is only reported, because the old data is not deleted but moved aside.
+    A failure is reported but does not stop the restore. Nothing is lost, because the old data is only moved
+    aside, not deleted.
     """
     for host in backup_nodes(job.live.workspace, job.live.name):
         outcome = fetch_binlogs(host, job.live.name)
@@ -186,8 +191,9 @@ def record_next_numbers(job: Job, running: Sequence[str]) -> None:
 def avoid_used_numbers(job: Job, next_number: int) -> None:
     """Choose a higher first transaction number if the running database has meanwhile passed the planned number.
 
-    The restored data was prepared with the planned number. So if the number changes, only the seed uses the data
-    that it received from the backup node. All other nodes then copy the data from the seed.
+    The backup node has already prepared the restored data with the planned number. So if the number changes, the
+    other nodes cannot use the data that they received from the backup node. Only the seed uses that data, and
+    all other nodes then copy from the seed.
     """
     if next_number - MILLION > job.note.sequence:
         job.live.report(
@@ -231,7 +237,7 @@ def write_position(job: Job, nodes: Sequence[str]) -> None:
 
 
 def stop_servers(live: LiveDatabase) -> None:
-    """Stop all servers and block restarts. Also stop the arbiter, which would keep the old group alive."""
+    """Stop all servers and block restarts. Also stop the arbiter, or it would keep the old Galera group alive."""
     if arbiter := getattr(live.database, "arbiter", None):
         live.run(arbiter, "systemctl stop garb", seconds=60)
     run_step_on_all(live, live.nodes, "stop")
@@ -296,7 +302,7 @@ def start_seed(job: Job) -> None:
 
 
 def join_nodes(live: LiveDatabase, nodes: Sequence[str]) -> None:
-    """Apply the database roles to these nodes, as `cluster up` does, so that they join the database.
+    """Make these nodes join the database, by applying the database's Ansible roles as `cluster up` does.
 
     If `nodes` covers the whole database, the arbiter is included.
     """
@@ -384,8 +390,8 @@ def begin_undo(job: Job) -> None:
 def start_with_previous_data(job: Job) -> None:
     """Start the servers with their previous data.
 
-    MySQL must not reuse any GTID that might have been used after the restore. So these GTIDs are first marked as
-    executed.
+    MySQL must not reuse any GTID that writes to the restored data might have used. So these GTIDs are first
+    marked as executed, which makes MySQL skip them.
     """
     live, note = job.live, job.note
     if note.phase == notes.UNDOING and note.unspent and any_replaced(data_states(live)):

@@ -34,7 +34,7 @@ def find_statement(
 
     Args:
         pattern: A regular expression for the statement.
-        since: The time at which the search starts. The default is one day ago.
+        since: Only statements after this time are searched. The default is one day ago.
     """
     host, database = (
         source_node(workspace, request),
@@ -72,7 +72,7 @@ def find_statement(
 
 def search_statements(host: Host, database: str, pattern: str, since: datetime) -> dict[str, Any]:
     """Fetch the latest binary logs, and return the matching statements. Raises ClusterError on failure."""
-    if not (fetched := fetch_binlogs(host, database))["ok"]:  # only warn: the database may be down
+    if not (fetched := fetch_binlogs(host, database))["ok"]:  # not fatal: the database may be down
         click.echo(f"warning: the latest statements will not be searched: {fetched['why']}", err=True)
     query = {"pattern": pattern, "since": since.timestamp()}
     outcome = run_request(host, "find", database, query, lambda _node, _text: None)

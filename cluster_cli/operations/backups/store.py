@@ -23,7 +23,8 @@ from cluster_cli.topology.backup import OWN_FILES
 
 SFTP_PREFIX = "sftp:"
 META_PREFIX = "meta:"
-# The parts of a repository to copy. `locks` is left out, because its locks could be stale.
+# The files and directories of a repository to copy. The directory `locks` is left out, because it could contain
+# stale locks.
 REPOSITORY_PARTS = ("config", "keys", "snapshots", "index", "data")
 READ_ONLY_OPTIONS = ("--no-lock", "--no-cache", "--password-file", "/dev/stdin")
 LIST_SECONDS = 600.0
@@ -204,7 +205,7 @@ def newest_bundle(source: Source, key: str, recovery: str, snapshots: list[Mappi
 
 
 def snapshot_metadata(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the metadata in the tags of a snapshot (cluster_node/backup/backup.py)."""
+    """Decode the metadata in the tags of a restic snapshot (see cluster_node/backup/backup.py)."""
     encoded = next(tag.removeprefix(META_PREFIX) for tag in row["tags"] if tag.startswith(META_PREFIX))
     metadata: dict[str, Any] = json.loads(base64.urlsafe_b64decode(encoded))
     return metadata

@@ -9,7 +9,8 @@ from cluster_cli.services.database.sql import MARIADB_COMMAND
 from cluster_cli.topology.names import domain_id
 from cluster_node.mysql.gtid_sets import GtidSet
 
-# Backups of this kind only mark a restore, and have no position (cluster_node/backup/backup.py).
+# A backup of this kind only records that a restore happened. It has no GTID position (see
+# cluster_node/backup/backup.py).
 RESTORED = "restored"
 BINLOG_POSITION = f'{MARIADB_COMMAND} -BNe "SELECT @@gtid_binlog_pos"'
 GTID_SETS = (
@@ -27,7 +28,7 @@ def next_sequence(live: LiveDatabase, running: Sequence[str]) -> int:
 
 
 def used_gtids(live: LiveDatabase, running: Sequence[str], used_before: str) -> GtidSet:
-    """Return the MySQL GTIDs that must not be used again: all GTIDs so far, plus more than a million.
+    """Return the MySQL GTIDs that new writes must avoid: all used GTIDs, and a margin of over a million more.
 
     `used_before` is a GTID set that was marked as used earlier. The result includes this set.
     """

@@ -17,7 +17,8 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.backends import Backend
 
 WARM_UP_SECONDS = 1.0  # how long the load runs before the change
-# Runs a command in the background on the node, so that the server is undrained even if this machine fails.
+# Runs a command in the background on the node. This is used to end a drain, so that the drained server gets
+# clients again even if this machine fails.
 RUN_DETACHED = "systemd-run --quiet --collect sh -c {command}"
 
 
@@ -65,10 +66,10 @@ class Balancer:
                 raise ClusterError(message, where=reply.node, why=reason, hint="see: cluster status")
 
     def drainable_server(self, request_counts: Counts) -> str:
-        """Return a server that can be drained, or "". Another server of the same backend must be up to take over.
+        """Return a server that can be drained, or "" if there is none.
 
-        The result has the format "BACKEND/SERVER". `request_counts` has the number of requests that each server
-        got under load.
+        A server can be drained only if another server of the same backend is up and can take over. The result has
+        the format "BACKEND/SERVER". `request_counts` has the number of requests that each server got under load.
         """
         replies = [Outcome(0, text, "") for text in send_to_haproxy(self.hosts, "show stat").values()]
         drained = {key for reply in replies for key in drained_servers(reply)}

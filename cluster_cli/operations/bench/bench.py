@@ -19,7 +19,10 @@ JSON_FILE, HTML_FILE = "bench.json", "bench.html"
 
 
 def bench(run: Run, target: Target, settings: Settings) -> dict[str, Any]:
-    """Measure a target, and return the JSON document of the result. If too many requests fail, the run fails."""
+    """Measure a target, and return the JSON document of the result.
+
+    If more requests fail than the topology's `slo` allows, `run` is marked as failed.
+    """
     start_time = time.time()
     result = (measure_database if target.database else measure_frontend)(run, target, settings)
     slo = run.workspace.topology.slo

@@ -45,7 +45,8 @@ def add_stickiness(run: Run, target: Target, url: str, settings: Settings, resul
 def source_stickiness(result: Measurement) -> StickyResult:
     """Return the result for `sticky: source`.
 
-    All requests came from one address, so they should all have gone to one server.
+    With this setting, the client's address selects the server. All requests came from one address, so they should
+    all have gone to one server.
     """
     sent = result.parts[NORMAL].requests - result.parts[NORMAL].failed
     return StickyResult(

@@ -52,7 +52,7 @@ def run_generator(args: Sequence[str], files: Mapping[str, str], host: Host | No
 
 
 def run_with_input(command: Sequence[str], text: str, timeout: float) -> tuple[str, str]:
-    """Send `text` to a program, and return its stdout and stderr. Closing stdin stops the program."""
+    """Send `text` to a program, and return its stdout and stderr. The program must exit when stdin is closed."""
     with (
         tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as errors,
         subprocess.Popen(
@@ -82,7 +82,7 @@ def run_with_input(command: Sequence[str], text: str, timeout: float) -> tuple[s
 
 
 def stop_process(process: subprocess.Popen[str]) -> None:
-    """Close a program's input, and wait until it has stopped its load generator. On timeout, kill the program."""
+    """Stop the program that runs a load generator, by closing its stdin. Kill it if it does not exit in time."""
     try:
         process.communicate(timeout=STOP_SECONDS)
     except subprocess.TimeoutExpired:
@@ -106,8 +106,8 @@ def refuse_missing(program: str, host: Host | None) -> None:
 def failure_reason(text: str) -> str:
     """Return the cause of a failure from a load generator's error output.
 
-    For sysbench, the cause is in the "FATAL:" lines, except those that only name a failed function. Without such
-    lines, the last line is returned.
+    sysbench gives the cause in lines that start with "FATAL:". FATAL lines that only name a failed function are
+    skipped. If no FATAL line remains, the last line of the output is returned.
     """
     lines = [line for line in text.splitlines() if line.strip()] or ["it exited without a message"]
     fatal = [line.removeprefix(FATAL) for line in lines if line.startswith(FATAL)]

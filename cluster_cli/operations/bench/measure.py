@@ -23,7 +23,7 @@ class Settings:
 
     Attributes:
         connections: The number of concurrent connections.
-        seconds: The duration of each part.
+        seconds: The duration of each part of the measurement.
         host: The node that sends the load, or None for this machine.
         only_load: Whether to skip the parts that reload the load balancer and drain a server.
         path: The path that HTTP requests ask for.

@@ -1,4 +1,4 @@
-"""Render the result of `cluster bench` as a single HTML file, in the same style as the drill reports."""
+"""Render the result of `cluster bench` as a single HTML file, in the style of the reports of `cluster drill`."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import ceil, floor, log10

@@ -31,11 +31,11 @@ class Measurement:
     """The results of all parts of a measurement.
 
     Attributes:
-        parts: The load generator's result for each part.
+        parts: The load generator's result for each part: normal operation, a reload, and a drain.
         servers: The share of the requests that each server got.
         sticky: The result of the stickiness test, or None if it did not run.
         drained: The server that was drained, as "BACKEND/SERVER".
-        notes: Remarks for the user about what could not be measured or undone.
+        notes: Remarks for the user about what could not be measured, or could not be cleaned up afterwards.
     """
 
     parts: dict[str, Load] = field(default_factory=dict)

@@ -1,4 +1,4 @@
-"""Compute how a load balancer distributes requests among its servers, and what their weights predict."""
+"""Compute the share of requests that each server behind a load balancer got, and the share its weight predicts."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

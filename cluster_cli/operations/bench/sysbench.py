@@ -73,7 +73,8 @@ def parse_output(output: str) -> Load:
 def percentiles(output: str, longest: float) -> Iterator[tuple[str, float]]:
     """Yield the latency at each percentile, from sysbench's histogram.
 
-    A bucket's value can exceed `longest`, the maximum measured latency, so the values are capped at `longest`.
+    `longest` is the maximum measured latency. The latency that labels a histogram bucket can be higher than that
+    maximum, so the results are capped at `longest`.
     """
     bins: Sequence[tuple[float, int]] = [
         (float(value), int(count)) for value, count in HISTOGRAM_BIN.findall(output)

@@ -14,7 +14,7 @@ from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-DATABASE_PREFIX = "database/"  # the prefix of database targets, as in the names of drills
+DATABASE_PREFIX = "database/"  # starts the name of a database target; `cluster drill` uses the same prefix
 
 
 @dataclass(frozen=True)

@@ -36,7 +36,7 @@ def run_load(url: str, host_header: str, host: Host | None, *, connections: int,
 def run_sticky_test(
     url: str, host_header: str, cookie: str, host: Host | None, *, clients: int, seconds: int
 ) -> StickyResult:
-    """Measure whether clients that send haproxy's cookie back stay on the server that the cookie names."""
+    """Measure whether each client stays on one server if it returns haproxy's cookie, which names that server."""
     args = wrk_command(STICKY_SCRIPT, url, host_header, threads=clients, connections=clients, seconds=seconds)
     return parse_stickiness(
         run_generator([*args, "--", cookie], script_files(STICKY_SCRIPT), host, seconds=seconds)
@@ -57,7 +57,7 @@ def script_files(name: str) -> dict[str, str]:
 
 
 def parse_load(output: str) -> Load:
-    """Parse the output of load.lua. wrk counts only answered requests, so unanswered ones are added."""
+    """Parse the output of load.lua. wrk counts only answered requests, so add the unanswered ones to its total."""
     result = next(json_lines(output))
     errors = {ERRORS[name]: count for name, count in result["errors"].items() if count}
     unanswered = sum(count for name, count in result["errors"].items() if name != "status")

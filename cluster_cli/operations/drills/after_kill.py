@@ -31,7 +31,8 @@ def live_database(workspace: Workspace, leftover: Leftover) -> LiveDatabase:
 def wait_for_nodes(workspace: Workspace, leftover: Leftover) -> None:
     """Wait until all nodes of the database have booted, and no node is receiving a copy of the data.
 
-    The nodes continue to copy data even after the drill was killed. Raises ClusterError if the wait times out.
+    A copy that began during the drill continues even after the drill was killed. Raises ClusterError if the wait
+    times out.
     """
     live = live_database(workspace, leftover)
     codes: Mapping[str, int] = {}
@@ -62,9 +63,9 @@ def recover(workspace: Workspace, leftover: Leftover) -> None:
 def finish_failover(live: LiveDatabase, old_primary: str) -> None:
     """Repeat an interrupted failover, and make the old primary rejoin.
 
-    The failover is finished rather than reverted, because the promotion of a replica might still be running. The
-    old primary must therefore not accept writes again. If the old primary gets a new copy of the data, print what
-    happened to its previous data.
+    The promotion of a replica might still be running, so the old primary must not accept writes again. That is
+    why the failover is finished rather than reverted. If the old primary's data is replaced with a copy from
+    another node, print what happened to the replaced data.
     """
     if not writers(node_states(live)):
         plan = failover.make_plan(live, to=None, accept_loss=False)

@@ -22,7 +22,7 @@ class AlertCheck:
 
     Attributes:
         names: The expected alerts that were pending or firing during the drill.
-        missing: An error message if no expected alert was raised, which makes the drill fail. Otherwise "".
+        missing: An error message if no expected alert was raised, otherwise "". Such an error fails the drill.
         unchecked: A remark for the user if the fault was too short to raise an alert reliably. Otherwise "".
     """
 

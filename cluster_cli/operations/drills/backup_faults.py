@@ -29,7 +29,7 @@ ALL_JOBS, FREQUENT_JOBS, FILE_JOBS = "cluster-backup@*", "cluster-backup@binlogs
 
 
 def backup_request(victim: Victim, request: Request) -> Request:
-    """Add the backup job's unit to a request, and also the lock that the job shares with other backups."""
+    """Add two values to a fault request: the backup job's systemd unit, and the lock that backup jobs share."""
     name, job = victim.target.name.partition("/")[2], victim.target.job
     return {
         **request,
@@ -41,7 +41,11 @@ def backup_request(victim: Victim, request: Request) -> Request:
 def failing_backup_fault(
     name: str, description: str, change: Callable[[Victim], Request], applies: Callable[[DrillTarget], object]
 ) -> Fault:
-    """Return a fault that must make one backup fail. `change` returns the damage, which only this backup sees."""
+    """Return a fault that must make one backup fail.
+
+    `change` returns a description of the damage, such as a wrong key file. The damage is visible only to the
+    process of this one backup.
+    """
     return Fault(
         name,
         f"a backup on {{node}} {description}, and is then repeated",
@@ -70,7 +74,7 @@ def has_bucket(target: DrillTarget) -> bool:
 
 
 def with_missing_bucket(victim: Victim) -> Request:
-    """Return the change that gives a backup the name of a bucket that does not exist."""
+    """Return the change that makes a backup look for its repository in a bucket that does not exist."""
     s3 = victim.host.vars["backup_s3"]
     pattern = f'("bucket": "|"s3:{re.escape(s3["endpoint"])}/){re.escape(s3["bucket"])}'
     return {"path": SETTINGS_FILE, "edit": [pattern, rf"\g<1>{MISSING_NAME}-{token_hex(8)}"]}

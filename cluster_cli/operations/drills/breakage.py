@@ -1,6 +1,7 @@
 """Track the faults that a drill has injected.
 
-The faults are ended in parallel, because nodes that are booting sometimes wait for each other.
+Ending a fault can mean booting a node, and booting nodes sometimes wait for each other. So all faults are ended in
+parallel.
 """
 
 from collections.abc import Mapping

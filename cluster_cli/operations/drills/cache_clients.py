@@ -13,7 +13,10 @@ from cluster_cli.topology.caches import CLUSTER_ACCOUNT, cache_account
 
 
 def cache_clients(workspace: Workspace) -> Iterator[ClientSettings]:
-    """Yield a test client for each replicated cache. Test keys expire, so none remain if the drill is killed."""
+    """Yield the settings of a test client for each replicated cache.
+
+    The keys that the clients write expire by themselves, so they need no cleanup if the drill is killed.
+    """
     topology, node_addresses = workspace.topology, address_texts(workspace.topology, "cluster")
     store = Secrets.open(workspace.paths.secrets, topology.name)
     for name, cache in redis_caches(topology).items():

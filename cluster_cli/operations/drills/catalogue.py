@@ -78,7 +78,7 @@ def node_loss_reason(target: DrillTarget, failed_count: int) -> str:
 
 
 def drills_named(all_drills: Sequence[Drill], name: str) -> list[Drill]:
-    """Return the drill with this name. For the name of a service, return its drills that run without --force.
+    """Return the drill called `name`. If `name` is a service, return those of its drills that need no --force.
 
     Raises ClusterError (exit 2) if no drill matches.
     """

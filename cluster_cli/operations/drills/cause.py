@@ -89,7 +89,10 @@ def inject_one_by_one(run: Run, drill: Drill, active_faults: ActiveFaults, setti
 
 
 def inject_on_node(run: Run, drill: Drill, active_faults: ActiveFaults, settings: Settings, host: Host) -> float:
-    """Run the fault's preparation, then inject the fault on a node. Return the Unix time at which it began."""
+    """Inject the fault on a node, and return the Unix time at which it began.
+
+    First, inject any supporting faults that this fault needs on other nodes (see `Fault.preparation`).
+    """
     victim = Victim(drill.target, host, run.workspace)
     preparations = drill.fault.preparation(victim)
 
@@ -111,9 +114,11 @@ def wait_until(moment: float) -> None:
 
 
 def next_node(run: Run, drill: Drill, broken: Sequence[str], settings: Settings) -> str:
-    """Return the node that the user chose, or else the service's active node, or else a random one.
+    """Return the node that gets the fault next.
 
-    Nodes in `broken` are skipped. Raises ImpossibleFaultError if the test clients run on the selected node.
+    This is the node that the user chose, or else the service's active node, or else a random node. Nodes in
+    `broken` already have the fault, and are skipped. Raises ImpossibleFaultError if the test clients run on the
+    selected node.
     """
     others = [node for node in drill.target.nodes if node not in broken]
     workspace, group = run.workspace, drill.target.members[0]
@@ -127,7 +132,7 @@ def next_node(run: Run, drill: Drill, broken: Sequence[str], settings: Settings)
 
 
 def refuse_client_node(node: str, settings: Settings) -> None:
-    """Raise ImpossibleFaultError if the test clients run on this node. The rest of the series can still run."""
+    """Raise ImpossibleFaultError if the test clients run on this node. That error does not stop later drills."""
     if settings.clients_on and settings.clients_on.name == node:
         reason = f"the clients run on {node}; choose another node: --clients-on NODE"
         raise ImpossibleFaultError("the fault could not be injected", where=node, why=reason)

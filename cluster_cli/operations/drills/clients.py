@@ -19,7 +19,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.clock import Clock
 from cluster_node.drill.verdict import LOST, OK
 
-FIRST_SUCCESS_SECONDS = 10.0  # a client without a successful request within this time is not measured
+FIRST_SUCCESS_SECONDS = 10.0  # a client is measured only if one of its requests succeeds within this time
 STOP_SECONDS = 30
 ClientSettings = dict[str, Any]
 LOCAL_COMMAND = [sys.executable, "-m", "cluster_node.drill.clients"]
@@ -154,9 +154,10 @@ class Clients:
         return self.acknowledged(client) - lost
 
     def failed_from_the_start(self) -> dict[str, str]:
-        """Wait until each client has had one successful request. Return the last error of each client without one.
+        """Wait a limited time for each client's first successful request. Return the errors of those that fail.
 
-        Raises ClusterError if the process that runs the clients has exited.
+        The result maps each client that never succeeded to its last error. Raises ClusterError if the process that
+        runs the clients has exited.
         """
         for _ in attempts(FIRST_SUCCESS_SECONDS, interval=0.1):
             if self.succeeded_since(0) >= set(self.names):

@@ -86,8 +86,8 @@ def confirm_drills(workspace: Workspace, selected: Sequence[Drill], *, force: bo
 def confirm_action(workspace: Workspace, consequence: str, *, force: bool, yes: bool) -> None:
     """Ask the user to confirm by typing the cluster's name. Raises ClusterError if the user does not confirm.
 
-    A lab never needs a confirmation. During the maintenance window, the user is asked only if `force` is true,
-    because a forced action can interrupt clients until the action ends.
+    In a lab, the user is never asked. On real machines, the user is asked in two cases: outside the maintenance
+    window, and whenever `force` is true. A forced action can interrupt clients for as long as the action lasts.
     """
     topology = workspace.topology
     now = datetime.now(ZoneInfo(topology.system.timezone))

@@ -13,7 +13,10 @@ KINDS_WITHOUT_CLIENTS = ("backup", "coordination")  # for these services, a dril
 def is_measured(
     topology: Topology, target: DrillTarget, clients: Iterable[str], unmeasured: Collection[str]
 ) -> bool:
-    """Return whether a test client of the service was measured. Return True for kinds without test clients."""
+    """Return whether at least one test client of the service was measured.
+
+    Some kinds of service have no test clients (KINDS_WITHOUT_CLIENTS). For them, return True.
+    """
     return target.kind in KINDS_WITHOUT_CLIENTS or bool(
         set(clients_of(topology, target, clients)) - set(unmeasured)
     )
@@ -50,8 +53,8 @@ def writer_prefixes(topology: Topology, balancer: str) -> Iterator[str]:
 def frontend_prefixes(topology: Topology, target: DrillTarget) -> Iterator[str]:
     """Yield the prefixes of the frontend clients whose requests reach a group of web servers.
 
-    The clients request `/`, so only the default backend counts. A frontend with a very strict rate limit is
-    skipped, because the load balancer then responds to most requests itself.
+    The clients request `/`, so only each frontend's default backend is considered. A frontend with a very strict
+    rate limit is skipped. Its client exceeds the limit, so most of the requests never reach a web server.
     """
     ports = {(node, target.port) for node in target.nodes}
     for name, balancer in topology.load_balancers.items():

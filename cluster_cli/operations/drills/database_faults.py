@@ -25,7 +25,8 @@ def block_logins(victim: Victim) -> Request:
     """Return the request that blocks all logins on a primary.
 
     The request cuts the primary off from its replicas, and then runs ALTER USER on the test account. That
-    statement hangs and blocks all logins, even those of the replicas. So only a server restart ends this fault.
+    statement waits for a replica to confirm it, and meanwhile blocks all logins. The replicas cannot log in to
+    confirm it either, so only a server restart ends this fault.
     """
     unit, client = victim.target.unit, CLIENTS[victim.target.unit]
     replicas = victim.addresses(set(victim.target.nodes) - {victim.host.name})

@@ -26,7 +26,9 @@ from cluster_cli.topology.site_pairs import first_site
 from cluster_node.backup.restored_files import restore_directory
 from cluster_node.drill.rows import TABLE
 
-SEARCH_SECONDS = 600  # the search for the DELETE starts this long before the fault, because clocks can differ
+# The search for the DELETE also covers this many seconds before the fault, because the nodes' clocks can differ
+# from this machine's clock.
+SEARCH_SECONDS = 600
 
 
 def target_database(target: DrillTarget) -> str:

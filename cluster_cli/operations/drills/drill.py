@@ -152,7 +152,8 @@ def failing_clients(clients: Clients) -> Mapping[str, str]:
 def wait_until_healthy(run: Run, drill: Drill) -> tuple[float, list[str]]:
     """Wait until the cluster is healthy, and show its problems meanwhile.
 
-    The cluster must stay healthy for a few seconds, because a node that was frozen reports its old state at first.
+    The cluster counts as healthy only after it has stayed healthy for a few seconds. A single check could be
+    wrong, because a node that was frozen at first reports its state from before the fault.
 
     Returns:
         The Unix time at which the cluster became healthy or the wait ended, and the problems that remain.
@@ -162,7 +163,8 @@ def wait_until_healthy(run: Run, drill: Drill) -> tuple[float, list[str]]:
     for _ in attempts(seconds, interval=STATUS_SECONDS):
         try:
             recover_databases(run, drill)
-        except ClusterError as error:  # an operator must step in and needs the cluster's lock, so stop waiting
+        except ClusterError as error:
+            # An operator must repair this, and needs the cluster's lock that the drill holds. So stop waiting.
             return time.time(), [error_line(error)]
         document, previous = gather(run.workspace.topology, run.workspace.inventory), problems[:1]
         problems = document["problems"] or ["the cluster did not stay healthy"]

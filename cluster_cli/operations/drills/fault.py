@@ -17,7 +17,8 @@ NO_POWER = "power"  # in a lab, the container engine injects this fault
 PRIMARY_LOST = "primary-lost"  # during this fault, the control machine promotes a replica
 ROWS_DELETED = "rows-deleted"  # the control machine injects this fault, on the node that accepts writes
 UNTIL_BEGUN = "until_begun"  # a request key; see `preparation` in the class Fault
-# Use --no-block, because a starting database server could wait for its peers for longer than the fault lasts.
+# A starting database server waits for its peers, possibly for longer than the fault lasts. With --no-block,
+# systemctl does not wait for the start to finish.
 RESTART = ["systemctl", "restart", "--no-block"]
 INVALID_CONFIG = "this line is no valid configuration {\n"
 SERVICE_DOWN_ALERTS = ("ServiceDown", "BalancerDown", "DatabaseServerDown", "CacheServerDown")
@@ -52,17 +53,18 @@ class Fault:
         request: A function that returns the request for the program that injects the fault on the node.
         applies: A function that returns whether a service can have this fault.
         preparation: A function that returns the requests for supporting faults on other nodes, by node. A
-            supporting fault begins just before the main fault, and ends together with the main fault. If its
-            request has the key UNTIL_BEGUN, it ends as soon as the main fault has begun.
+            supporting fault begins just before the main fault, and normally ends together with the main fault.
+            But a supporting fault whose request has the key UNTIL_BEGUN ends as soon as the main fault has begun.
         not_in_lab: The reason why a container cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
             clients until the fault ends, or harms data.
         nodes: How many nodes fail. They fail one after the other, and all stay down until the fault ends. 0 means
             that all nodes of the service fail at once.
         only_this_service: Whether the node's other services keep working.
-        fails_job: Whether the service's job must report an error during the fault.
+        fails_job: Whether the service's job, such as a backup, must report an error during the fault.
         logs: A function that returns the texts that a node must log during the fault.
-        logged_by: The unit that must log these texts, or "" for the service or its job.
+        logged_by: The unit that must log the texts of `logs`. If it is "", the service's job must log them, or
+            the service itself if it has no job.
         repeats_job: Whether the service's job is run again after the fault. The drill fails if that run fails.
         needs_copy: Whether the node must copy all data from another node before the fault ends.
         needs_health: Whether the fault needs a healthy cluster, even with --force.

@@ -56,7 +56,7 @@ def cut_link(victim: Victim) -> Request:
 
 
 def cut_servers(victim: Victim) -> Request:
-    """Return the request to drop the packets between a load balancer node and all nodes except its peers."""
+    """Return the request to cut a load balancer node off from all nodes except that balancer's other nodes."""
     return {"fault": "cut", "from": victim.addresses(set(victim.other_nodes) - set(victim.target.nodes))}
 
 

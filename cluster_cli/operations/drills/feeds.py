@@ -47,7 +47,7 @@ class Feed:
 
 
 class Feeds:
-    """Runs a command for each node during the `with` block, and restarts the command after a node was down.
+    """Runs a command for each node during the `with` block. If a node goes down, its command is started again.
 
     Each command must exit when its standard input closes.
     """

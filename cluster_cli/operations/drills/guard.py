@@ -5,8 +5,8 @@ The guard reads JSON lines from the drill. Before the drill changes something, i
 input ends, the guard undoes the remaining changes.
 
 The drill normally waits for the guard to finish. But to recover a database, the guard needs the cluster's lock,
-which the drill holds. So if a database needs a recovery, the guard prints a message, and the drill exits without
-waiting.
+which the drill holds. So if a database needs a recovery, the guard tells the drill by printing a message. The
+drill then exits without waiting for the guard, and thereby releases the lock.
 """
 
 import json
@@ -92,7 +92,10 @@ class Guard:
             self._send(key, None)
 
     def undo(self, key: str, leftover: Leftover) -> None:
-        """Undo a change, with retries. If all attempts fail, record the error. The guard retries at the end."""
+        """Undo a change, with retries.
+
+        If all attempts fail, record the error. The guard process then tries again when the drill ends.
+        """
         try:
             undo_with_retries(self.workspace, leftover, time.monotonic() + RETRY_SECONDS)
             self._send(key, None)
@@ -118,7 +121,11 @@ def error_line(error: ClusterError) -> str:
 
 
 def remaining_leftovers(lines: "list[str]") -> dict[str, Mapping[str, str]]:
-    """Return the changes that were not undone. Skip an incomplete line, because its change was never made."""
+    """Return the changes that were not undone.
+
+    The drill sends each line before it makes the change. So an incomplete line describes a change that was never
+    made, and is skipped.
+    """
     leftovers: dict[str, Mapping[str, str]] = {}
     for line in lines:
         if line.endswith("\n"):

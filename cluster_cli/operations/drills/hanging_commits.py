@@ -21,15 +21,15 @@ LOCK_SCRIPT = (
 )
 COMMIT_SQL = f"SET SESSION group_replication_consistency = AFTER; REPLACE INTO {TABLE} VALUES (2, NOW(6))"
 JOIN_UNIT = "cluster-group-join"  # the unit that makes a member rejoin, and that detects hanging commits
-# The fault must last long enough for a member to leave and rejoin, for the commits to wait 10 s, and for the
-# server to take up to 10 s to leave its group.
+# The fault must last long enough for three steps. First, a secondary leaves and rejoins. Then the commits wait
+# 10 s, until they count as hanging. Finally, the server with those commits takes up to 10 s to leave its group.
 FAULT_SECONDS = 45
 
 
 def lock_and_rejoin(victim: Victim) -> dict[str, Request]:
     """Return the requests that lock the test table on one secondary, and make another secondary rejoin.
 
-    Raises ImpossibleFaultError unless the victim is the primary.
+    Raises ImpossibleFaultError unless the node that gets the fault (`victim`) is the primary.
     """
     name, node = victim.target.name.partition("/")[2], victim.host.name
     if find_writer(LiveDatabase(name, victim.workspace.topology.databases[name], victim.workspace)) != node:

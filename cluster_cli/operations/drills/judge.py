@@ -1,4 +1,4 @@
-"""Decide whether a drill passed, based on the objectives, the alerts, and the verification of the cluster."""
+"""Decide whether a drill passed, from the service level objectives, the alerts, and the cluster's verification."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -34,7 +34,8 @@ class Observation:
         problems: The problems that remained after the drill.
         clients: The test clients with their results.
         unmeasured: The clients that were already failing before the fault, each with its error.
-        rows: For each client, one set per node with the IDs of the client's writes on that node.
+        rows: The writes that were found after the drill. Each client's name maps to a list with one set per node.
+            A set contains the IDs of the client's writes that were found on that node.
         changes: The state changes of the nodes, as (time, node, description).
         failures: Further reasons why the drill fails, even if the cluster is healthy.
     """
@@ -92,8 +93,9 @@ def judge_drill(run: Run, drill: Drill, observed: Observation, *, verify_all: bo
 def missing_takeover(drill: Drill, observed: Observation, clients: Iterable[ClientMeasurement]) -> Iterator[str]:
     """Yield a reason for each client that got no response during the second half of the fault.
 
-    This check detects a missing failover. The outage objective alone cannot do that, because a short fault may
-    end before the allowed outage time is over. Drills that expect an outage are not checked.
+    This check detects that no failover happened. The limit on the length of an outage (`slo.outage`) is not enough
+    for that: if the fault is shorter than the limit, the drill would pass even without a failover. Drills that
+    expect an outage are not checked.
     """
     seconds = observed.ended - observed.began
     for client in clients if drill.survivable else ():

@@ -19,8 +19,8 @@ def last_drills(state: Path, runs: Iterable[Mapping[str, Any]]) -> list[Row]:
 
     Args:
         state: The cluster's state directory, which contains the runs that were started on this machine.
-        runs: The runs that the monitoring nodes have recorded. These include runs from other control machines,
-            but each run has only one verdict for all its drills.
+        runs: The runs that the monitoring nodes have recorded. These records include runs from other control
+            machines. However, a record has only one verdict for the whole run, not one for each drill.
     """
     local_runs = [run for run in rundir.newest_first(state) if run.verb == "drill"]
     names = {run.name for run in local_runs}

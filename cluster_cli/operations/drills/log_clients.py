@@ -1,4 +1,7 @@
-"""Run the test client for log senders and receivers. It runs on a node, because only nodes send their logs."""
+"""Run the test client that writes log records, to test the log senders and receivers.
+
+The client runs on a node, because the control machine does not send its logs to the receivers.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -39,10 +42,11 @@ def records_on_receivers(workspace: Workspace, clients: Clients) -> dict[str, li
 
 
 def received_records(receivers: Sequence[Host], mark: str, clients: Clients) -> list[set[int]]:
-    """Return, for each receiver, the IDs of its records that contain `mark`.
+    """Return, for each receiver, the IDs of the test records that it received.
 
-    Wait until all records have arrived. The wait ends early if the client's last record has arrived and no more
-    follow. Records arrive in order, so any record that is still missing then is lost.
+    `mark` is the text that identifies the test client's records. Wait until all these records have arrived. The
+    wait ends early if the client's last record has arrived and no more follow. Records arrive in order, so a
+    record that is still missing at that point is lost.
     """
     expected, rows = {result.number for result in clients.results}, list[set[int]]()
     search = f"grep -rhos '{mark} [0-9][0-9]*' {LOG_DIRECTORY}/logs; true"

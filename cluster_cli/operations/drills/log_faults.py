@@ -14,7 +14,8 @@ RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
 SHORT_QUEUE = 50  # the test client writes this many records in less than 3 s
 QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # does not match the queues of security logs
 PAUSE = {"fault": "wait", "pause": 2}  # long enough for a restart, or for a backlog to build up
-# The unit gets a lower rate limit than usual, so that fewer useless records reach the receivers.
+# This command floods the journal. Its unit gets a rate limit below the default, so that journald drops more of the
+# useless records before they reach the receivers.
 FLOOD = (
     "systemd-run --quiet --collect --wait --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
     "--property=LogRateLimitIntervalSec=30s seq --format=flood-of-a-drill-%g 100000"

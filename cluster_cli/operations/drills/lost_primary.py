@@ -37,7 +37,11 @@ def live_database(run: Run, drill: Drill) -> LiveDatabase:
 
 
 def primary_to_kill(run: Run, drill: Drill, requested: str | None) -> str:
-    """Return the primary. Raises ImpossibleFaultError if failover is unsafe or `requested` is not the primary."""
+    """Return the primary.
+
+    Raises ImpossibleFaultError if a failover would be unsafe, or if the user chose a node (`requested`) that is
+    not the primary.
+    """
     live = live_database(run, drill)
     states = node_states(live)
     node = requested or next(iter(writers(states)), live.nodes[0])

@@ -1,4 +1,7 @@
-"""Measure how a fault affected the test clients, and check the objectives. All functions are pure."""
+"""Measure how a fault affected the test clients, and check the service level objectives (SLOs).
+
+All functions are pure.
+"""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -41,7 +44,11 @@ class ClientMeasurement:
 def measure_client(
     name: str, results: Iterable[Result], began: float, ended: float, rows: Sequence[Collection[int]] = ()
 ) -> ClientMeasurement:
-    """Measure a client's results between two Unix times. `rows` has the IDs of its writes, per node."""
+    """Measure a client's results between the Unix times `began` and `ended`.
+
+    `rows` is used to count lost writes. It has one collection for each node. Each collection contains the IDs of
+    the client's writes that were found on that node.
+    """
     client_results = sorted(
         (result for result in results if result.client == name and result.kind != LOST),
         key=lambda result: result.at,
@@ -107,8 +114,8 @@ def milestone_times(
     Returns:
         detected: When another node first changed its state.
         taken_over: When another node took over a virtual IP, or began to accept writes.
-        served_again: When the last client got a response again. For each client, only the longest outage that
-            began during the fault counts.
+        served_again: When the outages of all clients had ended. For each client, only one outage is considered:
+            the longest of those that began during the fault.
     """
     others = [(at - began, text) for at, name, text in changes if name != node and began < at < ended]
     taken_over = next((at for at, text in others if text.startswith(("takes", "accepts writes"))), None)

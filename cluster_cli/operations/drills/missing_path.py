@@ -14,8 +14,9 @@ RUNNING_JOBS = "systemctl list-units --state=activating --plain --no-legend 'clu
 
 
 def with_missing_path(victim: Victim) -> dict[str, Request]:
-    """Return a request for each node of the file set, which adds the path and restarts the node's file service.
+    """Return a fault request for each node of the file set.
 
+    The request adds the nonexistent path, and restarts the service that provides the node's files for backups.
     Raises ImpossibleFaultError if the restart could interrupt a running backup.
     """
     for node in victim.target.nodes:

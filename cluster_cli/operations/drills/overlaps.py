@@ -1,4 +1,7 @@
-"""Calculate from samples how long two database nodes accepted writes at the same time. All functions are pure."""
+"""Calculate how long two database nodes accepted writes at the same time, using samples of the nodes' states.
+
+All functions are pure.
+"""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial

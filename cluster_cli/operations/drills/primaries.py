@@ -16,7 +16,7 @@ STEP_SECONDS = 120
 
 
 def resume_primary(live: LiveDatabase) -> None:
-    """Make the former primary writable, if all servers are running and none of them accepts writes."""
+    """Make the restarted primary writable again, if all servers are running and none of them accepts writes."""
     states = {node: state for node, state in node_states(live).items() if state and state.running}
     if len(states) < len(live.nodes):
         return

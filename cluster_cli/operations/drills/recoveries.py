@@ -1,8 +1,8 @@
 """Recover a database after a fault, with the steps that an operator would normally take.
 
-The drill has to take these steps itself, because it holds the cluster's lock, which blocks an operator. The steps
-change no configuration, and never discard acknowledged writes. A Galera group needs no such steps, because it
-restarts by itself when all its nodes are back.
+A drill (a test that injects a fault) has to take these steps itself. An operator cannot take them, because the
+drill holds the cluster's lock. The steps change no configuration, and never discard acknowledged writes. A Galera
+group needs no such steps, because it restarts by itself when all its nodes are back.
 
 If the drill is killed, a separate process, the guard, recovers the database (see guard.py). A "leftover" is a
 mapping that tells the guard what to do.
@@ -27,7 +27,9 @@ from cluster_node.base.majority import majority_of
 LAB_SECONDS, MACHINE_SECONDS = 300.0, 600.0
 RECOVERY = "recovery"  # the value of "what" in a leftover that asks the guard to recover a database
 RECOVERY_KEY = "writes of {}"  # the guard's key for that leftover; the placeholder is the database's name
-DOWN_SECONDS = 5.0  # wait this long before restarting a group, because a group also seems down during an election
+# A MySQL group also appears to be down while it elects a primary. So a group is restarted only if it is still down
+# after this time.
+DOWN_SECONDS = 5.0
 
 
 def recovery_leftover(name: str, failed: int) -> dict[str, str]:
@@ -36,7 +38,7 @@ def recovery_leftover(name: str, failed: int) -> dict[str, str]:
 
 
 def recovery_leftovers(topology: Topology, drill: Drill) -> dict[str, Leftover]:
-    """Return a leftover for each database that may need a recovery after a drill, under its guard key."""
+    """Return a leftover for each database that may need a recovery after a drill. The keys follow RECOVERY_KEY."""
     leftovers: dict[str, Leftover] = {}
     for name, database in topology.databases.items():
         shared = len(set(database.nodes) & set(drill.target.nodes))
@@ -48,7 +50,7 @@ def recovery_leftovers(topology: Topology, drill: Drill) -> dict[str, Leftover]:
 
 
 def recover_databases(run: Run, drill: Drill) -> None:
-    """Make the databases on the drill's nodes writable again. Raises ClusterError if one needs an operator."""
+    """Make the databases on the drill's nodes writable again. Raises ClusterError if that needs an operator."""
     topology = run.workspace.topology
     for leftover in recovery_leftovers(topology, drill).values():
         name = leftover["database"]
@@ -67,7 +69,8 @@ def recover_database(live: LiveDatabase, leftover: Leftover) -> None:
 def restart_group(live: LiveDatabase, failed: int) -> None:
     """Do what `cluster recover` does, if a MySQL group stays down although all its servers respond.
 
-    Raises ClusterError if the group should have survived the failure of `failed` nodes.
+    `failed` is the number of nodes that had the fault. If the remaining nodes were a majority, the group should
+    have stayed up. In that case, raise ClusterError instead of restarting the group.
     """
     if not group_outage(live):
         return

@@ -14,7 +14,7 @@ MILESTONE_LABELS = {
     "ended": "fault ended",
     "healthy": "healthy",
 }
-# The timeline starts LEAD_SECONDS before the fault begins, and ends at least MIN_TIMELINE_SECONDS after it begins.
+# The timeline covers LEAD_SECONDS before the fault begins, and at least MIN_TIMELINE_SECONDS after that moment.
 LEAD_SECONDS, MIN_TIMELINE_SECONDS = 1.0, 5.0
 TONES = {PASSED: "ok", FAILED: "bad", IMPOSSIBLE: "warn", UNMEASURED: "warn"}
 VERDICT_PHRASES = {

@@ -1,6 +1,7 @@
 """Check that the destinations of `logs.ship` have acknowledged all records that were written during a drill.
 
-`cluster` cannot read from a destination, so it relies on the status of the log shipper on each receiver.
+A "receiver" is a node that collects the cluster's logs. Its "shipper" forwards them to the external destinations.
+`cluster` cannot read from a destination, so it relies on the status that each shipper reports.
 """
 
 import json

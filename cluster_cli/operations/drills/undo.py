@@ -35,7 +35,7 @@ def start_node(workspace: Workspace, leftover: Leftover) -> None:
 
 
 def end_fault(workspace: Workspace, leftover: Leftover) -> None:
-    """End a fault on a node now, without waiting for its time limit. If an earlier attempt failed, try again."""
+    """End a fault on a node before the fault's time limit. If an earlier attempt to end it failed, try again."""
     host = workspace.host(leftover["node"])
     reply = ssh.run(host, STOP, timeout=TIMEOUT_SECONDS)
     if reply.rc == 0 or "not loaded" in reply.err:

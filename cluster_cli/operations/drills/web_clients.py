@@ -29,8 +29,9 @@ def root_certificate(workspace: Workspace) -> str:
 def web_clients(workspace: Workspace) -> Iterator[ClientSettings]:
     """Yield a test client for each frontend, and for each web server that has no load balancer.
 
-    Database and cache frontends are skipped, because they have their own test clients, which log in. A web client
-    would connect without logging in. After such connections, a database server blocks the load balancer's address.
+    Database and cache frontends are skipped. They have their own test clients, which log in. A web client would
+    even do harm there: it connects without logging in, and after such connections a database server blocks the
+    load balancer's address.
     """
     root_ca = root_certificate(workspace)
     for endpoint in endpoints(workspace.topology, workspace.inventory):
@@ -67,8 +68,8 @@ def requested_host(topology: Topology, endpoint: Endpoint) -> str:
 def allowed_interval(balancer: LoadBalancer, frontend: Frontend) -> float | None:
     """Return how many seconds a client waits between requests, to stay below the frontend's rate limit.
 
-    Return None if the rate limit allows too few requests to measure outages. A test client then exceeds the limit,
-    and the load balancer responds to most of its requests without asking a backend server.
+    Return None if the rate limit allows too few requests to measure outages. In that case, the test client ignores
+    the limit, and the load balancer answers most of the client's requests without asking a backend server.
     """
     if not (rate := rate_limit(frontend)):
         return REQUEST_INTERVAL

@@ -1,8 +1,9 @@
 """Define the SQL queries that check whether a server accepts writes. If it does, the first column is 1."""
 
-# A server accepts writes if read_only is off, and the server either has a replica or does not wait for replicas
-# (column `alone`). A primary that has lost its replicas still reports them as connected for a while. So the query
-# also checks that no write is waiting for a replica.
+# The query for semi-synchronous replication. A server accepts writes only if read_only is off. In addition, the
+# server must either have a replica, or be configured not to wait for replicas (column `alone`). A primary that has
+# lost its replicas still reports them as connected for a while. So the query also checks that no write is waiting
+# for a replica.
 PRIMARY_QUERY = (
     "SELECT @@read_only = 0 AND (NOT @@rpl_semi_sync_{role}_enabled OR VARIABLE_VALUE > 0 AND NOT EXISTS "
     "(SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync ACK%' AND time > 1)) "
@@ -13,9 +14,9 @@ PRIMARY_QUERIES = {  # the query for each engine in mode `replication`
     "mariadb": PRIMARY_QUERY.format(schema="information_schema", role="master"),
     "mysql": PRIMARY_QUERY.format(schema="performance_schema", role="source"),
 }
-# The query for Group Replication. It does not check super_read_only, because that setting is off while a member
-# clones data, although only root can write then. The query does check offline_mode, which keeps clients out while
-# a new group starts, because their writes could hang. That check is needed because offline_mode does not block
-# root.
+# The query for Group Replication. It checks read_only instead of super_read_only, which would be misleading: while
+# a member clones data, super_read_only is off although only root can write.
+# The query also checks offline_mode. That setting keeps clients out while a new group starts, since their writes
+# could hang then. The query runs as root, whom offline_mode does not keep out, so it has to read the setting.
 GROUP_QUERY = "SELECT @@read_only = 0 AND @@offline_mode = 0 AS accepts, 0 AS alone"
 NOT_READ_ONLY = "SELECT @@global.read_only = 0"

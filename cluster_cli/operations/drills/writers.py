@@ -26,11 +26,15 @@ Connect = Callable[[Host, Sequence[str]], Sequence[str]]
 
 
 def sampling_statements(mode: str, engine: str, table: str) -> dict[str, str]:
-    """Return the request for `cluster_node.drill.writable`. It is empty for Galera, where all nodes accept writes.
+    """Return the SQL statements with which the program `cluster_node.drill.writable` samples a server.
 
-    A Group Replication member that was frozen or cut off claims to be writable although it cannot commit, so the
-    request includes a test write. In mode `replication`, there is no test write, because a primary that is cut off
-    would store the write locally. Its data would then differ from the data of the new primary.
+    For Galera, the result is empty, because all nodes are meant to accept writes.
+
+    For Group Replication, the statements include a test write. A member that was frozen or cut off claims to be
+    writable although it cannot commit, and only a write reveals that.
+
+    In mode `replication`, there is no test write. A primary that is cut off would store the write locally, and its
+    data would then differ from the data of the new primary.
     """
     if mode == "replication":
         return {"question": PRIMARY_QUERIES[engine], "write": "", "source": SOURCE_QUERIES[engine]}

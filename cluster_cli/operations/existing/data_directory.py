@@ -42,7 +42,7 @@ class DataDirectory:
         """The shell command that stops the server and moves its data aside.
 
         If the data directory is a mount point, it cannot be renamed, so its content is moved to a subdirectory.
-        The database server ignores that subdirectory, and so does a full copy of the data between nodes.
+        The database server ignores that subdirectory. It is also ignored when all data is copied between nodes.
         """
         stop = f"systemctl stop {self.engine} && "
         if not self.mounted:

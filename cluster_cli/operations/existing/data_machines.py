@@ -19,7 +19,10 @@ FILE = "data-machines.json"
 
 
 def check_and_record(workspace: Workspace, reports: Mapping[str, Mapping[str, Any]]) -> None:
-    """Record the nodes that have data. Raises ClusterError if a database would keep none of its nodes with data.
+    """Record which nodes have the data of a database.
+
+    Raises ClusterError if a database would start empty, because the topology no longer lists any of the machines
+    that had its data.
 
     Args:
         reports: Each node's output of on_node/databases.py.
@@ -55,9 +58,9 @@ def data_left_behind_error(name: str, old_nodes: Mapping[str, str]) -> ClusterEr
 def record_data_nodes(workspace: Workspace, nodes: Collection[str]) -> None:
     """Record that these nodes hold the data of their databases.
 
-    A database node that was recorded earlier stays in the record even if it is not in `nodes`, because it may only
-    be unreachable. Labs need no record, because a lab node can be queried even after its removal from the
-    topology.
+    A database node that was recorded earlier stays in the record even if it is not in `nodes`. Such a node may
+    still have its data and merely be unreachable. Labs need no record, because a lab node can be queried even
+    after its removal from the topology.
     """
     if workspace.topology.is_lab:
         return

@@ -108,7 +108,10 @@ def refuse_empty_start(
 
 
 def stopped_servers(topology: Topology) -> Iterator[tuple[str, str]]:
-    """Yield each node on which `cluster` stops the distribution's database service, with its topology field."""
+    """Yield each node on which `cluster` stops the distribution's database service.
+
+    Each item is a pair: the node, and the topology field that lists the node.
+    """
     for name, database in topology.databases.items():
         yield from ((node, f"databases.{name}.spares") for node in database.spares)
         yield from ((node, f"databases.{name}.standby") for node in database.standby)
@@ -170,7 +173,8 @@ def refuse_different_data(where: str, members: Mapping[str, DataDirectory], fore
 def refuse_running_group(where: str, members: Mapping[str, DataDirectory], foreign: Sequence[str]) -> None:
     """Raise ClusterError if several nodes run in a Galera group that `cluster` did not set up.
 
-    `cluster` configures TLS and another group name, so a reconfigured node could not rejoin the remaining nodes.
+    Such a group cannot be taken over one node at a time. `cluster` enables TLS and changes the group's name, so
+    the first reconfigured node would be unable to rejoin the nodes that still have the old configuration.
     """
     running = [node for node in foreign if members[node].running and not members[node].configured]
     if len(running) > 1:

@@ -86,7 +86,7 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
 
 
 def check_databases(workspace: Workspace, reports: Mapping[str, Any]) -> tuple[databases.InitialData, ...]:
-    """Return the databases that start with existing data. Also check nodes removed from the topology."""
+    """Return the databases that start with existing data. Nodes that left the topology are checked too."""
     removed = run_on_removed_nodes(workspace, probe_source("databases"))
     removed_reports = {node: json.loads(text) for node, text in removed.items() if text}
     unreachable = [node for node, text in removed.items() if not text]

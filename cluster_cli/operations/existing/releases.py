@@ -91,7 +91,10 @@ def refuse_non_debian(systems: Mapping[str, Mapping[str, str]]) -> None:
 
 
 def refuse_old_mariadb(nodes: Sequence[str]) -> None:
-    """Raise ClusterError if `nodes` is not empty. `nodes` have a MariaDB that cannot start reading at a GTID."""
+    """Raise ClusterError if `nodes` is not empty.
+
+    `nodes` lists the nodes whose MariaDB is too old to read binary logs from a given GTID onwards.
+    """
     if nodes:
         raise ClusterError(
             "MariaDB is too old for replication and backups",
@@ -103,7 +106,10 @@ def refuse_old_mariadb(nodes: Sequence[str]) -> None:
 
 
 def refuse_separate_galera(nodes: Sequence[str]) -> None:
-    """Raise ClusterError if `nodes` is not empty. `nodes` have a MariaDB that needs a separate Galera package."""
+    """Raise ClusterError if `nodes` is not empty.
+
+    `nodes` lists the nodes whose MariaDB version needs a separate package for Galera.
+    """
     if nodes:
         raise ClusterError(
             "the MariaDB package does not contain Galera",

@@ -15,9 +15,10 @@ from cluster_cli.topology.model import Topology
 # they are not reported.
 UNUSED_PORTS = {("udp", port) for port in (68, 111, 123, 323, 546, 5353, 5355)} | {("tcp", 111), ("tcp", 5355)}
 DATABASE_PROCESSES = ("mariadbd", "mysqld")
-# on nodes with these roles, databases.py checks the existing database server, so its port is not reported here
+# On nodes with these roles, the port of an existing database server is not reported here, because databases.py
+# checks that server.
 DATABASE_ROLES = {"galera", "replication", "group_replication", "standby", "spare", "backup"}
-# before `cluster` configures one of these programs, it stops any other service that uses the program's ports
+# Before `cluster` configures one of these programs, it stops any other service that uses the program's ports.
 PORT_CLAIMING_PROGRAMS = ("haproxy", "nginx", "apache2")
 TIME_SERVERS = ("chrony", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
 
@@ -158,7 +159,7 @@ def how_to_declare(topology: Topology, node: str, unit: str) -> str:
 
 
 def replaced_time_services(host: Host, report: Mapping[str, Any]) -> Iterator[ReplacedService]:
-    """Yield the time services that have custom settings and that chrony would replace."""
+    """Yield the node's existing NTP services that have custom settings and that chrony would replace."""
     if "ntp" not in host.groups:
         return
     for unit in TIME_SERVERS:
@@ -230,7 +231,7 @@ def closed_ports(host: Host, other_sockets: list[dict[str, Any]]) -> Iterator[Re
 
 
 def blocked_vrrp(node: str) -> ReplacedService:
-    """Return the entry for a keepalived that the cluster does not configure.
+    """Return the entry for a keepalived that `cluster` does not manage, and whose VRRP the firewall would drop.
 
     VRRP has no port, so `closed_ports` does not find this conflict.
     """
@@ -245,7 +246,10 @@ def blocked_vrrp(node: str) -> ReplacedService:
 
 
 def service_name(socket: Mapping[str, Any]) -> str:
-    """Return the name of a service: its unit or program. NFS and WireGuard run in the kernel, and have neither."""
+    """Return the name of the unit or program that owns a socket.
+
+    A server in the kernel, such as NFS or WireGuard, has no unit and no program, and gets a generic name.
+    """
     return str(socket["unit"] or socket["process"] or "a server in the kernel")
 
 

@@ -14,7 +14,7 @@ from cluster_cli.render.workspace import Workspace
 
 SCHEMA_VERSION = 1
 PROGRAM = "prometheus"
-QUERY_TIMEOUT_SECONDS = 20  # long, because Prometheus reads weeks of data from disk
+QUERY_TIMEOUT_SECONDS = 20  # generous, because Prometheus reads weeks of data from disk
 
 
 def forecast_document(

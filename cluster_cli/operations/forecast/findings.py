@@ -14,7 +14,9 @@ from cluster_cli.topology.model import Topology
 
 MIN_HISTORY_BLOCKS = 7 * BLOCKS_PER_DAY  # a week of history is required, because load often has a weekly cycle
 MIN_KNOWN_FRACTION = 0.5  # at least this fraction of the blocks must have a value
-GROWTH_SAFETY_FACTOR = 3  # no model is fitted if the usage stays below the limit even at 3 times the observed rate
+# A resource counts as steady, and no model is fitted, if its usage would stay below the limit even if it grew this
+# many times faster than observed.
+GROWTH_SAFETY_FACTOR = 3
 LIKELY_PROBABILITY, POSSIBLE_PROBABILITY = 0.5, 0.1  # thresholds for the probability that a resource runs out
 Finding = dict[str, Any]
 # The states, worst first. "unclear" means that the resource may run out, but the history is too irregular to tell.

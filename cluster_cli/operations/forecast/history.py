@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlencode
 
-# Time is divided into blocks of this many seconds. The highest value of each block is used, because a resource
-# runs out during a peak first.
+# Time is divided into blocks of this many seconds. The highest usage in each block is used, because a resource
+# first runs out at a moment of peak usage.
 BLOCK_SECONDS = 4 * 3600
 BLOCKS_PER_DAY = 86400 // BLOCK_SECONDS
 HISTORY_BLOCKS = 28 * BLOCKS_PER_DAY  # older data is not representative, so it is not queried
@@ -98,7 +98,8 @@ RESOURCES = (
 def query_paths(now: int) -> list[str]:
     """Return the Prometheus API paths that query the usage and the limit of each resource.
 
-    `now` is a Unix time. Each limit is the latest value within the past day, because a node might be down now.
+    `now` is a Unix time. A node that is down has no current value for a limit. So the queries ask for each limit's
+    latest value within the past day.
     """
     period = {"start": now - (HISTORY_BLOCKS - 1) * BLOCK_SECONDS, "end": now, "step": BLOCK_SECONDS}
     queries = []

@@ -1,8 +1,11 @@
 """Estimate the trend in a series, and when the series will reach its limit.
 
-statsmodels fits a structural time series model with three parts: a level with constant drift and random changes,
-fixed daily and weekly cycles, and noise. If a series grows in steps or as a sawtooth, the random changes are large
-and the drift is uncertain, so no false trend is reported. Missing values are allowed.
+statsmodels fits a structural time series model with three parts. The first is a level that has a constant drift
+and also changes randomly. The second is a fixed daily and weekly cycle, and the third is noise. If a series grows
+in steps or as a sawtooth, the model attributes this to large random changes. The drift is then uncertain, so no
+false trend is reported. Missing values are allowed.
+
+Time is counted in "blocks" of equal length, and a series has one value for each block (see history.py).
 
 See Harvey, "Forecasting, Structural Time Series Models and the Kalman Filter", 1989, chapters 2 and 4, and the
 "local linear deterministic trend" in statsmodels' UnobservedComponents.
@@ -24,8 +27,8 @@ MIN_WEEKS = 2  # weeks of history that are needed to distinguish a weekly cycle 
 HARMONICS = 6
 SIMULATIONS, SEED = 400, 1  # the number of simulated futures; the fixed seed makes the results repeatable
 # The quantiles of the time at which the limit is reached. The interval from the early to the late quantile should
-# contain 90 % of the outcomes. The model treats its estimated variances as exact, so its 5 % and 95 % quantiles
-# would be too close together. Therefore, 2.5 % and 97.5 % are used.
+# contain 90 % of the real outcomes. That would suggest the 5 % and 95 % quantiles. But the model treats its
+# estimated variances as exact, which makes its intervals too narrow. Therefore, 2.5 % and 97.5 % are used.
 EARLY_QUANTILE, MEDIAN, LATE_QUANTILE = 0.025, 0.5, 0.975
 CONFIDENCE_Z_SCORE = 2.326  # standard deviations; the 99th percentile of a normal distribution
 MAX_ITERATIONS = 50  # the maximum number of iterations of the optimiser; it needs about twenty
@@ -43,7 +46,7 @@ class Trend:
         probability: The probability that the limit is reached within the forecast period.
         limit_blocks: The earliest, the expected and the latest block in which the limit is reached. A block is
             None if it lies after the forecast period.
-        needed_limit: A limit that nearly all simulated futures stay below.
+        needed_limit: A limit that is high enough for nearly all of the simulated futures.
     """
 
     drift: float

@@ -43,9 +43,10 @@ def read(hosts: Sequence[Host], query: Query, report: Reporter) -> list[Record] 
 
 
 def deduplicate(records: Iterable[Record]) -> Iterator[Record]:
-    """Yield each record once, because a sender that was killed may send some records again.
+    """Yield the records without duplicates. A log sender that was killed may send some records a second time.
 
-    Records from log files have no process ID, so different records can look equal. Such records are never dropped.
+    Records that come from log files are never dropped. They have no process ID, so two different records can look
+    like duplicates.
     """
     seen: set[Record] = set()
     for record in records:
@@ -65,7 +66,7 @@ def follow(hosts: Sequence[Host], query: Query, report: Reporter) -> Iterator[Re
         for _, line in stream_lines([host], host_query.receiver_command()):
             if (record := parse_receiver_line(line)) is None:
                 error = line
-            elif record != already_yielded:  # the next receiver begins with the last record of the previous one
+            elif record != already_yielded:  # after a change of receiver, the last record arrives a second time
                 if record.at > last_time:
                     last_time, last_record = record.at, record
                 yield record

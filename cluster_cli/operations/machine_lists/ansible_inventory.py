@@ -42,7 +42,7 @@ def read_hosts(path: Path) -> Iterator[tuple[str, tuple[str, ...], Mapping[str, 
     enabled = [
         name for name in constants.INVENTORY_ENABLED if name not in (*DEFAULT_PLUGINS, "cluster.core.topology")
     ]
-    constants.INVENTORY_ENABLED = [*DEFAULT_PLUGINS, *enabled]  # the project's ansible.cfg enables fewer plugins
+    constants.INVENTORY_ENABLED = [*DEFAULT_PLUGINS, *enabled]  # this project's ansible.cfg omits some defaults
     loader = DataLoader()
     try:
         inventory = InventoryManager(loader=loader, sources=[str(path)])

@@ -28,8 +28,8 @@ Index = int | str | None  # a number if the resource uses `count`, or a string k
 def read_machines(state: Mapping[str, Any]) -> list[ListedMachine]:
     """Return the machines in a Terraform state. Machines without an address are skipped.
 
-    If instances of `count` or `for_each` share a name, each instance's index is appended to its name, and the
-    shared name becomes a group.
+    A resource that uses `count` or `for_each` has several instances, which can all have the same name. In that
+    case, each instance's index is appended to its name, and the shared name becomes the name of a group.
     """
     entries = []
     for resource_type, label, index, attributes in resources(state):

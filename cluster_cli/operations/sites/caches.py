@@ -56,7 +56,7 @@ class Switch(CacheSiteCommand):
 
 
 class Promotion(CacheSiteCommand):
-    """Promotes a replica at the site after the other site was lost."""
+    """Promotes a replica at `site` after the cache's other site was lost."""
 
     def make_plan(self, live: LiveCache) -> Plan:
         """Return the plan to promote the most up-to-date replica. Raises ClusterError if promotion is refused."""
@@ -89,7 +89,7 @@ class Promotion(CacheSiteCommand):
         return Plan(node, f"make {node} the primary of cache `{live.name}`", lines, warning)
 
     def carry_out(self, live: LiveCache, plan: Plan) -> None:
-        """Wait until the other site has stopped accepting writes by itself, then promote the replica."""
+        """Wait until the lost site's permission to accept writes (its lease) expires, then promote the replica."""
         if not plan.node:
             return
         live.report(plan.node, "waiting for the other site's lease to expire")

@@ -38,7 +38,7 @@ def replace_data(live: LiveDatabase, reports: Reports, *, start_over: bool = Fal
     """Start one node with the data of the active site, and return that node.
 
     An interrupted copy is continued. The copy starts over if `start_over` is set, or if the seed has been rebuilt.
-    Nodes that do not run cluster-sites.service are left out, because they are new and have no data.
+    A node that does not run cluster-sites.service is skipped. Such a node is new, and has no data to replace.
     """
     nodes, notes = [node for node in live.nodes if node in reports.states], reports.copy_notes(live.nodes)
     seed = next((node for node, note in notes.items() if note["seed"] == node and not start_over), None)
@@ -54,7 +54,8 @@ def replace_data(live: LiveDatabase, reports: Reports, *, start_over: bool = Fal
 def copy_to_seed(live: LiveDatabase, reports: Reports, seed: str) -> None:
     """Copy the data of the active site to the seed.
 
-    The source is the node that ranks last in `preferred_sources`, because that node is rarely the writer.
+    The data comes from the last node that `preferred_sources` returns, because that node is rarely the one to
+    which clients write.
     """
     active = reports.record.active
     members = preferred_sources(
@@ -84,7 +85,7 @@ def start_seed(live: LiveDatabase, nodes: Sequence[str], seed: str, started_at: 
     """Stop all servers, move their data aside, and start the seed with the copy. Every step can be repeated."""
     name = site_pair(live).first
     if arbiter := live.database.arbiter:
-        live.run(arbiter, "systemctl stop garb", seconds=60)  # the arbiter would keep the old group alive
+        live.run(arbiter, "systemctl stop garb", seconds=60)  # a running arbiter keeps the old Galera group alive
     live.report(seed, "stopping the servers")
     live.on_all(nodes, lambda node: run_step(live, node, "stop", name, seed, started_at))
     if live.name in backed_up_databases(live.workspace.topology):
@@ -98,11 +99,11 @@ def start_seed(live: LiveDatabase, nodes: Sequence[str], seed: str, started_at: 
     live.on_all([node for node in nodes if node != seed], lambda node: run_step(live, node, "release", name))
     run_step(
         live, seed, "release", name
-    )  # last, because the seed's note is needed to continue an interrupted copy
+    )  # the seed comes last, because this step deletes the note that is needed to continue an interrupted copy
 
 
 def wait_until_following(live: LiveDatabase, reports: Reports) -> None:
-    """Wait until a site replicates from the active site. Raises ClusterError with the reason if it does not."""
+    """Wait until `live` replicates from the active site. Raises ClusterError with the reason if that fails."""
     active = site_pair(live).other(live.name)
 
     def is_following(current: Reports) -> bool:

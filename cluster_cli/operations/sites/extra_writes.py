@@ -1,4 +1,7 @@
-"""Find and show the writes that `cluster site rejoin` has saved to files, because the active site lacked them."""
+"""Find and show the writes that `cluster site rejoin` has saved to files.
+
+That command saves the writes that the rejoining site has but the active site lacks.
+"""
 
 import json
 import shlex

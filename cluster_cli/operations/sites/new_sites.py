@@ -17,8 +17,8 @@ from cluster_node.sites.state import NodeState, shares_history
 
 STAGE = "site-copy"
 SETTLE_SECONDS = 20.0
-# How long `up` waits for the first backup. Near the end of a backup, a Galera node serves no reads, so the
-# verification would fail if it ran at that time.
+# How long `cluster up` waits for a site's first backup to finish before it verifies the nodes. Without this wait,
+# the verification could fail, because a Galera node serves no reads near the end of a backup.
 BACKUP_SECONDS = 60
 COUNT_TABLES_SQL = """SELECT COUNT(*) FROM information_schema.tables
     WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"""
@@ -33,7 +33,10 @@ def finish_copies(run: Run, reachable: Collection[str]) -> None:
 
 
 def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
-    """Copy the data to each passive site that has no tables. First, give each site a short time to replicate."""
+    """Copy the active site's data to each passive site that has no tables and cannot get them by replication.
+
+    Each passive site first gets a short time in which replication can start by itself.
+    """
     for live, initial_reports in passive_sites(run, reachable):
         reports = wait_until(live, initial_reports, is_settled, SETTLE_SECONDS, lambda _: "")
         site_state, source = reports.latest_member(live.name), reports.latest_member(reports.record.active)
@@ -57,7 +60,10 @@ def is_empty(live: LiveDatabase, site_state: NodeState) -> bool:
 
 
 def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> None:
-    """In a rebuilt cluster, make the second site active if it is in `restorable` and the first site is not."""
+    """In a rebuilt cluster, make a database's second site active if only that site can be restored.
+
+    `restorable` has the names of the sites that can be restored from the backups.
+    """
     for pair in pairs(workspace.topology).values():
         if pair.second in restorable and pair.first not in restorable:
             live = LiveDatabase(pair.second, workspace.topology.databases[pair.second], workspace)

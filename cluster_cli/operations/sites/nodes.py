@@ -35,7 +35,7 @@ def site_pair(live: LiveSite) -> Pair:
 
 
 def read_reports(live: LiveSite, nodes: Collection[str] | None = None) -> Reports:
-    """Return the reports of these nodes. By default, query both sites and the witness."""
+    """Return the reports of these nodes. By default, query both sites and the witness (the tie-breaker node)."""
     sites = site_pair(live)
     return Reports.parse(
         sites,
@@ -56,7 +56,8 @@ def wait_until(
     """Return the reports as soon as they meet a condition, or the latest reports after `seconds`.
 
     Args:
-        previous: Earlier reports. Nodes that were unreachable at that time are skipped, to avoid long timeouts.
+        previous: Earlier reports. Nodes that were unreachable for those reports are not queried again, to avoid
+            long timeouts.
         progress_text: A function that returns the progress message.
         interval: The pause between two queries, in seconds.
     """
@@ -125,7 +126,7 @@ def recovery_hint(live: LiveSite, reports: Reports) -> str:
 def refuse_unresponsive_members(reports: Reports, nodes: Collection[str]) -> None:
     """Raise ClusterError if one of these nodes runs a database server, but cluster-sites.service does not respond.
 
-    A site would wait for such a node before it accepts writes.
+    A site does not accept writes until that service responds on such a node.
     """
     if unresponsive := [node for node in reports.unreported_members() if node in nodes]:
         message = f"the database server on {unresponsive[0]} is running, but cluster-sites.service does not answer"
@@ -151,7 +152,7 @@ def node_facts(reports: Reports, node: str) -> Iterator[str]:
 
 
 def brick_facts(state: NodeState) -> Iterator[str]:
-    """Yield the facts about a node that has a brick of a share."""
+    """Yield the facts about a node that stores the files of a share (in a GlusterFS brick)."""
     yield state.site
     yield "its brick is down" if not state.member else "accepts writes" if state.writable else "read-only"
     if state.mark and state.delay is not None:

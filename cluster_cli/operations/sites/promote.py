@@ -1,6 +1,7 @@
 """Make a site the active site, even if the other site is lost and cannot hand over.
 
-A "lease" is a site's permission to accept writes. It expires unless it is renewed.
+In this module, "this site" is `live`, the site that becomes active. "The other site" is the previously active one.
+A "lease" is a site's permission to accept writes. The lease expires unless it is renewed.
 """
 
 from dataclasses import replace

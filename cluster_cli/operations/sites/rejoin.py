@@ -1,6 +1,7 @@
 """Make a database's passive site replicate from the active site again.
 
-If the passive site has writes that the active site lacks, these writes are first saved to a file.
+If the passive site has writes that the active site lacks, these writes are first saved to a file. In this module,
+"this site" is `live`, the passive site.
 """
 
 from cluster_cli.base.counts import count
@@ -77,7 +78,8 @@ def start_group(live: LiveDatabase) -> None:
 def carry_out(live: LiveDatabase, plan: Plan) -> None:
     """Make this site replicate from the active site, and wait until replication works.
 
-    If necessary, first save the writes that only this site has to a file, and copy all data from the active site.
+    Two steps come first if they are necessary. Writes that exist only at this site are saved to a file. Then all
+    data is copied from the active site.
     """
     if plan.preparation:
         hint = f"run `cluster up`, or replace the site's data: cluster site rejoin {live.name} --clone"
@@ -95,7 +97,8 @@ def carry_out(live: LiveDatabase, plan: Plan) -> None:
 def save_extra_writes(live: LiveDatabase, reports: Reports, fork: str, *, required: bool) -> None:
     """Save the transactions after the position `fork` to a file, on a node that has these transactions.
 
-    If no node can save them, raise ClusterError if `required` is set, and otherwise only report the failure.
+    `fork` is the last position that both sites have in common. If no node can save the transactions, the failure
+    is raised as ClusterError when `required` is true, and is only reported when `required` is false.
     """
     latest, failures = reports.latest_member(live.name), []
     assert latest

@@ -15,8 +15,9 @@ def caches_at(topology: Topology, site: str) -> list[str]:
 def resolve_site_name(topology: Topology, name: str, *, allow_caches: bool = False) -> list[str]:
     """Return the names of the two-site databases and shares that `name` refers to.
 
-    `name` is either the name of one database or share, or the `site` setting of their nodes. Raises ClusterError
-    (exit 2) if nothing matches. If `allow_caches` is set and only a cache is at that site, the result is empty.
+    `name` is either the name of one database or share, or a value of the nodes' `site` setting. Such a value
+    selects the databases and shares on those nodes. Raises ClusterError (exit 2) if nothing matches. With
+    `allow_caches`, a site that has only caches is not an error, and the result is empty.
     """
     site_settings = {
         site: site_setting(topology, pair, site) for pair in all_pairs(topology) for site in pair.sites
@@ -42,7 +43,7 @@ def resolve_site_name(topology: Topology, name: str, *, allow_caches: bool = Fal
 
 
 def site_setting(topology: Topology, pair: Pair, name: str) -> str | None:
-    """Return the `site` setting of a database's or share's data nodes, or None unless all share one value."""
+    """Return the `site` setting of the data nodes of a database or share, or None if the nodes' values differ."""
     site_settings = {
         topology.nodes[node].site
         for node in (topology.shares if pair.is_share else topology.databases)[name].nodes

@@ -1,7 +1,7 @@
 """Carry out the site operations that are specific to shares.
 
-The operations wait until the files have been copied from the active site, and list the "saved files". When the
-copy replaces a file at the passive site, the old version is moved aside and becomes a saved file.
+The operations wait until the files have been copied from the active site to the passive site. They also list the
+"saved files": when the copy replaces a file at the passive site, the old version is moved aside and kept.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -22,7 +22,8 @@ from cluster_node.sites.shares.folders import SAVED_FOLDER
 
 START_SECONDS, COPY_SECONDS = 30.0, 86400.0
 LIST_SECONDS = 120.0
-# Before a switch, the files are copied up to MAX_ROUNDS times, until a round takes at most QUICK_SECONDS.
+# Before the active site is switched, the changed files are copied in rounds. This stops when a round takes at most
+# QUICK_SECONDS, or after MAX_ROUNDS rounds.
 MAX_ROUNDS, QUICK_SECONDS = 3, 3.0
 MAX_FILES_SHOWN = 20  # files per directory; the JSON output lists all files
 SavedFiles = Mapping[str, Sequence[str]]  # the saved files, by directory
@@ -69,9 +70,10 @@ def carry_out(live: LiveShare, plan: Plan) -> None:
 
 
 def copy_latest_changes(live: LiveShare, reports: Reports) -> Reports:
-    """Copy the latest changes repeatedly until a round is quick, and return the newest reports.
+    """Prepare a site switch: copy the latest changes repeatedly until a round is quick. Return the newest reports.
 
-    Writes pause during the final copy of a switch, so that copy should have as little as possible to transfer.
+    The switch ends with a final copy, during which writes pause. These earlier rounds keep that pause short,
+    because they leave little to transfer.
     """
     for _ in range(MAX_ROUNDS):
         receiver, previous_mark = reports.receiver(live.name), site_mark(reports.states, live.name)
@@ -92,7 +94,7 @@ def copy_latest_changes(live: LiveShare, reports: Reports) -> Reports:
 
 
 def saved_folder(live: LiveShare) -> str:
-    """Return the directory that holds the saved files on each node with a brick."""
+    """Return the directory that holds the saved files, on each node that stores the share."""
     return f"{BRICKS_DIRECTORY}/{live.name}/brick/{SAVED_FOLDER}"
 
 
@@ -126,7 +128,7 @@ def summary_lines(live: LiveShare, saved: SavedFiles) -> Iterator[str]:
 def wait_for_shares(workspace: Workspace, reachable: Collection[str]) -> None:
     """Wait briefly until each two-site share accepts writes and is being copied to its passive site.
 
-    Bricks start read-only, so a share does not accept writes as soon as it has been set up.
+    A share needs a moment after its setup before it accepts writes, because its GlusterFS bricks start read-only.
     """
     for pair in share_pairs(workspace.topology).values():
         live = LiveShare(pair.first, workspace.topology.shares[pair.first], workspace)

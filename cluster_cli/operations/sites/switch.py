@@ -1,4 +1,8 @@
-"""Move the writes of a database or a share to its other site, without losing any data."""
+"""Make the passive site of a database or a share the active site, without losing any data.
+
+In this module, "this site" is `live`, the site that takes over the writes. "The other site" hands them over. A
+site "follows" another site if it replicates from that site.
+"""
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.durations import short_duration
@@ -24,7 +28,8 @@ from cluster_cli.operations.sites.shares import copy_latest_changes
 MAX_LAG_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
 RESUME_SECONDS = 20.0  # time for replication to resume, for example after a backup or a node failure
 CATCH_UP_SECONDS = 30.0
-MOVE_SECONDS = 20.0  # clients wait during the move; after this time, the previous site becomes active again
+# Clients wait during the move. If the move takes longer than this, the previous site becomes active again.
+MOVE_SECONDS = 20.0
 MOVE_POLL_SECONDS = 1.0  # polling during the move is slow on purpose, to leave the nodes' CPUs free
 WRITABLE_SECONDS = 60.0
 
@@ -121,9 +126,10 @@ def carry_out(live: LiveSite, plan: Plan) -> None:
 
 
 def begin_move(live: LiveSite, reports: Reports) -> None:
-    """Start the move: send the record that names the new active site to one node, or to all if that fails.
+    """Start the move by sending one node a record that names the new active site.
 
-    One node is enough, because that node forwards the record to the others faster than this command could.
+    That node forwards the record to the other nodes faster than this command could send it to them. The record is
+    sent to all nodes only if the first node fails to store it.
     """
     record = record_for_move(reports, live.name)
     first_node = [state.node for state in reports.states_at(live.name)][:1]

@@ -104,7 +104,8 @@ def member_problems(
 ) -> Iterator[StatusProblem]:
     """Yield a problem for each service with too few healthy nodes.
 
-    A service is skipped if it has its own section in the status document, because it reports its problems itself.
+    A service that has its own section in the status document is skipped, because that section reports the
+    service's problems.
     """
     for service in services:
         for group in service.members(topology) if not service.status else ():

@@ -16,8 +16,8 @@ from cluster_cli.runs.run import Run
 
 WAIT_STAGE = "wait"
 POLL_SECONDS = 1.0
-# The longest wait without progress. It is long because a database node may have many changes to catch up on. A
-# share may also have many files to copy.
+# How long to wait if no progress is visible. The limit is high, because a database node may have many changes to
+# catch up on, and a share may have many files to copy.
 TIMEOUT_SECONDS = 900.0
 
 

@@ -1,4 +1,4 @@
-"""Find the data that only one node has, and that would be lost with its disks. This module does no I/O."""
+"""Find the data that only one node has, and that would be lost with that node's disks. This module does no I/O."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -46,7 +46,7 @@ def is_tested(runs: Mapping[str, Any]) -> bool:
 def refuse_only_backups(document: Mapping[str, Any], node: str) -> None:
     """Raise ClusterError if the node to be replaced has the only backups of a database or file set.
 
-    Backups are never copied between nodes, so the new machine would not get them back.
+    Backups are never copied between nodes, so the replacement machine would start without these backups.
     """
     if not (names := backups_only_on(document, node)):
         return

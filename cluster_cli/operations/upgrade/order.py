@@ -11,8 +11,8 @@ def order_nodes(topology: Topology, document: Mapping[str, Any], nodes: Sequence
     """Return the nodes in the order in which they are changed.
 
     Nodes without data come first. The nodes of services with data follow, one service after the other. Load
-    balancers with virtual IPs come last. Within each group, a node that accepts writes or holds a virtual IP comes
-    last.
+    balancers with virtual IPs come last. Within each of these groups, a node that accepts writes or holds a
+    virtual IP comes after the other nodes.
     """
     members = cluster_of(topology).members()
     with_data = [group for group in members if group.has_replicas]

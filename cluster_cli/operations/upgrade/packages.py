@@ -26,7 +26,7 @@ class Update:
     """A package update.
 
     Attributes:
-        held: Whether an administrator keeps the old version with `apt-mark hold`.
+        held: Whether an administrator has blocked the update with `apt-mark hold`.
         returnable: Whether the mirrors still have the old version, so that the update can be rolled back.
     """
 
@@ -66,7 +66,8 @@ def query_updates(hosts: Sequence[Host]) -> dict[str, NodeUpdates]:
 def wait_for_installation(host: Host) -> None:
     """Wait until a running installation on a node has finished.
 
-    An installation can take longer than the timeout of `query_updates`, so this wait is a separate request.
+    `query_updates` would also wait for the installation, but its timeout can be too short for that. So this wait
+    is a separate request.
     """
     with suppress(ClusterError):  # the next request reports the error
         request_with_retries(host, {"step": "wait"})
@@ -107,7 +108,7 @@ def change_packages(host: Host, step: Mapping[str, Any]) -> bool:
 def request_with_retries(host: Host, step: Mapping[str, Any]) -> Mapping[str, Any]:
     """Send a request, and repeat it if the connection is lost. Raises ClusterError if it fails.
 
-    Repeating is safe. The installation continues on the node without the connection. The repeated request
+    Repeating is safe. The installation continues on the node after the connection is lost. The repeated request
     waits for that installation to finish, and then finds nothing to install.
     """
     deadline = math.inf
@@ -123,7 +124,8 @@ def request_with_retries(host: Host, step: Mapping[str, Any]) -> Mapping[str, An
 
 def send_request(host: Host, step: Mapping[str, Any], seconds: float) -> Mapping[str, Any]:
     """Send a request to cluster_node/upgrade/packages.py. Return its reply, or raise ClusterError."""
-    # The shell waits for a running installation, because Python may be broken while Python itself is updated.
+    # The wait for a running installation is written in shell, not in Python. The installation may be updating
+    # Python, which may not work during that time.
     command = f"while [ -e {RUNNING_MARKER} ]; do sleep 1; done; python3 -IB - {ssh.shell_quote(json.dumps(step))}"
     result = ssh.run(host, command, stdin=program_script("upgrade.packages"), timeout=seconds)
     if result.rc == 0:

@@ -33,8 +33,8 @@ def version_changes(old: str, new: str, roles: Sequence[str]) -> Iterator[str]:
 def describe_data_at_risk(topology: Topology, document: Mapping[str, Any], node: str) -> str:
     """Describe the data that would be lost if a lab node were re-created. Return "" if nothing would be lost.
 
-    Backups always count as lost, even with two backup nodes, because the second backup node would be re-created
-    before the first backup node has made new backups.
+    A node's backups always count as lost, even if there is a second backup node. The upgrade would re-create that
+    second node too, before the first node has made new backups.
     """
     if any(node in runs for runs in document["backups"].values()):
         return "its backups"

@@ -58,7 +58,7 @@ def unhealthy_reasons(topology: Topology, document: Mapping[str, Any], node: str
         stopped = [unit for unit, state in row["units"].items() if state != "active"]
         yield f"{', '.join(stopped)} must be running" if row["reachable"] else "it does not answer"
     for group in cluster_of(topology).members():
-        # skip load-balanced services, because the node is still drained
+        # skip load-balanced services: the node is still drained, so it cannot be serving them yet
         if node in group.nodes and group.needed and not group.balanced:
             if not group.is_healthy(document, node):
                 yield f"it does not serve {group.title} yet"

@@ -5,7 +5,10 @@ from cluster_cli.runs.history import past_runs
 
 
 def has_unapplied_changes(workspace: Workspace) -> bool:
-    """Return whether the file changed since the last complete, successful `cluster up`; False if none has run."""
+    """Return whether the topology file changed after the last complete, successful `cluster up`.
+
+    Return False if there has been no such run.
+    """
     state = workspace.paths.state
     ended = past_runs.records_by_run(state, "ended")
     applied = [

@@ -12,8 +12,8 @@ from cluster_cli.render.drawing.views import CLIENTS, EdgeView, NodeView, Pictur
 
 CARD_W, CARD_H, GAP = 148, 54, 14
 CARDS_PER_ROW = 5
-PAD, TITLE_H = 16, 18  # space in a tier's box: around the cards, and for a title above them
-TITLE_COLUMN_W = 124  # titles go to the left of the main column; inside the boxes, edges would cross them
+PAD, TITLE_H = 16, 18  # in a tier's box: the space around the node cards, and the height of a title above them
+TITLE_COLUMN_W = 124  # titles are left of the main column, because edges would cross titles inside the boxes
 LAYER_GAP = 68  # space between two layers, for the edges and their labels
 CLIENTS_W, VIP_W, PILL_H = 128, 190, 44
 MAX_SEPARATE_EDGES = 24  # if there are more edges between two layers, they are drawn as a single edge
@@ -108,7 +108,7 @@ def compute_layout(picture: Picture) -> Layout:
 
 
 def _split_tiers(picture: Picture) -> tuple[list[Tier], list[Tier]]:
-    """Split the tiers into those of the main column and those at the side, which receive no client requests."""
+    """Return the tiers of the main column and the side tiers. The side tiers receive no client requests."""
     connected = {end for edge in picture.edges for end in (edge.source, edge.target)}
     main: list[Tier] = []
     aside: list[Tier] = []
@@ -170,7 +170,7 @@ def _tier_layer(title: str, nodes: tuple[NodeView, ...], corner: Box, columns: i
 
 
 def _bundles(layers: list[Layer], edges: tuple[EdgeView, ...]) -> tuple[Bundle, ...]:
-    """Return the edges, grouped by the two layers that they connect. Omit an edge unless both ends are drawn."""
+    """Return the edges, grouped by the two layers that they connect. Omit edges with an end in no layer."""
     layer_index = {name: i for i, layer in reversed(list(enumerate(layers))) for name in layer.items}
     groups: dict[tuple[int, int], list[EdgeView]] = {}
     for edge in edges:

@@ -32,8 +32,8 @@ def svg(picture: Picture, health: Mapping[str, str] | None = None) -> str:
 
     Args:
         health: The health of each node or virtual address, if it is known. A value that is not a `Health` is a
-            placeholder that is filled in later. For a placeholder, the icons of all states are drawn, each with
-            its own CSS class, so that the style sheet can show the right icon.
+            placeholder, which is replaced with the real health later. For a placeholder, the icons of all states
+            are drawn, each with its own CSS class, so that the style sheet can show the right icon.
     """
     layout = compute_layout(picture)
     legend = LEGEND_HEIGHT if len(picture.sites) > 1 else 0
@@ -130,7 +130,10 @@ def _labels(bundles: Sequence[Bundle]) -> Iterator[str]:
 
 
 def _bundle_text(bundle: Bundle) -> str:
-    """Return the label of a bundle. If its edges are drawn as one, add how many sources and targets it has."""
+    """Return the label for the edges between two layers.
+
+    If these edges are drawn as a single edge, the label also shows the number of items in each layer.
+    """
     text = _truncate(bundle.label, 60)
     counts = f"{len(bundle.source.items)} × {len(bundle.target.items)}" if bundle.joined else ""
     return " · ".join(filter(None, (text, counts)))

@@ -14,7 +14,7 @@ class NodeView:
 
     Attributes:
         roles: The node's services, the most important first.
-        site: The node's location; empty if the cluster has only one site.
+        site: The node's site; empty if the cluster has only one site.
         others: The node's addresses on other networks, for example `service 10.0.2.11`.
     """
 
@@ -50,7 +50,7 @@ class Picture:
     """The content of a drawing.
 
     Tiers without connections, such as time servers and monitoring, are drawn at the side. If a node is in several
-    tiers, its edges are drawn only in the first of these tiers.
+    tiers, the node's edges are drawn only in the first tier that contains the node.
 
     Attributes:
         tiers: The title (for example `Web · shop`) and the nodes of each tier, in the order in which requests

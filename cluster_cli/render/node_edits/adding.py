@@ -1,4 +1,7 @@
-"""Add a node to `nodes`. If an existing node is the model, add the new node to every list that has the model."""
+"""Add a node to `nodes` in the text of a topology file.
+
+The new node can be modelled on an existing node. It is then also added to every list that names the existing node.
+"""
 
 import re
 from collections.abc import Mapping
@@ -25,7 +28,7 @@ def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: b
     """Add a node with these settings.
 
     Args:
-        like: An existing node whose services and settings the new node gets. Values in `settings` have priority.
+        like: An existing node whose services and settings the new node gets. `settings` overrides its values.
         at_end: Whether to add the node at the end of `nodes` instead of after `like`. A lab assigns addresses in
             the order of `nodes`, so inserting a node would change the addresses of the nodes after it.
     """
@@ -76,7 +79,11 @@ def extend_range(pattern: str, node: str) -> str | None:
 
 
 def range_gives_settings(value: Element, count: int, settings: Settings) -> bool:
-    """Return whether extending a range of `count` nodes would give the new node these settings."""
+    """Return whether the new node would get `settings` if it were appended to a range of `count` nodes.
+
+    Args:
+        value: The settings that the file gives to the range.
+    """
     if value.alias:
         return not settings
     positions = {key: find_key(value, key) for key in settings}
@@ -89,7 +96,7 @@ def range_gives_settings(value: Element, count: int, settings: Settings) -> bool
 
 
 def has_ranges(value: Element) -> bool:
-    """Return whether a setting contains a range in its value, at any depth."""
+    """Return whether the value of a setting, or any value nested in it, contains a range."""
     return bool(RANGE.search(value.scalar)) or any(has_ranges(entry.value) for entry in value.entries)
 
 
@@ -109,7 +116,7 @@ def address_first(settings: Settings) -> Settings:
 
 
 def common_settings(text: str, value: Element) -> dict[str, str]:
-    """Return the settings of a node that can be copied to another node."""
+    """Return a node's settings, except for the machine-specific ones, which must not be copied to another node."""
     if value.alias:
         return {"<<": text[value.start : value.end]}
     settings = {}

@@ -1,4 +1,7 @@
-"""Find node names in the text of a topology file. The model's field types show where node names can occur."""
+"""Find node names in the text of a topology file.
+
+The field types of the `Topology` model determine where in the file node names can occur.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -111,7 +114,10 @@ def nodes_element(text: str) -> Element:
 
 
 def entry_indexes(nodes: Element, node: str) -> list[int]:
-    """Return the indexes of the entries in `nodes` that define a node. Ranges come before the node's entry."""
+    """Return the indexes of the entries in `nodes` that define a node.
+
+    The indexes of ranges that include the node come first, and the index of the node's own entry comes last.
+    """
     patterns = [entry.name.scalar for entry in nodes.entries]
     indexes = [index for index, pattern in enumerate(patterns) if node in expand(pattern)]
     return sorted(indexes, key=lambda index: patterns[index] == node)

@@ -24,15 +24,15 @@ from cluster_cli.topology.problems import format_key
 from cluster_cli.topology.ranges import RANGE, add_to_address, as_range, expand
 from cluster_cli.topology.shorthand import INCREMENTED_FIELDS
 
-# In these sections, an entry without `nodes` applies to all nodes. If an entry loses its last node, the whole
-# entry is therefore deleted.
+# In these sections, an entry is deleted when its last node is removed. Otherwise the entry would be left without
+# `nodes`, and would then apply to all nodes.
 DELETE_IF_NO_NODES = (("firewall", "open"), ("system", "repositories"))
 ALL_IF_EMPTY = ("networks",)  # sections in which an empty list of nodes means all nodes
 Scalars = list[tuple[str, Element]]
 
 
 def remove(text: str, node: str) -> str:
-    """Remove a node. Raises ClusterError if a service would be left without nodes."""
+    """Remove a node. Raises ClusterError if it is the only node of a service."""
     text = remove_references(text, node)
     while indexes := entry_indexes(nodes := nodes_element(text), node):
         entry = nodes.entries[indexes[-1]]
@@ -51,8 +51,8 @@ def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
     """Remove a node from all services, but not from `nodes`.
 
     Args:
-        databases: The databases whose data is on the node. The node is added to `spares` of each database, so that
-            `cluster up` stops the node's database server.
+        databases: The databases whose data is on the node. To make `cluster up` stop the node's database server,
+            the node is added to the `spares` (unused reserve nodes) of each of these databases.
     """
     text = remove_references(text, node, except_in="spares")
     for name in databases:
@@ -61,7 +61,7 @@ def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
 
 
 def remove_references(text: str, node: str, *, except_in: str = "", below: tuple[str, ...] = ()) -> str:
-    """Remove all references to a node, except for those in lists with the field name `except_in`.
+    """Remove all references to a node. If the field name of a list is `except_in`, the node stays in that list.
 
     If `below` is given, only the references below that path are removed. Raises ClusterError if a list that
     needs at least one node would become empty.
@@ -98,9 +98,9 @@ def remove_references(text: str, node: str, *, except_in: str = "", below: tuple
 
 
 def positions_to_delete(reference: Reference) -> tuple[EntryPosition, ...]:
-    """Return the path to the entry whose deletion removes the reference, as a tuple of positions.
+    """Return the entry that must be deleted to remove the reference, as the positions that lead to the entry.
 
-    The result is empty if the reference cannot be removed, because its list must keep a node.
+    The result is empty if the reference is the only node in a list that must not become empty.
     """
     if reference.single:
         # The field `node` belongs to a backend server, which is deleted as a whole.

@@ -24,7 +24,8 @@ def set_ssh(text: str, node: str, values: Mapping[str, str], changed: Mapping[st
     """Change SSH settings of one node.
 
     Args:
-        values: All current SSH settings of the node. Some may come from a YAML anchor, and must then be copied.
+        values: All current SSH settings of the node. If a changed setting is not written in the node's own entry
+            (it could come from a YAML anchor), the entry gets a complete new `ssh` map, based on these values.
         changed: The settings to change.
     """
     nodes = nodes_element(text)

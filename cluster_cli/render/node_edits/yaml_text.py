@@ -136,12 +136,12 @@ def without_entry(text: str, parent: Element, index: int) -> str:
         return text[:line_start] + text[line_end(text, end) + 1 :]
     after = text.index(",", end) + 1 if comma else end
     if following:
-        # A comment after this entry also applies to the earlier entries on the line, so keep it.
+        # Keep a comment that follows the removed entry, because it also applies to earlier entries on the line.
         if comma and index and "#" in text[end : following[0].name.start]:
             return text[:start].rstrip(" ") + text[after:]
         return text[:start] + text[following[0].name.start :]
     before = parent.entries[index - 1].value.end
-    has_comment = "#" in text[before:start]  # the comment belongs to the previous entry, so keep it
+    has_comment = "#" in text[before:start]  # such a comment belongs to the previous entry and must be kept
     return text[:start] + text[after:] if has_comment else text[:before] + text[end:]
 
 

@@ -1,8 +1,8 @@
 """Store a cluster's history as a tamper-evident hash chain. Each JSON line has the digest of the previous line.
 
-Lines are only appended, under a lock. Each line is on disk before the command continues. A line has the keys `n`
-(its number, starting at 1), `previous` (the SHA-256 of the previous line, or "" in the first line), `at` (the
-time) and `what`. The values of `what` are:
+The file is append-only, and is locked while a line is written. Each line is on disk before the command continues.
+A line has the keys `n` (its number, starting at 1), `previous` (the SHA-256 of the previous line, or "" in the
+first line), `at` (the time) and `what`. The values of `what` are:
 
 started   A run started. The line has the run's user, origin, arguments and topology.
 ended     A run ended. The line has the run's exit code and the digest of its journal.
@@ -27,7 +27,7 @@ FILE_NAME = "history.jsonl"
 
 @dataclass(frozen=True)
 class Head:
-    """The newest record of a chain. The nodes store it, so that a truncated chain can be detected.
+    """The newest record of a chain. The cluster's nodes store the head, so that truncation can be detected.
 
     Attributes:
         chain: The ID of the chain, which is a prefix of the digest of its first line.

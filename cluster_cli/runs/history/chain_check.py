@@ -1,4 +1,8 @@
-"""Check the history: the lines of the chain, the run directories, and the records on the nodes."""
+"""Check that the history of runs was not tampered with.
+
+The history is a hash chain: each line is a record that contains the digest of the previous line. The check covers
+these lines, the directories of the runs, and the digests that the nodes have stored.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -42,7 +46,7 @@ def check_history(state: Path, node_heads: Mapping[str, Iterable[Head]] | None =
 
     Args:
         node_heads: For each node, the heads that were written to the node's systemd journal. A head identifies the
-            record that was the newest at that time.
+            record that was the newest when the head was written.
     """
     lines = chain.read_lines(chain.history_path(state))
     records = [record for line in lines if (record := chain.parse_record(line))]
@@ -92,7 +96,10 @@ def tampered_runs(state: Path, records: list[Line]) -> Iterator[Fault]:
 
 
 def missing_heads(lines: list[bytes], node_heads: Mapping[str, Iterable[Head]]) -> Iterator[Fault]:
-    """Detect a truncated or rewritten chain: yield a fault for each head that a node has and the chain lacks."""
+    """Detect a truncated or rewritten chain.
+
+    Each head that a node has stored identifies a record. Yield a fault if the chain no longer has that record.
+    """
     own_chain_id = chain.chain_id(lines)
     for node, heads in node_heads.items():
         for head in heads:

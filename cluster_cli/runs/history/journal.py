@@ -1,4 +1,4 @@
-"""Write and read the journal of a run. Each line is a JSON object, written immediately to survive a kill -9.
+"""Write and read the journal of a run. Each line is a JSON object, written at once so that it survives kill -9.
 
 Every line has `t` (seconds since the start) and `type` (the event's class name). The first line also has `started`
 (ISO 8601, UTC). Results without changes (ok, skipped) are not written individually. Instead, a `TaskSummary` line

@@ -12,8 +12,9 @@ from cluster_cli.runs.history import past_runs
 from cluster_cli.services.monitoring.last_runs import RUNS_FILE as PLACE
 
 TIMEOUT_SECONDS, CONNECT_SECONDS = 8, 3
-# This program runs on a node. It merges the new runs with the stored runs, which may be from other control
-# machines, and keeps the newest. It does nothing if the node lacks the metrics program, which reads the runs.
+# This program runs on a node. It merges the new runs with the stored runs, which can come from other control
+# machines, and keeps the newest runs. The stored runs are there for the node's metrics program to read, so nothing
+# is stored if the metrics program is not installed.
 MERGE_PROGRAM = """
 import json, os
 place, reader, new, kept = json.loads({given!r})
@@ -38,8 +39,8 @@ Row = dict[str, Any]
 def store_on_nodes(workspace: Workspace) -> dict[str, str]:
     """Store the last runs on every monitoring node after a run. Return the error of each node that failed.
 
-    Several runs are written, because a node may have missed some. Nodes without a stored host key are skipped. The
-    function never raises an error, so that it cannot make the run fail.
+    Earlier runs are sent along with the newest run, because a node may have missed some of them. Nodes without a
+    stored host key are skipped. The function never raises an error, so that it cannot make the run fail.
     """
     try:
         known_hosts = workspace.paths.known_hosts
@@ -72,15 +73,15 @@ def last_error_line(reply: ssh.CommandResult) -> str:
 
 
 def last_runs(state: Path) -> list[Row]:
-    """Return the latest runs in a state directory. Keep only the argument that names each run's subject."""
+    """Return the latest runs in a state directory. Of a run's arguments, keep only the one naming its subject."""
     started = past_runs.records_by_run(state, "started")
-    # Commands without stages have no run directory, and are left out.
+    # Leave out the runs that have no run directory (`kept` is false). A command without stages never has one.
     rows = [row for row in past_runs.list_runs(state, 2 * RECENT_RUNS) if row["kept"]]
     return [describe_run(row, started.get(row["run"], {}).get("args") or {}) for row in rows[:RECENT_RUNS]]
 
 
 def describe_run(row: Mapping[str, Any], arguments: Mapping[str, Any]) -> Row:
-    """Return a run's row from `cluster history`, plus the database, drill or target that it worked on."""
+    """Return a run's row from `cluster history`, plus its subject: a database, drill (failure test) or target."""
     return {
         **{key: row[key] for key in ("run", "verb", "started", "seconds", "code", "changed", "who")},
         "about": str(next(filter(None, map(arguments.get, SUBJECT_ARGUMENTS)), "")),

@@ -65,7 +65,7 @@ def records_by_run(state: Path, kind: str) -> dict[str, Line]:
 
 
 def load_past_run(name: str, folder: rundir.RunDir | None, started: Line, ended: Line) -> PastRun:
-    """Build a run from its start and end records in the history, and from its directory if there still is one."""
+    """Return a run's details, from its start and end records in the history and from its directory (if any)."""
     journal = list(read(folder.journal)) if folder else []
     facts = folder.facts() if folder else {}
     end_record: Record = next((r for r in reversed(journal) if r["type"] == "RunEnded"), ended)
@@ -96,8 +96,8 @@ def load_past_run(name: str, folder: rundir.RunDir | None, started: Line, ended:
 def heads_on_nodes(hosts: Iterable[Host]) -> tuple[dict[str, list[Head]], dict[str, str]]:
     """Return the heads in each node's systemd journal, and the error for each unreadable journal.
 
-    A head identifies the history's newest record at the time of a run. Nodes store heads so that records removed
-    from the end of the history are detected.
+    A head identifies the history's newest record at the time of a run. The stored heads make it possible to detect
+    that records were removed from the end of the history.
     """
     replies = collect_all((host, {"heads": READ_HEADS_COMMAND}) for host in hosts)
     heads_by_node = {

@@ -12,7 +12,7 @@ from typing import Any
 
 TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 _VERB = re.compile(r"[a-z][a-z0-9-]*")
-# Runs of earlier versions can have a space in the verb.
+# The verb can contain a space if an earlier version of `cluster` created the directory.
 _NAME = re.compile(r"(?P<stamp>\d{8}T\d{6}Z)-(?P<verb>[a-z][a-z0-9 -]*)-(?P<hex>[0-9a-f]{6})")
 
 

@@ -110,6 +110,6 @@ def estimate_stage_seconds(runs: Iterable[Iterable[Record]]) -> dict[str, float]
 
 
 def _total_seconds(records: Sequence[Record], stages: dict[str, float]) -> float:
-    """Return the wall time of the run in seconds, or the sum of its stages if it did not end."""
+    """Return the wall time of the run in seconds. If the run did not end, return the sum of its stages' times."""
     ended = [float(r["seconds"]) for r in records if r["type"] == "RunEnded"]
     return ended[-1] if ended else sum(stages.values())

@@ -1,8 +1,8 @@
 """Compute fingerprints of the local files and directories that roles and playbooks copy to nodes.
 
-A fingerprint is computed from metadata and not from content, so that thousands of files take little time. Every
-write updates the change time (ctime), which programs cannot set, so no change of content is missed. Symbolic links
-are followed, because Ansible follows them too.
+A fingerprint is computed from metadata and not from content, so that thousands of files take little time. No
+change of content is missed: the metadata includes the change time (ctime), which every write updates and which
+programs cannot set. Symbolic links are followed, because Ansible follows them too.
 """
 
 import hashlib
@@ -14,15 +14,15 @@ from stat import S_ISDIR
 from cluster_cli.topology.files import exists, resolve_path
 from cluster_cli.topology.model import Topology
 
-MAX_FILES = 200_000  # a larger tree is not compared, so every run regards it as changed
+MAX_FILES = 200_000  # a directory with more files gets a random fingerprint, so every run regards it as changed
 
 
 class LocalFiles:
-    """The local files whose paths appear in variables. Each path is read once, for all nodes.
+    """The local files whose paths appear in variables. Each path is read only once, even if many nodes use it.
 
     Args:
-        folders: A directory gets a fingerprint only if it is in one of these folders. A directory elsewhere is
-            ignored, because the variable might refer to a path on the nodes.
+        folders: A directory gets a fingerprint only if it is inside one of these folders. Any other directory path
+            in a variable is ignored, because it might mean a directory on the nodes and not on this machine.
     """
 
     def __init__(self, folders: Collection[Path]) -> None:

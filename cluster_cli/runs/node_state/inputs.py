@@ -1,4 +1,4 @@
-"""Compute digests of everything that the result of a role depends on: program, variables, secrets and files."""
+"""Compute digests of everything that a role's result depends on: `cluster`'s code, variables, secrets, files."""
 
 import hashlib
 import json
@@ -18,7 +18,7 @@ COMMON_INPUTS = {
     "ansible_become",
 }  # inputs of every role, because plugins read them
 NO_DIGESTS: Mapping[str, str] = {}
-SECRETS_VARIABLE = "cluster_secrets"  # holds only the path of the secrets; their content is hashed separately
+SECRETS_VARIABLE = "cluster_secrets"  # not hashed: it is only the secrets' path; their content is hashed instead
 
 
 def role_digests(
@@ -65,7 +65,7 @@ def value_digest(value: object, files: LocalFiles) -> str:
 
 
 def preload_program_files(roles: Iterable[str]) -> Thread:
-    """Start a thread that reads and caches the files of this program and of these roles. Return the thread."""
+    """Start a thread that reads and caches the files of `cluster` and of these roles. Return the thread."""
 
     def read() -> None:
         program_digest()
@@ -79,7 +79,7 @@ def preload_program_files(roles: Iterable[str]) -> Thread:
 
 @cache
 def program_digest() -> bytes:
-    """Return the digest of this program with its roles, playbooks and programs for nodes."""
+    """Return the digest of `cluster` itself: its code, roles and playbooks, and the programs that run on nodes."""
     hasher = hashlib.sha256()
     for root in dict.fromkeys(
         (PACKAGE, bundled_path("cluster_node"), bundled_path("roles"), bundled_path("playbooks"))

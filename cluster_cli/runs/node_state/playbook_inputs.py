@@ -38,7 +38,7 @@ def playbook_digests(
         file = resolve_path(path, playbook.file)
         files = used_files(file, path)
         contents = {os.path.relpath(file, path.parent): content(file) for file in files}
-        # A task can compute the name of a template, so all templates are included.
+        # Include all templates. A task can compute a template's name, so it is unknown which templates are used.
         templates = [content(template) for template in file.parent.rglob("*.j2") if template.is_file()]
         words = {word for text in (*contents.values(), *templates) for word in re.findall(rb"\w+", text)}
         common = hashlib.sha256(repr(sorted(contents.items())).encode())
@@ -57,10 +57,10 @@ def playbook_digests(
 
 
 def other_files_fingerprint(playbook: Path, files: Sequence[Path], topology: Path) -> str:
-    """Return a fingerprint of the metadata of the files that a playbook can copy, except small files in `files`.
+    """Return a fingerprint of the metadata of the files that a playbook can copy. Skip small files in `files`.
 
-    The fingerprint covers the playbook's directory, and all other paths that the playbook refers to. If the
-    playbook computes a path that cannot be determined, the fingerprint is random, so the playbook always runs.
+    The fingerprint covers the playbook's directory, and all other paths that the playbook refers to. If one of
+    these paths is known only at run time, the fingerprint is random, so the playbook is run every time.
 
     Args:
         files: The files whose content the caller already includes in the playbook's digest.

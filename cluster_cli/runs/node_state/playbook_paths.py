@@ -1,4 +1,4 @@
-"""Find the paths on this machine that a playbook copies from outside of its own directory.
+"""Find the local files and directories that a playbook copies, if they are outside the playbook's directory.
 
 A playbook can compute paths in any way, so this is a heuristic. It errs on the side of finding too many paths.
 """
@@ -29,7 +29,10 @@ ROLE_PATH = re.compile(r"\{\{\s*role_path\s*\}\}")
 
 
 def paths_outside(file: Path, text: str, playbook: Path) -> Iterator[Path | None]:
-    """Yield each existing path that a playbook's file mentions, and None for a path that cannot be determined."""
+    """Yield each existing path that is mentioned in `text`, the content of one of a playbook's files.
+
+    Yield None for a path that cannot be determined.
+    """
     text = PLAYBOOK_DIR.sub(lambda _: str(playbook.parent), text)
     text = ROLE_PATH.sub(lambda _: str(file.parent.parent), text)
     names = [match[2] for match in FILE_LOOKUP.finditer(text)]

@@ -9,10 +9,10 @@ packages   time of the last change by dpkg
 firewall   loaded rules of the cluster's table
 kernel     values of all configured settings
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
-databases  settings, accounts, schemas and members of database servers; standby copies and backup repositories
+databases  settings, accounts, schemas and members of database servers; data on standby nodes; backup repositories
 
-If only `databases` differs, only the database roles are applied. After any other difference, all roles are
-applied, even if no role manages the thing that changed.
+If only the digest `databases` has changed, the next run applies only the database roles again. If any other digest
+has changed, the next run applies all roles, even if no role manages the thing that changed.
 """
 
 import hashlib
@@ -34,7 +34,7 @@ FOLDER = Path("/var/lib/cluster")
 RECORD_FILE = FOLDER / "state.json"
 PREVIOUS_FOLDER = Path(
     "/run/cluster/previous"
-)  # old file versions, kept in case a service fails with the new files
+)  # the old versions of replaced files, kept in case a service fails with the new versions
 TREES = ("/etc", "/usr/local", "/root/.ssh", "/var/spool/cron")
 WRITTEN_BY_OTHERS = {"/etc/resolv.conf", "/etc/mtab", "/etc/adjtime"}
 PROPERTIES = "Unit.Id", "Unit.ActiveState", "Unit.UnitFileState", "Unit.InvocationID", "Service.Type"
@@ -58,7 +58,7 @@ Row = dict[str, Any]
 
 
 def main(request: Row) -> None:
-    """Print the current state and the last successful run's record, or write a record if `roles` is given."""
+    """Print the current state and the last successful run's record. With `roles`, write a record instead."""
     if "roles" in request:
         write_record(request)
         return
@@ -68,7 +68,7 @@ def main(request: Row) -> None:
 def write_record(request: Row) -> None:
     """Write the record of a successful run.
 
-    No record is written if a file has changed since a role wrote it, or if a service that a role started is not
+    No record is written if a file was changed after a role wrote it, or if a service that a role started is not
     running. The request's `at` is the time when all roles were last applied, or 0 for the current time.
     """
     shutil.rmtree(PREVIOUS_FOLDER, ignore_errors=True)
@@ -83,8 +83,8 @@ def write_record(request: Row) -> None:
 def state_digests(request: Row) -> dict[str, str]:
     """Return the digest of each kind of state.
 
-    In the request, `trees` lists further directories to cover, and `virtual` lists the virtual IPs, which are
-    ignored because they move between nodes.
+    In the request, `trees` lists further directories to cover, and `virtual` lists the virtual IPs. The digests
+    ignore virtual IPs, because these move between nodes.
     """
     ledger = read_document(FOLDER / "ledger.json")
     return {
@@ -232,7 +232,7 @@ def data_copy_rows() -> Iterator[object]:
 
 
 def changed_files() -> list[str]:
-    """Return the files that have changed since the roles wrote them."""
+    """Return the files that were changed after the roles wrote them."""
     return [
         path for path, expected in read_document(FOLDER / "files.json").items() if content_digest(path) != expected
     ]

@@ -9,8 +9,9 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import STAGES
 from cluster_cli.topology.databases import Database
 
-MAX_RECORD_AGE_SECONDS = 86400  # roles must be applied once a day, to renew certificates and detect updates
-# Later roles depend on the results of these roles. If one of them is applied, all later roles are applied, too.
+MAX_RECORD_AGE_SECONDS = 86400  # after a day, all roles are reapplied, to renew certificates and detect updates
+# Later roles depend on the results of these foundation roles. If a foundation role is applied, all roles after it
+# are therefore applied too.
 FOUNDATION_ROLES = (
     "base",
     "network",
@@ -74,7 +75,11 @@ def roles_to_apply(host: Host, inputs: Mapping[str, str], results: ValidResults)
 def extend_to_all_members(
     roles: Mapping[str, tuple[str, ...]], hosts: Iterable[Host], databases: Iterable[Database]
 ) -> dict[str, tuple[str, ...]]:
-    """Return the roles to apply by node. If one node of a database needs a database role, all its nodes do."""
+    """Return the roles to apply, by node.
+
+    If any node of a database needs a database role applied, the database roles are applied on all nodes of that
+    database.
+    """
     affected = [
         database
         for database in databases

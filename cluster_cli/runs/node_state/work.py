@@ -53,7 +53,7 @@ class Work:
 
 
 def build_state_request(topology: Topology, node: str, **extra: object) -> str:
-    """Return the argument that makes program.py print the state of a node, or record it if `roles` is given."""
+    """Return the argument for program.py, which prints a node's state, or records it if `extra` has `roles`."""
     virtual = [
         str(virtual_ip.address)
         for balancer in topology.load_balancers.values()
@@ -64,7 +64,7 @@ def build_state_request(topology: Topology, node: str, **extra: object) -> str:
 
 
 def plan_work(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full: bool = False) -> Work:
-    """Compare the inputs of all roles, and the state of the nodes, with the last successful run.
+    """Decide which roles to apply, by comparing their inputs and the nodes' state with the last successful run.
 
     Args:
         states: The output of program.py, by node.

@@ -29,8 +29,8 @@ def create_progress_listener(
 
     Args:
         estimate: The seconds that each stage took in a past run.
-        stage_nodes: The nodes of each stage. With these, the display can name the nodes that even the first task
-            of a stage is waiting for.
+        stage_nodes: The nodes of each stage. The display names the nodes that a task is waiting for. Without this
+            argument, it cannot do so for the first task of a stage, because no node has reported a result yet.
         plain: Whether to write plain lines even on a terminal.
         detail: "verbose" writes a line for every change; "quiet" writes only the result.
     """

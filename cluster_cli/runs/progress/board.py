@@ -1,4 +1,4 @@
-"""Compute the current state of a run from its events. Callers pass the time, so this module reads no clock."""
+"""Compute the current state of a run from its events. Callers supply the time; this module reads no clock."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -130,7 +130,7 @@ class Board:
         return sum(max(self.estimate[s.name] - s.elapsed(now), 0.0) for s in unfinished)
 
     def totals(self) -> Counter[str]:
-        """Return the totals of the run: changed, failed, unreachable, passed, tests_failed, skipped."""
+        """Return the totals of the run: changed, failed, unreachable, passed and tests_failed."""
         sums: Counter[str] = Counter()
         for stage in self.stages.values():
             sums["changed"] += stage.changed

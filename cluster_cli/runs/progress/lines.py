@@ -57,7 +57,7 @@ class Lines:
                 case TaskEnded(status="changed") if self._verbose:
                     action = f" ({event.message})" if event.message else ""
                     self._write_line(event.stage, f"{event.node}  {task_label(event.role, event.task)}{action}")
-                case TestEnded(outcome="failed"):  # its message is printed at the end, with the cause
+                case TestEnded(outcome="failed"):  # the failure's message and cause are printed after the run
                     self._write_line(
                         "verify", f"FAILED {failure_heading(self._board.stage('verify').failures[-1])}"
                     )

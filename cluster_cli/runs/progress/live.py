@@ -30,7 +30,7 @@ MESSAGE_LINES = 3
 class Live:
     """A listener and context manager that displays a run on a terminal.
 
-    The cursor stays visible, so that the terminal still works after a kill -9. Standard output is not used.
+    The cursor is never hidden, because it would stay hidden after a kill -9. Standard output is not used.
     """
 
     def __init__(
@@ -70,7 +70,7 @@ class Live:
         return Group(*lines)
 
     def _max_failures(self) -> int:
-        """Return how many failures a stage may show: as many as fit on the screen, or all after the run ended."""
+        """Return how many failures to show per stage: as many as fit on the screen, or all if the run is over."""
         free_lines = self._console.height - len(self._board.stages) - 6
         return 10_000 if self._board.ended else max(free_lines // (MESSAGE_LINES + 1), 1)
 

@@ -62,7 +62,7 @@ def build(
 
 
 def versions() -> dict[str, str]:
-    """Return the versions of this program and of Ansible, without loading Ansible."""
+    """Return the versions of `cluster` and of Ansible, without loading Ansible."""
     try:
         ansible = version("ansible-core")
     except PackageNotFoundError:
@@ -102,7 +102,7 @@ def _failures(records: Sequence[Record]) -> list[dict[str, str]]:
 
 
 def _notes(records: Sequence[Record]) -> list[dict[str, str]]:
-    """Return the notes that the user should read after the run, such as where old data was moved."""
+    """Return the notes that the user should read after the run, such as the new location of moved data."""
     notes = (r for r in records if r["type"] == "Step" and r.get("keep"))
     return [{"node": r.get("node", ""), "stage": r["stage"], "text": r["text"]} for r in notes]
 

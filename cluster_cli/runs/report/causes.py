@@ -13,8 +13,8 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.events import TestEnded
 
 NODE_WIDE_ROLES = ("firewall", "node_exporter")  # roles that check all services of their node
-# If one of these tests in tests/testinfra fails, it explains the other failures of the same role. The most
-# fundamental test comes first.
+# If one of these tests in tests/testinfra fails, its failure is taken as the cause of the other failed checks of
+# the same role. The most fundamental test comes first.
 ROOT_CAUSE_TESTS = (
     "configuration is valid",
     "configuration on disk is valid",

@@ -67,7 +67,7 @@ def _headline(report: Mapping[str, Any]) -> str:
 
 
 def _matrix_rows(report: Mapping[str, Any]) -> list[tuple[str, str, dict[str, Any]]]:
-    """Return the matrix as (node, address, cells by role), with the whole cluster first."""
+    """Return the table of check results as rows (node, address, cells by role), with the whole cluster first."""
     matrix = report["verify"]["matrix"]
     addresses = {node["name"]: node["address"] for node in report["nodes"]}
     ordered = [name for name in (WHOLE_CLUSTER, *addresses) if name in matrix]
@@ -76,7 +76,10 @@ def _matrix_rows(report: Mapping[str, Any]) -> list[tuple[str, str, dict[str, An
 
 
 def _problems(report: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Return the failed tasks, merged if they are the same on several nodes, then the failed checks by cause."""
+    """Return the failed tasks, followed by the failed checks grouped by cause.
+
+    A task that failed in the same way on several nodes is listed only once.
+    """
     nodes: dict[tuple[str, str, str], list[str]] = {}
     for failure in report["failures"]:
         labels = dict.fromkeys((failure["stage"], failure["role"], failure["status"]))

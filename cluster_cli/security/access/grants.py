@@ -1,7 +1,7 @@
 """Issue SSH certificates to operators, and record them in access.jsonl, next to the topology.
 
-The file has one JSON object per line, and contains no secrets. Each entry is written before its certificate, so
-that no certificate exists without an entry.
+The file has one JSON object per line, and contains no secrets. Each entry is written before the certificate file
+is, so that no certificate exists without an entry.
 """
 
 import json
@@ -79,7 +79,9 @@ def parse_lines(path: Path) -> Iterator[Grant]:
 def issue_certificate(
     workspace: Workspace, name: str, key: Path, lifetime: timedelta, now: datetime | None = None
 ) -> tuple[Grant, Path]:
-    """Issue a certificate for operator `name` and the public key in file `key`. Return its entry and its path.
+    """Issue a certificate for operator `name` and the public key in file `key`.
+
+    Return the new entry of access.jsonl, and the path of the certificate.
 
     Raises ClusterError if there is no such operator, or if the file is not a public key.
     """

@@ -1,6 +1,6 @@
 """Manage the operator's SSH key for a lab, which is a test cluster in local containers.
 
-The key is stored as a secret, and copied to a file for ssh.
+The key is stored with the cluster's secrets. It is also copied to a file, so that ssh can use it.
 """
 
 from pathlib import Path
@@ -19,7 +19,7 @@ def ssh_authority_of(workspace: Workspace) -> SshAuthority:
 def ensure_operator_key(workspace: Workspace) -> str:
     """Create the operator's key if necessary, write it to its file, and return the public key.
 
-    During a rotation, the .pub file lists two keys, and nodes accept both.
+    While the key is being rotated, the .pub file lists the old and the new key, and nodes accept both.
     """
     private_key, public_keys = ssh_authority_of(workspace).operator_key()
     path = workspace.paths.operator_key

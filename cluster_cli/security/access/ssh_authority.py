@@ -63,7 +63,7 @@ class Terms:
         return {b"source-address": ",".join(sorted(self.source_addresses)).encode()}
 
     def extension_options(self) -> dict[bytes, bytes]:
-        """Return the extensions. A server ignores an unsupported extension, unlike a critical option."""
+        """Return the extensions. A server ignores the extensions that it does not support."""
         return {name.encode(): b"" for name in self.extensions}
 
 
@@ -109,7 +109,7 @@ def sign(ca_private_key: str, public_key: str, terms: Terms, key_id: str, now: d
 
     Raises ClusterError if `public_key` is not a valid public key.
     """
-    if not terms.principals:  # such a certificate would be valid for every name
+    if not terms.principals:  # a certificate without principals would be valid for every name
         raise ClusterError("a certificate must have a name", where=key_id)
     builder = (
         SSHCertificateBuilder()

@@ -8,7 +8,7 @@ from tempfile import TemporaryDirectory
 from cluster_cli.base.errors import ClusterError
 
 FINGERPRINT_PREFIX = "SHA256:"
-# The position of the creation time in the list. It follows the magic number, the format and the version.
+# The bytes of the list that hold its creation time. They follow the magic number, the format and the version.
 CREATION_TIME_BYTES = slice(20, 28)
 
 
@@ -16,8 +16,8 @@ def revocation_list(revoked: Iterable[str], authorities: Iterable[str]) -> bytes
     """Return the revocation list that ssh-keygen(1) creates, with its creation time set to zero.
 
     Args:
-        revoked: Certificate IDs, and key fingerprints in the format "SHA256:...". A key is revoked both with and
-            without a certificate.
+        revoked: Certificate IDs, and key fingerprints in the format "SHA256:...". A revoked key is refused whether
+            or not it is presented with a certificate.
         authorities: The public keys of the CAs. Each certificate ID is revoked for every CA.
     """
     lines = "".join(

@@ -1,6 +1,6 @@
 """Order a certificate from an ACME service (RFC 8555).
 
-Orders use the stateless form of the HTTP-01 challenge: every load balancer is configured to answer any token.
+Orders use the stateless form of the HTTP-01 challenge: every load balancer can answer the challenge for any token.
 No challenge file has to be deployed, and it does not matter which load balancer the ACME service contacts.
 """
 

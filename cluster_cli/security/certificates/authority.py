@@ -130,7 +130,7 @@ def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
     """Sign the key in a request. Return the new certificate followed by the issuing CA's certificate, as PEM.
 
     Only the key is taken from the request. The rest of the certificate comes from `terms`. Raises ClusterError if
-    the request is invalid, or not signed by its own key.
+    the request is invalid, or was not signed with the key that it contains.
     """
     try:
         signing_request = x509.load_pem_x509_csr(request.encode())
@@ -189,7 +189,8 @@ def expiry_reason(
 ) -> str:
     """Return why the dates of a certificate require a renewal, or "" if they do not.
 
-    A certificate that expires together with its CA is not renewed early, because a new one would not last longer.
+    A certificate that expires together with its CA is not renewed early. No certificate can outlast its CA, so a
+    new certificate would expire at the same time.
     """
     if abs(contents.ends - expected_expiry) > SECOND:
         return "its lifetime changed"

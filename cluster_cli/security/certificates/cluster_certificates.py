@@ -68,7 +68,10 @@ def certificate_file_problems(workspace: Workspace) -> Iterator[Problem]:
 def certificates_document(
     workspace: Workspace, inventory: Inventory, outputs: Mapping[str, str | None]
 ) -> dict[str, Any]:
-    """Return the JSON document for `cluster certs`. `outputs` has each node's output, or None if unreachable."""
+    """Return the JSON document for `cluster certs`.
+
+    `outputs` has each node's answer to the query for its certificates, or None if the node is unreachable.
+    """
     timestamp = now()
     hosts = inventory.group("certificates")
     return {

@@ -43,8 +43,8 @@ def bring_online(authority: TlsAuthority, file: Path, passphrase: str) -> None:
 def read_key_file(file: Path, passphrase: str) -> str:
     """Return the decrypted text of the file."""
     ciphertext = file.read_bytes()
-    # The first release treated a byte order mark (BOM) in the passphrase file as part of the passphrase. To read
-    # key files from that release, also try the passphrase with a BOM.
+    # The first release of `cluster` treated a byte order mark (BOM) in the passphrase file as part of the
+    # passphrase. To read key files from that release, also try the passphrase with a BOM.
     passphrase_with_bom = passphrase.encode("utf-8-sig")
     try:
         return decrypt(
@@ -58,6 +58,6 @@ def read_key_file(file: Path, passphrase: str) -> str:
 
 
 def refuse_to_overwrite(file: Path) -> None:
-    """Raise ClusterError (exit 2) if the file exists, because it may be the only copy of another root key."""
+    """Raise ClusterError (exit 2) if the file exists: it might hold the only copy of another root key."""
     if file.exists():
         raise ClusterError("the file already exists", where=str(file), hint="choose another name", code=Exit.USAGE)

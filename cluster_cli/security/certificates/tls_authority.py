@@ -1,7 +1,8 @@
 """Manage a cluster's TLS certificate authority (CA). Its keys are stored as secrets, and are renewed as needed.
 
-The root key can be kept offline. It is needed only to renew the issuing CA. The root certificate stays available,
-because the issuing CA's secret includes a copy.
+There is a root CA, and an issuing CA that signs the certificates. The root key can be kept offline, because it is
+needed only to renew the issuing CA. The root certificate stays available even then, because the issuing CA's
+secret includes a copy of that certificate.
 """
 
 from collections.abc import Mapping
@@ -69,7 +70,7 @@ class TlsAuthority:
         return to_pem([self.issuing().root])
 
     def warning(self) -> str:
-        """Return a warning if the issuing CA should be renewed or the root CA replaced, and "" otherwise."""
+        """Return a warning if the issuing CA needs renewal or the root CA needs replacing, and "" otherwise."""
         if replacement := self.root_warning():
             return replacement
         issuing = self._read(self._values(), TLS_ISSUING)
@@ -83,7 +84,8 @@ class TlsAuthority:
     def root_warning(self) -> str:
         """Return a warning with instructions if the root certificate expires within two years, and "" otherwise.
 
-        The root CA is not replaced automatically before it expires, because clients must first trust the new one.
+        The root CA is not replaced automatically before it expires, because clients would not trust a new root CA
+        until the operator gives them its certificate.
         """
         issuing = self._read(self._values(), TLS_ISSUING)
         if issuing is None or now() < (expires := issuing.root.not_valid_after_utc) - ISSUING_LIFETIME:
@@ -147,7 +149,10 @@ class TlsAuthority:
         return None if unusable else issuing
 
     def _new_authorities(self, values: Values, timestamp: datetime) -> dict[str, str]:
-        """Return the secrets of a new issuing CA and of the root CA. Only a missing or expired root is new."""
+        """Return the secrets of a new issuing CA and of the root CA.
+
+        The existing root CA is reused. A new root CA is created only if there is none, or if it has expired.
+        """
         root, issuing = self._read(values, TLS_ROOT), self._read(values, TLS_ISSUING)
         if root is None and issuing is not None:
             raise root_key_needed_error(unusable_reason(issuing, None, self.scope, timestamp))

@@ -39,7 +39,7 @@ def refuse_missing_secrets(workspace: Workspace) -> None:
 def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit_command: str) -> Iterator[Problem]:
     """Yield a problem for each missing or invalid secret that the topology refers to.
 
-    `edit_command` is the command with which the user edits the secrets. The hints show it.
+    `edit_command` is the command with which the user edits the secrets. It appears in each problem's hint.
     """
     for path, name in secret_references(topology):
         value = entries[name].value.strip() if name in entries else None
@@ -60,7 +60,7 @@ def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit_comm
 
 
 def keytab_problems(topology: Topology, path: FieldPath, value: str, edit_command: str) -> Iterator[Problem]:
-    """Yield a problem unless a share's keytab secret is a valid keytab with a key for the share's principal."""
+    """Yield a problem if a share's keytab secret is invalid, or has no key for the share's principal."""
     kerberos = topology.shares[str(path[1])].kerberos
     assert kerberos is not None
     keytab_principals = principals(value)

@@ -1,4 +1,4 @@
-"""Find the secrets in the user's playbooks, and reject variable names that the cluster's roles use."""
+"""Find the secrets in the user's playbooks, and reject user variables with the name of a role's variable."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -111,7 +111,10 @@ def role_variables() -> Mapping[str, str]:
 
 
 def refuse_files_with_old_key(topology: Topology, paths: ClusterPaths) -> None:
-    """Raise ClusterError if playbooks use encrypted files, because a new vault key would not decrypt them."""
+    """Refuse to replace the vault key if the user's playbooks use encrypted files: raise ClusterError.
+
+    The new vault key would not decrypt these files.
+    """
     if encrypted_files := [
         path for path in playbook_files(topology, paths.topology) if VAULT_HEADER in content(path)
     ]:

@@ -1,6 +1,7 @@
 """Replace secrets in all text that is shown or written.
 
-A secret is recognised as a whole and line by line: as plain text, JSON-escaped, and base64-encoded at any offset.
+The search covers each whole secret and each of its lines. They are recognised as plain text, in JSON-escaped form,
+and at any position inside base64-encoded data.
 """
 
 import base64
@@ -18,7 +19,7 @@ MIN_SECRET_LENGTH = 6  # shorter secrets are not replaced, because they also occ
 MIN_LINE_LENGTH = 12  # shorter lines, such as a key's last line, are not replaced: they reveal little
 BITS_PER_BASE64_CHAR = 6  # RFC 4648
 # Matches the public parts of a secret: certificates, public keys, and the first lines of an OpenSSH private key
-# (they contain the public key). The lines of these parts are not redacted individually.
+# (those lines contain the public key). A line of a public part is not redacted when it appears on its own.
 PUBLIC_PARTS = re.compile(
     r"-----BEGIN (CERTIFICATE|PUBLIC KEY)-----.*?-----END \1-----"
     r"|-----BEGIN OPENSSH PRIVATE KEY-----\n[^\n]*\n[^\n]*",
@@ -39,7 +40,7 @@ class Redactor:
 
     @cached_property
     def _pattern(self) -> re.Pattern[str]:
-        """The regex that matches all secrets, longest first. Compiling it is slow, so this is done lazily."""
+        """The regex for all secrets, longest first. It is compiled on first use, because compiling is slow."""
         return re.compile("|".join(map(re.escape, sorted(self._names, key=len, reverse=True))))
 
     def __call__(self, text: str) -> str:
@@ -96,9 +97,10 @@ def secret_parts(text: str) -> Iterator[str]:
 
 
 def base64_forms(text: str) -> Iterator[str]:
-    """Yield the base64 encodings of a secret at each of the three offsets that it can have in a longer text.
+    """Yield the forms in which a secret can appear inside a longer base64-encoded text.
 
-    Characters that also encode bytes of the surrounding text are left out.
+    Base64 encodes groups of three bytes, so the form depends on the secret's offset in a group: 0, 1 or 2. The
+    characters at either end are left out if they also depend on the surrounding text.
     """
     raw = text.encode()
     for offset in range(3):

@@ -1,8 +1,8 @@
 """Replace the vault key in such a way that the secrets can still be decrypted after any interruption.
 
 The new key is stored in a second file before the secrets are encrypted with it. The new key replaces the old one
-only after a successful test decryption. Until then, readers try both keys. The old key is kept, because other
-files, such as the key of a certificate, may be encrypted with it.
+only after a successful test decryption. Until then, code that reads the secrets tries both keys. The old key is
+kept afterwards, because other files, such as the key of a certificate, might still be encrypted with the old key.
 """
 
 from pathlib import Path
@@ -66,9 +66,12 @@ def is_encrypted_with(ciphertext: bytes, key: VaultKey) -> bool:
 
 
 def reencrypt(secrets: Secrets, key: VaultKey, ciphertext: bytes) -> None:
-    """Create the new key, encrypt the secrets with it, and check the file. Restore the old file if that fails."""
+    """Create the new key, encrypt the secrets with it, and check the result.
+
+    If the check fails, restore the old secrets file.
+    """
     plaintext = secrets.encryptor.decrypt(ciphertext, secrets.path)
-    if not key.successor.path.exists():  # keep a pending new key: another cluster may already use it
+    if not key.successor.path.exists():  # reuse an existing new key: another cluster might already use it
         key.successor.create()
     new_key = key.successor.read(secrets.path)
     replace(secrets.path, encrypt(plaintext, new_key))

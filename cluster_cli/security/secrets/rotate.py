@@ -1,7 +1,7 @@
 """Rotate a secret without an outage: accept the new value, use it, then stop accepting the old value.
 
 Before each step starts, its name is stored with the secret, so an interrupted rotation resumes at the same step.
-During a rotation, `cluster up` applies the current step but does not advance to the next.
+If `cluster up` runs during a rotation, it applies the current step but does not advance to the next step.
 """
 
 from cluster_cli.base.errors import ClusterError, Exit

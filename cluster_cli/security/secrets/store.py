@@ -147,7 +147,10 @@ class Secrets:
             return current[name]
 
     def export_plaintext(self) -> bytes:
-        """Return all secrets as plaintext, for a backup that is encrypted separately. `restore` reverses this."""
+        """Return all secrets as plaintext, for a backup that is encrypted separately.
+
+        `restore` accepts this plaintext.
+        """
         entries = self.entries()
         return dump_yaml({name: entries[name].to_dict() for name in sorted(entries)})
 

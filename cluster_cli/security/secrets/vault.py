@@ -150,7 +150,7 @@ class Vault:
             raise
 
     def encrypt(self, plaintext: bytes, path: Path) -> bytes:
-        """Return the encrypted text. During a key change, use the new key if the file already uses it."""
+        """Return the encrypted text. During a key change, use the new key if the file `path` already uses it."""
         return encrypt(plaintext, self._key_in_use(path))
 
     def edit_command(self, path: Path) -> str:

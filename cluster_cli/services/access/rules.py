@@ -7,7 +7,7 @@ from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
-# The accounts of Debian's base system (base-passwd) and of the software that the cluster installs.
+# The accounts of Debian's base system (base-passwd) and of the software that `cluster` installs.
 # fmt: off
 SYSTEM_ACCOUNTS = {
     "root", "daemon", "bin", "sys", "sync", "games", "man", "lp", "mail", "news", "uucp", "proxy",
@@ -20,7 +20,7 @@ CERTIFICATE_ID = re.compile(r"[ -~]{1,200}")
 
 
 def check_operator_names(topology: Topology) -> Iterator[Problem]:
-    """Report operators with the name of a system account, or of the account that `cluster` logs in to."""
+    """Report operators that have the same name as a system account, or as the SSH user that `cluster` uses."""
     ssh_users = {node.ssh.user or topology.ssh.user or DEFAULT_USER for node in topology.nodes.values()}
     for name in topology.access.operators:
         if name in ssh_users:

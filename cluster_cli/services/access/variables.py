@@ -10,7 +10,7 @@ from cluster_cli.topology.model import Topology
 def access_vars(cluster: Cluster, name: str) -> dict[str, Any]:
     """Return a node's operators and services. The result is empty if the topology has no `access` section.
 
-    A section without operators still has an effect: it locks the accounts of former operators.
+    An `access` section without operators still has an effect: the accounts of former operators are locked.
     """
     topology = cluster.topology
     if "access" not in topology.model_fields_set:

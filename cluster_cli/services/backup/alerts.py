@@ -64,7 +64,10 @@ def database_alerts(topology: Topology, backup: Backup, for_seconds: int) -> Ite
 
 
 def file_alerts(backup: Backup, for_seconds: int) -> Iterator[Alert]:
-    """Yield the alerts about file backups. In their metrics, the `database` label holds the file set's name."""
+    """Yield the alerts about file backups.
+
+    In the metrics of file backups, the label `database` holds the name of the entry in `backup.files`.
+    """
     seconds = backup.overdue.files // SECOND
     yield Alert(
         "FilesOld",

@@ -10,7 +10,7 @@ from cluster_cli.topology.model import Topology
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield a node's certificate for mutual TLS, if the node sends or receives data for backups or standbys."""
+    """Yield a node's certificate for mutual TLS, if the node sends or receives backups or standby data."""
     if sends_copies(topology, node) or is_backup_node(topology, node) or standby_databases(topology, node):
         yield Certificate(BACKUP, usage="both", group="mysql")
     elif sends_files(topology, node):

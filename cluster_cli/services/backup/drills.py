@@ -15,7 +15,7 @@ BUCKET_KEY_FILE, BUCKET_CA_FILE = "/etc/cluster/backup-s3.ini", "/etc/cluster/ba
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield a target for each database and each file set. A target consists of the nodes that store the backups.
 
-    No client needs the backup nodes, so a drill may stop them all.
+    No client needs the backup nodes, so `cluster drill` is allowed to stop all of them at once.
     """
     if not (backup := topology.backup):
         return
@@ -28,7 +28,8 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (Members("backup", name, tuple(stores), needed=0),),
             unit="",
             port=0,
-            # Faults that hit a whole backup node are already tested with the database targets, if there are any.
+            # If databases are backed up, their targets already test the faults that hit a whole backup node. The
+            # other targets then skip these faults.
             only_process=bool(databases) and name not in databases,
             clients_wait=True,
             job=f"cluster-backup@{job}:{name}.service",

@@ -39,7 +39,7 @@ def check_backup_nodes_not_listed(topology: Topology) -> Iterator[Problem]:
 
 
 def queries(topology: Topology, host: Host) -> dict[str, str]:
-    """Return the command that prints the newest copy's name, if `host` is one of the `extra_copy_nodes`."""
+    """If `host` is one of the `extra_copy_nodes`, return the command that prints the name of its newest copy."""
     return {"own_files": QUERY} if host.name in extra_copy_nodes(topology) else {}
 
 

@@ -23,7 +23,7 @@ def check_something_to_back_up(topology: Topology) -> Iterator[Problem]:
 
 
 def check_backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that also hold data. One failure could destroy both the data and its backups."""
+    """Report backup nodes that also hold a service's data. One failure could destroy the data and its backups."""
     nodes_by_name = {name: database.nodes for name, database in topology.databases.items()}
     nodes_by_name |= {name: snapshots.nodes for name, snapshots in snapshots_by_name(topology).items()}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
@@ -50,7 +50,7 @@ def check_database_backup_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def check_one_engine_per_backup_node(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that would need both MariaDB and MySQL, whose Debian packages conflict."""
+    """Report backup nodes that would need both MariaDB and MySQL. The Debian packages of the two conflict."""
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         engines = {name: database.engine for name, database in databases_backed_up_by(topology, node).items()}
         if len(set(engines.values())) > 1:
@@ -115,7 +115,7 @@ def check_files_not_on_backup_nodes(topology: Topology) -> Iterator[Problem]:
 
 
 def check_file_paths(topology: Topology) -> Iterator[Problem]:
-    """Report paths that hold no persistent data, are not normalised, or are inside another path."""
+    """Report backup paths that hold no persistent data, are not normalised, or are inside another listed path."""
     for name, file_set in user_file_sets(topology).items():
         for i, path in enumerate(file_set.paths):
             field_path: FieldPath = ("backup", "files", name, "paths", i)

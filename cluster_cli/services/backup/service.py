@@ -24,7 +24,7 @@ METRICS_FILE = "/var/lib/cluster-backup/metrics/cluster_backup.prom"
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the backup roles of a node. A node can send a database, send files, or store backups."""
+    """Yield the backup roles of a node. A node can be a source of database or file backups, or store backups."""
     topology = cluster.topology
     if variables := backup_source_vars(topology, node):
         yield Role(

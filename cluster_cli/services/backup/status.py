@@ -16,8 +16,9 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 
 QUERY = "cat /var/lib/cluster-backup/state.json"
-# A run is one execution of a backup job. These are the kinds of runs for a database, a file set, a service with
-# snapshots, and the cluster's own files. "copies" means a full or incremental backup, and "proof" a restore test.
+# A run is one execution of a backup job. These are the kinds of runs for a database, a file set (an entry of
+# `backup.files`), a service with snapshots, and the cluster's own files, such as its topology and secrets.
+# "copies" means a full or incremental backup, and "proof" means a restore test.
 DATABASE_KINDS, FILE_KINDS, SNAPSHOT_KINDS, OWN_FILE_KINDS = (
     ("copies", "binlogs", "proof"),
     ("files",),

@@ -1,4 +1,7 @@
-"""Validate the backup stores. Each backup node has one store, which must not be on a database node."""
+"""Validate the backup stores. A store is the directory or S3 bucket in which one backup node stores its backups.
+
+A store must not be on a database node.
+"""
 
 from collections.abc import Iterator
 from urllib.parse import urlsplit

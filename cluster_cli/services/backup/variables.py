@@ -26,7 +26,7 @@ def sends_copies(topology: Topology, node: str) -> bool:
 
 
 def source_database(topology: Topology, node: str) -> str | None:
-    """Return the name of the database whose copies a node sends; None if there is none."""
+    """Return the name of the database of which this node sends copies; None if the node sends no copies."""
     return next(
         (name for name in by_node.databases(topology).get(node, ()) if name in copied_databases(topology)), None
     )
@@ -140,8 +140,8 @@ def file_set_for_role(topology: Topology, backup: Backup, name: str, file_set: F
 def test_server_vars(topology: Topology) -> dict[str, list[str]]:
     """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
-    The variables list the server packages to install. They also list the packages' systemd units, which the role
-    masks so that the servers never start as services.
+    The variables list the server packages to install. They also list the packages' systemd units. The role masks
+    these units, so that the servers never start as services.
     """
     all_snapshots = snapshots_by_name(topology).values()
     packages = sorted({package for snapshots in all_snapshots for package in snapshots.packages})

@@ -36,7 +36,7 @@ def check_nodes_listed_once(topology: Topology) -> Iterator[Problem]:
 
 
 def check_preferred_nodes(topology: Topology) -> Iterator[Problem]:
-    """Report virtual IPs whose preferred node does not belong to their load balancer."""
+    """Report each virtual IP that prefers a node outside the load balancer to which the virtual IP belongs."""
     for path, lb_name, vip in virtual_ips(topology):
         nodes = topology.load_balancers[lb_name].nodes
         if vip.prefer and vip.prefer not in nodes:
@@ -54,7 +54,7 @@ def check_machine_addresses(topology: Topology) -> Iterator[Problem]:
 
 
 def check_subnet_is_set(topology: Topology) -> Iterator[Problem]:
-    """Report a missing subnet, because virtual IPs and access lists need it."""
+    """Report a missing subnet. The subnet is needed for virtual IPs and access lists."""
     if not topology.is_lab and topology.network.subnet is None:
         path: FieldPath = ("network",) if "network" in topology.model_fields_set else ()
         yield Problem(path, "the network's subnet is missing", "add `network: {subnet: 10.0.0.0/24}`")
@@ -131,7 +131,11 @@ RULES = (
 
 
 def check_node_names(cluster: Cluster) -> Iterator[Problem]:
-    """Report nodes with the same name as an Ansible group, localhost, another address, or the cluster."""
+    """Report nodes whose name is already taken.
+
+    These names are taken: the names of Ansible groups, localhost, the cluster's name, and the generated names of
+    virtual IPs and of the nodes' addresses on other networks.
+    """
     topology = cluster.topology
     groups = RESERVED_GROUPS.union(*(service.roles for service in cluster.services))
     vip_names = {

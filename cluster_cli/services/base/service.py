@@ -21,7 +21,7 @@ OPERATOR_KEY_SECRET = SecretDeclaration(
 
 
 def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
-    """Yield the role `base`, which every node has. It installs all roles' packages and stops unneeded units."""
+    """Yield the role `base` for every node. This role installs all roles' packages and stops unneeded units."""
     variables = base_vars(cluster.topology, cluster.access, node, roles)
     removable = [unit for service in cluster.services for unit in service.stop_if_removed]
     yield Role("base", variables | ({"base_removable_units": removable} if removable else {}))

@@ -15,8 +15,8 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain, host_entries, short_names
 
 # TCP doubles its retransmission timeout after each lost packet, so four losses in a row look like a dead node to
-# Galera. One node with a bad link can then dissolve the whole group. This setting makes that rarer: the timeout
-# stays constant for the first six retransmissions.
+# Galera. One node with a bad link can then break up the whole Galera group. To make such breakups rarer, this
+# setting keeps the timeout constant for the first six retransmissions.
 LINEAR_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
 
 
@@ -64,7 +64,7 @@ def repositories(topology: Topology, access: Access, name: str) -> list[dict[str
 def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
     """Return the kernel settings of a node.
 
-    Load balancers get `ip_nonlocal_bind`, because they must bind virtual IPs that another node holds.
+    Load balancers get `ip_nonlocal_bind`, because they must bind to a virtual IP even while another node holds it.
     """
     balancer = balancer_of(topology, name)
     frontends = balancer[1].frontends.values() if balancer else ()
@@ -82,15 +82,19 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
 
 
 def allowed_units(topology: Topology, roles: Sequence[Role]) -> list[str]:
-    """Return the units that are allowed on a node. The role `base` stops other units that the cluster set up.
+    """Return the units that are allowed on a node. The role `base` stops other units that `cluster` set up.
 
-    If the topology has no web servers at all, for example because the section is commented out, the existing web
-    servers keep running. If only the engine changes, the old engine is also allowed, because it would otherwise
-    stop on all nodes at once. Both exceptions apply to load balancers too.
+    The units of the node's roles are allowed. Web servers and load balancers have two further rules:
+
+    - If the topology has no web servers at all, for example because the section is commented out, the existing web
+      servers are allowed and keep running. The same applies to a topology without load balancers.
+    - A node that runs a web server or load balancer is allowed both engines. Otherwise, after a change of engine,
+      `base` would stop the old engine on all nodes at once.
     """
     names = {role.name for role in roles}
     allowed = {*units(roles), *(["cluster-backup.target"] if "backup" in names else [])}
-    # Former nodes of a coordination service must keep voting until they are replaced, so allow their units.
+    # A node that was removed from a coordination service must keep voting until a new member replaces it. The
+    # units of all coordination services are therefore allowed on every node.
     allowed |= {f"cluster-{service.engine}@{name}" for name, service in topology.coordination.items()}
     if not topology.load_balancers:
         allowed |= {"keepalived", "cluster-vip-watch"}

@@ -12,7 +12,7 @@ UNIT = "cluster-cache"
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield a drill target for each cache that has Sentinels. Faults are injected into the primary."""
+    """Yield a drill target for each cache that has Sentinels. Faults are injected into its primary."""
     for name, groups in groups_by_service(redis_members(topology)).items():
         cache = topology.caches[name]
         yield DrillTarget(

@@ -10,7 +10,8 @@ from cluster_cli.topology.caches import CHECK_ACCOUNT, Cache
 from cluster_cli.topology.model import Topology
 
 PASSWORDS_FILE = "/etc/haproxy/passwords"  # the role `haproxy` writes one password for each cache to this file
-# The health check logs in over TLS, and only the primary passes it. `min-recv` is the length of a replica's reply.
+# The health check logs in over TLS and asks the server for its role. Only the primary passes the check. The value
+# of `min-recv` is the length of a replica's reply.
 CHECK_TEMPLATE = f"""\
 option tcp-check
 tcp-check connect default
@@ -19,8 +20,8 @@ tcp-check expect string +OK
 tcp-check send "ROLE\\r\\n"
 tcp-check expect min-recv 15 string master
 """
-# This additional check rejects a primary with no replicas. Such a primary was replaced while it was disconnected,
-# and it refuses writes.
+# This additional check rejects a primary with no replicas. Such a server is a former primary: another node took
+# over while it was disconnected. It still reports itself as the primary, but it refuses writes.
 REPLICAS_CHECK = "tcp-check expect min-recv 15 ! string *0\n"
 CHECK_SETTINGS = {"type": "tcp", "interval": "1s", "timeout": "900ms", "fall": 2, "rise": 1}
 IDLE_TIMEOUT = "8h"

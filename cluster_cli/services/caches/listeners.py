@@ -12,7 +12,7 @@ from cluster_cli.topology.sources import all_node_sources
 
 
 def redis_listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports of cache servers and Sentinels. Every node of the cluster may connect to them."""
+    """Yield the ports of cache servers and Sentinels. The ports are open to every node of the cluster."""
     addresses, sources = cluster_addresses(topology), all_node_sources(topology)
     for name, cache in redis_caches(topology).items():
         path: FieldPath = ("caches", name, "port")

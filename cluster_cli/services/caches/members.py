@@ -19,9 +19,9 @@ def members(topology: Topology) -> Iterator[Members]:
 def redis_members(topology: Topology) -> Iterator[Members]:
     """Yield three groups for each cache: the data nodes, the Sentinels, and all of these nodes together.
 
-    In the first group, the primary and `min_replicas_to_write` replicas must be healthy, because the primary
-    refuses writes with fewer replicas. The third group ensures that no two nodes of a cache install updates at the
-    same time.
+    Among the data nodes, the primary and `min_replicas_to_write` replicas must be healthy, because the primary
+    refuses writes with fewer replicas. The nodes of a group take turns to install security updates. The group of
+    all nodes therefore ensures that no two nodes of a cache install updates at the same time.
     """
     for name, cache in redis_caches(topology).items():
         needed = 1 + cache.min_replicas_to_write

@@ -101,7 +101,7 @@ def check_one_cache_per_node(topology: Topology) -> Iterator[Problem]:
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports of memcached. Every node of the cluster may connect to them."""
+    """Yield the ports of memcached. The ports are open to every node of the cluster."""
     address_of = cluster_addresses(topology)
     for name, cache in memcached_caches(topology).items():
         for node in cache.nodes:

@@ -28,7 +28,10 @@ def check_caches(topology: Topology, outputs: NodeOutputs, accepted: ValidSecret
 
 
 def refuse_other_cache(name: str, cache: Cache, outputs: NodeOutputs) -> None:
-    """Raise ClusterError if a node runs another cache, because the new cache would lack the old cache's data."""
+    """Raise ClusterError if a node of this cache currently runs a cache with a different name.
+
+    The node would start the cache `name` without the data of the cache that it runs now.
+    """
     for node in cache.members:
         other = outputs[node]["cache"] if node in outputs else ""
         if other and other != name:
@@ -56,8 +59,8 @@ def refuse_unknown_nodes(name: str, current: NodeOutputs) -> None:
 def refuse_unsafe_removal(name: str, cache: Cache, current: list[str]) -> None:
     """Raise ClusterError if several nodes would leave at once, or if the remaining nodes would refuse writes.
 
-    `current` lists the nodes that run the cache at present. New nodes do not count as remaining nodes, because a
-    leaving node stops before the new nodes have the data.
+    `current` lists the nodes that run the cache at present. Nodes that join in the same run do not count as
+    remaining nodes, because a leaving node stops before the joining nodes have the data.
     """
     leaving = [node for node in current if node not in cache.members]
     staying = [node for node in current if node in cache.nodes]

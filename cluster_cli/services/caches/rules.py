@@ -51,7 +51,7 @@ def release_lacking_engine(topology: Topology, node: str, engine: str) -> str | 
 
 
 def check_names(topology: Topology) -> Iterator[Problem]:
-    """Report caches that have the same name as a database, and account names that are reserved for the cluster."""
+    """Report caches that have the same name as a database, and account names that are reserved for `cluster`."""
     for name, cache in redis_caches(topology).items():
         if name in topology.databases:
             message = "a database has the same name, so commands would be ambiguous"

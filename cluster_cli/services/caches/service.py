@@ -61,8 +61,8 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
         )
         yield Certificate(cache.engine, tuple(names), tuple(vips), usage="both", group=cache.engine)
     if any(node in balancer.nodes for balancer in cache_balancers(topology)):
-        # The health checks need the CA certificate. A node gets it only together with a certificate for the node
-        # itself, so request a client certificate.
+        # The load balancer's health checks need the CA certificate. The CA certificate is installed only on nodes
+        # that have a certificate of their own, so request a client certificate.
         yield Certificate("cache-checks", usage="client")
     yield from memcached.certificates(topology, node)
 

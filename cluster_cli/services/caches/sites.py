@@ -35,7 +35,7 @@ def check_sites_can_work_alone(topology: Topology) -> Iterator[Problem]:
 
 
 def problems_of_site(topology: Topology, name: str, site: str) -> Iterator[Problem]:
-    """Report a site with too few servers, or with so many Sentinels that its loss would leave no majority."""
+    """Report a site that has too few servers, or whose failure would leave the Sentinels without a majority."""
     cache = topology.caches[name]
     if len(nodes_by_site(topology, cache)[site]) < (minimum := 1 + max(1, cache.min_replicas_to_write)):
         message = f"site `{site}` needs {minimum} nodes to accept writes on its own"

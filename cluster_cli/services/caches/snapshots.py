@@ -31,7 +31,11 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
 
 
 def check_cache_backups(topology: Topology) -> Iterator[Problem]:
-    """Report caches that cannot be backed up, and backup nodes in a lab that cannot test a cache's backups."""
+    """Report caches that cannot be backed up.
+
+    In a lab, also report backup nodes that cannot test a cache's backups, because their Debian release has no
+    package for the cache's engine.
+    """
     for name, cache in redis_caches(topology).items():
         if not cache.backup:
             continue

@@ -88,7 +88,10 @@ def describe(certificate: x509.Certificate) -> CertificateInfo:
 
 
 def alternative_names(certificate: x509.Certificate) -> tuple[frozenset[str], frozenset[str]]:
-    """Return the DNS names and addresses (RFC 5280 section 4.2.1.6); both are empty without the extension."""
+    """Return the DNS names and addresses in the Subject Alternative Name extension.
+
+    Both sets are empty if the certificate lacks this extension (RFC 5280 section 4.2.1.6).
+    """
     try:
         extension = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except x509.ExtensionNotFound:

@@ -11,7 +11,7 @@ FULL_PERCENT = 80
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
-    """Yield the alerts about lost majorities, and about services that are close to their data limit."""
+    """Yield the alerts about services that have lost their quorum, or that are close to their data limit."""
     engines = [ENGINES[name] for name in sorted({service.engine for service in topology.coordination.values()})]
     if not engines:
         return

@@ -25,7 +25,7 @@ class Engine:
         exclusive_setting: The name of the topology setting that applies only to this engine.
         no_leader_expr: A PromQL expression that matches members that cannot reach a majority.
         used_percent_expr: A PromQL expression for the size of the data, in percent of its limit.
-        packaged_unit: The unit that starts when the packages are installed; empty if none does.
+        packaged_unit: The unit that starts automatically when the packages are installed; empty if none does.
         combined_pem: Whether clients read the certificate and its key from one file.
         leader_port: The port on which only the leader listens; 0 if there is none.
         metrics_port: The port at which Prometheus scrapes the server; 0 if `metrics_unit` provides the metrics.

@@ -74,7 +74,7 @@ def check_redundant_clients(topology: Topology) -> Iterator[Problem]:
 
 
 def check_account_names(topology: Topology) -> Iterator[Problem]:
-    """Report accounts named root, because the cluster itself uses that account."""
+    """Report accounts named root, because `cluster` itself uses that account."""
     for name, service in topology.coordination.items():
         if ROOT_ACCOUNT in service.accounts:
             message = "this account name is reserved for the cluster"

@@ -44,8 +44,8 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the client ports, and the peer ports that members use to talk to each other.
 
-    The peer ports are open to all nodes, because a node that was removed from the service keeps voting until it
-    is replaced.
+    The peer ports are open to all nodes of the cluster, not only to the listed members. The reason is that a node
+    that was removed from the service's `nodes` keeps voting until a new member replaces it.
     """
     by_node, peer_sources = cluster_addresses(topology), all_node_sources(topology)
     for name, service in topology.coordination.items():
@@ -60,7 +60,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                 description = f"coordination {name}"
                 yield Listener(path, node, port, description, engine.process, sources, by_node.get(node))
             if engine.leader_port:
-                # The listener names no process, because a follower does not listen on this port.
+                # The expected process name is left empty, because on a follower no process listens on this port.
                 yield Listener(path, node, engine.leader_port, description, "", peer_sources, by_node.get(node))
         yield from former_member_listeners(topology, name)
 
@@ -68,8 +68,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 def former_member_listeners(topology: Topology, name: str) -> Iterator[Listener]:
     """Yield the peer ports for the nodes that, according to the topology, do not run the engine.
 
-    Any of these nodes might be a former member that has not been replaced yet. The former member might even be the
-    leader, and the new member must then copy the data from it. The ports therefore stay open.
+    The ports stay open on these nodes, because any of them might be a former member that still votes: a removed
+    member runs until a new member replaces it. If the former member is the leader, the new member must also be
+    able to copy the data from it.
     """
     service = topology.coordination[name]
     engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), all_node_sources(topology)

@@ -40,7 +40,11 @@ def check_coordination_backups(topology: Topology) -> Iterator[Problem]:
 
 
 def check_backup_nodes_run_no_server(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that also run a coordination server. The role `backup` would stop that server."""
+    """Report backup nodes that are also members of a coordination service.
+
+    The role `backup` installs the engine for restore tests and masks the engine's packaged unit. Masking the unit
+    would stop the node's coordination server.
+    """
     tested_engines = {service.engine for service in topology.coordination.values() if service.backup}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         for name, service in topology.coordination.items():

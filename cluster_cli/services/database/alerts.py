@@ -102,7 +102,7 @@ def replication_alerts(databases: dict[str, Database], for_seconds: int) -> Iter
 
 
 def lag_exprs(name: str, database: Database) -> Iterator[str]:
-    """Yield PromQL expressions that match lagging replicas. A configured delay raises a node's lag limit."""
+    """Yield PromQL expressions that match lagging replicas. A node's configured delay adds to its limit."""
     metric, selector = "cluster_database_lag_seconds", f'database="{name}"'
     not_delayed = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""
     yield f"{metric}{{{selector}{not_delayed}}} > {max_lag_seconds(database)}"
@@ -137,7 +137,10 @@ def standby_alerts(databases: dict[str, Database], for_seconds: int) -> Iterator
 
 
 def non_delayed_selector(databases: Mapping[str, Database]) -> str:
-    """Return a selector that excludes delayed nodes, because they serve no reads; empty if no node is delayed."""
+    """Return a label selector that excludes delayed replicas, or "" if there are none.
+
+    Delayed replicas never serve reads, so they must not trigger the alert about nodes that cannot serve reads.
+    """
     delayed = [node for database in databases.values() for node in database.delayed]
     return f'{{instance!~"{"|".join(delayed)}"}}' if delayed else ""
 

@@ -9,8 +9,8 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import first_site, other_site_nodes, writer_candidates
 
 WRITE, READ = "write", "read"
-# Two failed checks mark a node as down. One passed check marks it as up, because the node itself reports whether
-# it is ready.
+# Two failed checks mark a node as down. One passed check is enough to mark it as up, because the check asks the
+# node itself whether it is ready.
 CHECK_SETTINGS = {
     "type": "http",
     "port": DOORBELL_PORT,
@@ -25,8 +25,9 @@ IDLE_TIMEOUT = "8h"  # the default of the server's wait_timeout
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield the write and read frontends of each database behind a load balancer.
 
-    If a database has two sites, the frontends of both are named after the first site. If both sites use the same
-    load balancer, only the first site declares the frontends.
+    A database with two sites has one entry in `databases` for each site. The frontends of both sites are named
+    after the entry of the first site. If both sites use the same load balancer, the frontends are yielded only
+    for the first site.
     """
     for name, database in topology.databases.items():
         first = first_site(topology, name)
@@ -46,7 +47,7 @@ def backend(topology: Topology, name: str, kind: str) -> Backend:
     """Return the write or read backend of a database.
 
     Writes go to one node at a time, at either site. Reads go to all nodes of database `name` except delayed
-    replicas. They go to the other site only while none of those nodes can serve reads.
+    replicas. Reads go to the database's other site only while none of those nodes can serve reads.
     """
     database, remote_nodes = topology.databases[name], other_site_nodes(topology, name)
     # The fallback to all nodes is needed only if every node is delayed, which is an invalid topology.

@@ -30,7 +30,7 @@ def member(outcome: Outcome | None) -> dict[str, Any]:
 
 
 def is_healthy_member(row: Mapping[str, Any]) -> bool:
-    """Return whether a node is synced and in the group with the majority."""
+    """Return whether a node is synced and belongs to the part of the group that has the majority."""
     return bool(row["primary"]) and row["state"] == SYNCED
 
 
@@ -38,7 +38,8 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
     """Return the state of the whole database. `chosen` is the node to which load balancers send writes, if any."""
     healthy = [name for name, row in nodes.items() if is_healthy_member(row)]
     # The group still counts a failed node for a few seconds, so cap the votes at the number of nodes that reply.
-    # An arbiter is not queried, so it counts as replying. Only the reported group size shows whether it is up.
+    # An arbiter (a voter without data) is not queried, so it is assumed to reply. Whether the arbiter is really up
+    # is visible only in the group size that the other nodes report.
     responding = sum(row["state"] is not None for row in nodes.values()) + bool(database.arbiter)
     votes = min(member_count(nodes), responding)
     tolerated = votes - majority(database.voters)

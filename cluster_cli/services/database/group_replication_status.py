@@ -47,13 +47,14 @@ def member(outcome: Outcome | None) -> dict[str, Any]:
         "unreachable": sum(entry[1] == UNREACHABLE for entry in group),
         "has": str(union(GtidSet.parse(row[1]) for row in rows if row[0] == "has")),
         "waiting": int(values.get("waiting", 0)),
-        # A primary's applier threads can still show changes from before the election, so report no lag for it.
+        # Report no lag for the primary. Its applier threads can still show changes from before it was elected,
+        # which would look like lag.
         "lag_seconds": 0.0 if own_entry and own_entry[2] == PRIMARY else float(values.get("lag", 0)),
     }
 
 
 def is_healthy_member(row: Mapping[str, Any]) -> bool:
-    """Return whether a node is online and in the group with the majority."""
+    """Return whether a node is online and belongs to the part of the group that has the majority."""
     return row["state"] == ONLINE and has_majority(row["members"], row["unreachable"]) and not row["offline"]
 
 

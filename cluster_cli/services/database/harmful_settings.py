@@ -1,4 +1,4 @@
-"""Detect server settings that would lose data, disconnect the nodes from each other, or lock `cluster` out.
+"""Detect server settings that would lose data, disconnect the nodes, or keep `cluster` from logging in.
 
 The lists in this module are based on the options of MariaDB 10.11 and MySQL 9.7, and on what their manuals say
 about replication and InnoDB.
@@ -8,7 +8,7 @@ import re
 from typing import NamedTuple
 
 # fmt: off
-RESERVED_PREFIXES = (  # name prefixes of the variables that the cluster sets itself
+RESERVED_PREFIXES = (  # name prefixes of the variables that `cluster` sets itself
     "wsrep_", "innodb_flush_log_at_trx_commit", "innodb_autoinc_lock_mode", "binlog_format", "log_bin",
     "sync_binlog", "server_id", "server_uuid", "bind_address", "port", "socket", "datadir", "read_only", "ssl_",
     "require_secure_transport", "gtid_", "enforce_gtid_consistency", "super_read_only", "rpl_semi_sync_",

@@ -38,8 +38,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                 server,
                 sources,
                 address_of.get(node),
-                # When a replica reconnects, a MariaDB primary waits for the replica's old connection to end.
-                # Until then, nobody can log in. Without a TCP reset, that connection ends only after 15 minutes.
+                # In mode `replication`, the firewalls must end stale connections with a TCP reset. When a replica
+                # reconnects, a MariaDB primary waits for the replica's old connection to end, and nobody can log
+                # in during that wait. Without a reset, the old connection would end only after 15 minutes.
                 needs_resets=database.mode == "replication",
             )
             checkers = node_sources(topology, balancers_using(topology, node, DOORBELL_PORT))

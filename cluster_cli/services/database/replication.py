@@ -13,7 +13,7 @@ from cluster_cli.topology.site_pairs import first_site, other_site_nodes, pair_o
 
 
 def replication_vars(topology: Topology, name: str) -> dict[str, Any]:
-    """Return the variables of the role `replication`; empty unless the node's database uses that mode."""
+    """Return the variables of the role `replication`; empty unless the node's database has mode `replication`."""
     entry = database_of(topology, name, "replication")
     if entry is None:
         return {}

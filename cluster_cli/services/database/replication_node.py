@@ -6,9 +6,10 @@ from dataclasses import dataclass, fields
 
 from cluster_node.mysql import positions
 
-# A source refuses a replica with this error in two cases. Either the replica has transactions that the source
-# lacks, or the source has purged the transactions that the replica needs next. The numbers are from "Error Codes"
-# in MariaDB's documentation, and from "Server Error Message Reference" in MySQL's.
+# The number of the error with which a source refuses to serve a replica, in MariaDB and in MySQL. The error has
+# two possible causes. Either the replica has transactions that the source lacks, or the source has purged the
+# transactions that the replica needs next. The numbers are from "Error Codes" in MariaDB's documentation, and from
+# "Server Error Message Reference" in MySQL's.
 DIVERGED, MYSQL_DIVERGED = 1236, 13114
 TIME_UNITS = ((86400, "d"), (3600, "h"), (60, "m"))
 STUCK_SECONDS = 5  # a healthy primary acknowledges all writes within this time
@@ -21,13 +22,14 @@ class NodeState:
 
     Attributes:
         running: Whether its database server responds.
-        blank: Whether it has no data, or only an incomplete copy.
+        blank: Whether it has no data, or only an incomplete copy of another node's data.
         foreign: Whether it has schemas, but has never belonged to one of the cluster's databases.
         fenced: Whether it is fenced, that is, deliberately kept from accepting writes.
         held: Whether an operator stopped it from applying changes.
         read_only: Whether its server is read-only.
         master: Whether it acknowledges a write only after a replica has received it.
-        site_primary: Whether it is the primary of one of two sites. It accepts writes only at the active site.
+        site_primary: Whether it is the primary at one site of a two-site database. Such a primary accepts writes
+            only while its site is the active one.
         clients: The number of replicas that acknowledge its writes.
         stalled: The number of client sessions that wait for an acknowledgement.
         stalled_seconds: How long the oldest of these sessions has waited.
@@ -44,8 +46,8 @@ class NodeState:
         stale_password: Whether its replication password is outdated.
         delay: The delay with which it applies changes, in seconds.
         stale_delay: Whether `delay` differs from the configured delay.
-        strangers: The addresses of servers that replicate from it like regular replicas of the database, but are
-            not in the topology.
+        strangers: The addresses of servers that are not in the topology, but replicate from this node with the
+            database's replication account.
         why: The error message if its server does not respond.
     """
 
@@ -98,15 +100,16 @@ class NodeState:
 
     @property
     def is_fenced_primary(self) -> bool:
-        """Return whether only the fence keeps the node from accepting writes."""
+        """Return whether the node is fenced, and would otherwise accept writes."""
         return self.follows_nobody and self.waits_for_replicas and self.fenced
 
     @property
     def is_stuck(self) -> bool:
         """Return whether writes on this node wait for an acknowledgement that will not come.
 
-        There are two possible causes. A replica may be gone, which the primary does not notice for 15 minutes (see
-        tcp_retries2 in tcp(7)). Or an acknowledgement came too late, and the replica does not send it again.
+        There are two possible causes. The first is a replica that is gone, which the primary does not notice for
+        15 minutes (see tcp_retries2 in tcp(7)). The second is an acknowledgement that arrived too late, because a
+        replica never repeats an acknowledgement.
         """
         return self.stalled_seconds >= STUCK_SECONDS
 

@@ -1,4 +1,4 @@
-"""Decide from the states of all nodes which node is the primary, and what the others do. This module does no I/O.
+"""Choose a database's primary and each replica's action, based on the nodes' states. This module does no I/O.
 
 A node that accepts writes remains the primary. If no node accepts writes, a primary is chosen only if all nodes
 replied and one of them has all writes. The plan relies on a guarantee from "Semisynchronous Replication" in
@@ -46,7 +46,8 @@ class Plan:
     """The choice of the primary, and the actions of all nodes.
 
     Attributes:
-        primary: The node that accepts writes, or would accept them if the database were not fenced.
+        primary: The node that accepts writes, or would accept them if the database were not fenced (deliberately
+            kept from accepting writes).
         enables_writes: Whether the primary has to start accepting writes.
         is_new: Whether the database is new, because no node has data.
         fetch_from: The node from which the primary must first fetch its missing writes; empty if none are missing.
@@ -153,9 +154,9 @@ def plan_without_primary(states: Mapping[str, NodeState], members: Sequence[str]
 
 
 def can_supply_writes(states: Mapping[str, NodeState], source: str, primary: str) -> bool:
-    """Return whether the primary can recover the writes that it lost in a crash from the replica `source`.
+    """Return whether the replica `source` can send the primary the writes that the primary lost in a crash.
 
-    The source must also have every write that the primary still has, and its SQL thread must be running.
+    For this, `source` must have every write that the primary still has, and the SQL thread of `source` must run.
     """
     node = states[source]
     return node.running and node.sql == "Yes" and positions.contains(node.history, states[primary].position)
@@ -214,7 +215,7 @@ def will_contain(history: str, goal: str, position: str) -> bool:
 
 
 def copy_source(states: Mapping[str, NodeState], members: Sequence[str], primary: str) -> str:
-    """Return the donor for full copies: a healthy replica without a delay if possible, or else the primary."""
+    """Return the node from which empty nodes copy the data: a healthy, undelayed replica, or else the primary."""
     without_delay = [name for name in nodes_without_delay(states, members) if name != primary]
     healthy = [name for name in without_delay if states[name].follows == primary and states[name].replicates]
     return healthy[-1] if healthy else primary

@@ -49,7 +49,8 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
     """Return the state of the whole database. `chosen` is not used, because the servers report the primary."""
     states = {name: state_of(row) for name, row in nodes.items()}
     writers = [name for name, state in states.items() if state.writable]
-    # A primary that is fenced or in a switchover accepts no writes, so it is not among `writers`.
+    # Also look for primaries that are not among `writers`. A primary accepts no writes while it is fenced
+    # (deliberately made read-only) or in a switchover.
     primaries = [name for name, state in states.items() if state.follows_nobody and state.waits_for_replicas]
     primary = next(iter(writers or primaries), None) if len(writers or primaries) == 1 else None
     following = [
@@ -74,7 +75,7 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
 
 
 def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None) -> NodeState | None:
-    """Return the state of the primary, without counting failed replicas in its field `clients`.
+    """Return the primary's state, with failed replicas removed from `clients` (its acknowledging replicas).
 
     This is needed because the primary keeps counting a failed replica for a few seconds.
     """

@@ -1,4 +1,4 @@
-"""Define the restore note, a file that records the progress of restoring a running database.
+"""Define the restore note, a file that records the progress of restoring a backup into a running database.
 
 The note is stored on the nodes, so that the restore can be continued or undone.
 """
@@ -35,13 +35,13 @@ class Note:
     Attributes:
         database: The name of the database.
         phase: One of the phases above.
-        seed: The node that gets the restored data first. The other nodes copy the data from it.
+        seed: The node that gets the restored data first. The other nodes copy the data from that node.
         source: The backup node that provides the backup.
         to: The time or position to which the data is restored, as text for messages.
         at: The value of the option `--at` of `cluster restore`.
         backup: The value of the option `--backup` of `cluster restore`.
         sequence: The first GTID sequence number after the restore; 0 while it is unknown.
-        fenced: Whether the database was fenced before the restore.
+        fenced: Whether the database was fenced (deliberately kept from accepting writes) before the restore.
         began: When the restore began, in ISO 8601 format.
         node: The node that is restored; empty if the whole database is restored.
         group: The Galera group of the restored data. Restoring a whole Galera database creates a new group.

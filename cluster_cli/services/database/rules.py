@@ -24,8 +24,8 @@ def engine_supports_mode(topology: Topology) -> Iterator[Problem]:
 def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
     """Report unsuitable numbers of nodes.
 
-    A primary needs a replica. A group needs an odd number of votes, and at least three. Group Replication also
-    limits the size of the group.
+    In mode `replication`, the primary needs at least one replica. The other modes form a group, which needs an odd
+    number of votes, and at least three. Group Replication also limits the size of the group.
     """
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "nodes")
@@ -51,7 +51,7 @@ def nodes_form_a_majority(topology: Topology) -> Iterator[Problem]:
 
 
 def arbiter_is_separate_node(topology: Topology) -> Iterator[Problem]:
-    """Report arbiters that hold data, and arbiters of databases that are not in mode galera."""
+    """Report arbiters (nodes that only vote) that are also data nodes, or are used outside mode `galera`."""
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "arbiter")
         if database.arbiter is None:
@@ -114,7 +114,10 @@ def delayed_nodes_are_replicas(topology: Topology) -> Iterator[Problem]:
 
 
 def standbys_hold_no_data(topology: Topology) -> Iterator[Problem]:
-    """Report standbys of MySQL databases, and standbys that are also data nodes of a database."""
+    """Report standbys of MySQL databases, and standbys that are also data nodes of a database.
+
+    A standby is a node outside a database's `nodes` that keeps a replica of the database for local use.
+    """
     database_by_node = {node: name for name, database in topology.databases.items() for node in database.nodes}
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name, "standby")
@@ -130,7 +133,7 @@ def standbys_hold_no_data(topology: Topology) -> Iterator[Problem]:
 
 
 def spares_are_unused(topology: Topology) -> Iterator[Problem]:
-    """Report spare (replacement) nodes that are already in use, or that databases of different engines share."""
+    """Report spare (replacement) nodes that are already in use, or are shared by MariaDB and MySQL databases."""
     current_use = dict.fromkeys(topology.backup.nodes if topology.backup else (), "stores backups")
     for name, database in topology.databases.items():
         current_use |= dict.fromkeys(database.standby, f"is a standby of database {name}")

@@ -31,7 +31,7 @@ def parse_options(my_cnf: str | None) -> Iterator[Option]:
 
 
 def named_zone(database: Database) -> str:
-    """Return the server's time zone if it is given by name; empty if it is an offset, or is not set."""
+    """Return the server's time zone if it is a name, such as Europe/Athens; empty for an offset or no setting."""
     zone = str(database.settings.get(TIME_ZONE_VARIABLE, ""))
     return "" if ZONE_OFFSET.fullmatch(zone) else zone
 

@@ -61,7 +61,7 @@ def time_zones_exist(topology: Topology) -> Iterator[Problem]:
 
 
 def is_valid_zone(zone: str) -> bool:
-    """Return whether a time zone is known. If the control machine knows no zones, any valid name is accepted."""
+    """Return whether a time zone exists. If the control machine has no zone data, any well-formed name passes."""
     return bool(re.fullmatch(ZONE_NAME, zone)) and (is_known_zone(zone) or not is_known_zone("UTC"))
 
 
@@ -77,8 +77,9 @@ def is_known_zone(zone: str) -> bool:
 def name_case_is_supported(topology: Topology) -> Iterator[Problem]:
     """Report uses of lower_case_table_names that cannot work.
 
-    In MySQL, the setting can be chosen only when the data directory is created, so this rule always refuses it.
-    MariaDB accepts the setting, but then schema names must differ in more than their case.
+    For MySQL, this rule refuses every value except the default, because MySQL cannot change the setting after the
+    data directory has been created. For MariaDB, the setting is allowed unless two schema names differ only in
+    case.
     """
     for path, name, value in all_options(topology):
         if (

@@ -1,4 +1,4 @@
-"""Define the standby service. A standby node replicates databases, and runs a separate server for each one."""
+"""Define the standby service. A standby node keeps local replicas of databases, each in a separate server."""
 
 from collections.abc import Iterator
 from typing import Any

@@ -1,4 +1,4 @@
-"""Report the state of standby servers."""
+"""Report the state of standby servers. A standby keeps a replica of a database for local use only."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any

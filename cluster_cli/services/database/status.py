@@ -92,7 +92,8 @@ def describe_database(
     }
     row["spares"] = list(database.spares)
     row |= mode.describe(database, nodes, chosen)
-    if pair_of(topology, name):  # one of the two sites is always read-only; service `sites` checks which one
+    # In a two-site database, one site is always read-only. The service `sites` checks that it is the right site.
+    if pair_of(topology, name):
         row["read_only_site"] = has_quorum(row) and not row["writable"]
     return row
 
@@ -100,7 +101,8 @@ def describe_database(
 def has_quorum(row: Mapping[str, Any]) -> bool:
     """Return whether enough nodes are healthy for the database to accept writes.
 
-    A group needs a majority. Mode `replication` needs a primary that would accept writes if its site were active.
+    Galera and Group Replication need a majority of the votes. Mode `replication` needs a primary that would accept
+    writes if its site were the active one.
     """
     if row["quorum"]:
         return bool(row["quorum"]["has"])
@@ -113,10 +115,11 @@ def is_working(row: Mapping[str, Any]) -> bool:
 
 
 def describe_restore(outcomes: Mapping[str, Outcome]) -> dict[str, str] | None:
-    """Return a database's unfinished or unconfirmed restore; None if no node has a record of a restore.
+    """Return the state of a database's restore; None if no node has a record of a restore.
 
-    In the result, `node` is the restored node, or empty for the whole database. `told` describes the state of the
-    restore and the next step.
+    A record can describe an unfinished restore, or a finished one whose replaced data is still kept. In the
+    result, the key `node` is the restored node, or empty for the whole database. The key `told` is a text that
+    describes the state of the restore and the next step.
     """
     note = notes.most_important(
         parsed for outcome in outcomes.values() if (parsed := notes.parse_output(outcome.stdout))
@@ -151,7 +154,7 @@ def fenced_message(name: str) -> str:
 
 
 def database_problems(name: str, row: Mapping[str, Any], *, unreachable: bool) -> Iterator[StatusProblem]:
-    """Yield the problems of a whole database: an unfinished restore, a fence, and the lack of a writable node.
+    """Yield the problems of a whole database: an unfinished restore, blocked writes (a fence), or no writer.
 
     `unreachable` is true if no node of the database answers. Then only `cluster up` can help.
     """

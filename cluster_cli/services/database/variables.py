@@ -14,7 +14,7 @@ from cluster_cli.topology.monitoring import MONITORING_ACCOUNT
 from cluster_cli.topology.names import group_name
 from cluster_cli.topology.site_pairs import first_site
 
-NO_READS_LAG = -1  # every replica exceeds this maximum lag, so the node serves no reads
+NO_READS_LAG = -1  # the lag limit for a node that must serve no reads; any real lag exceeds this limit
 
 
 def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:

@@ -24,7 +24,7 @@ def ports_are_opened_once(topology: Topology) -> Iterator[Problem]:
 
 
 def rollback_leaves_time_to_connect(topology: Topology) -> Iterator[Problem]:
-    """Report a rollback time that is too short for connections through a jump host."""
+    """Report a `firewall.rollback` that would undo new rules before a connection through a jump host succeeds."""
     jump_host = topology.ssh.jump or any(node.ssh.jump for node in topology.nodes.values())
     if jump_host and topology.firewall.rollback < CONNECT_TIMEOUT_MS:
         message = "is too short to reconnect through a jump host, so valid rules would be rolled back"
@@ -32,7 +32,10 @@ def rollback_leaves_time_to_connect(topology: Topology) -> Iterator[Problem]:
 
 
 def ports_are_free(cluster: Cluster) -> Iterator[Problem]:
-    """Report ports that two services use on the same node. The problem points at the field that users can edit."""
+    """Report ports that two services use on the same node.
+
+    If users can choose the port of only one of the services, the problem is reported at that service's port field.
+    """
     seen: dict[tuple[str, int], list[Listener]] = {}
     reported: set[FieldPath] = set()
     for listener in sorted(cluster.listeners(), key=lambda candidate: candidate.path[-1] in PORT_FIELDS):

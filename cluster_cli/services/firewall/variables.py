@@ -61,7 +61,7 @@ def port_rule(topology: Topology, protocol: str, port: int, address: str, listen
 
 
 def reset_rules(cluster: Cluster, name: str) -> list[Rule]:
-    """Return the servers on other nodes that get a TCP reset from this node if they use a stale connection."""
+    """Return the servers on other nodes whose packets on stale connections this node answers with a TCP reset."""
     by_node = cluster.listeners_by_node()
     service_paths = {listener.path for listener in by_node.get(name, ()) if listener.needs_resets}
     others = (listener for node in by_node if service_paths and node != name for listener in by_node[node])

@@ -19,8 +19,8 @@ from cluster_cli.topology.problems import Problem
 
 MINUTES_PER_DAY = 24 * 60
 MIN_SLOT_MINUTES = 15  # enough to fetch the package index, install a few packages and reboot
-# The default window has room for only 16 slots. So in a group with at least this many nodes, several nodes are
-# allowed to update at the same time.
+# In a group with at least LARGE_GROUP_SIZE nodes, several nodes are allowed to update at the same time, because
+# the default window has room for only 16 slots.
 LARGE_GROUP_SIZE = 17
 UPDATE_FRACTION = 0.75  # the fraction of a slot that is for the updates; the rest is for the reboot
 
@@ -59,9 +59,9 @@ class Limit:
 def limits(cluster: Cluster) -> list[Limit]:
     """Return how many nodes may update at once, for each group of nodes that do the same work.
 
-    The limit is normally one node. If the window is too short for so many slots, the limit is a quarter of each
-    group. However, a group with `one_at_a_time` and fewer than LARGE_GROUP_SIZE nodes always updates one node at a
-    time.
+    Normally, one node of each group updates at a time. If the window is too short for that, a quarter of a group's
+    nodes may update together. This higher limit applies only to groups that do not set `one_at_a_time`, and to
+    groups with at least LARGE_GROUP_SIZE nodes.
     """
     topology, window = cluster.topology, window_minutes(cluster.topology)
     groups = [(group, frozenset(group.nodes) & topology.nodes.keys()) for group in cluster.members()]

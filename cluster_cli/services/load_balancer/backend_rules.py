@@ -35,7 +35,7 @@ def backends_have_servers(topology: Topology) -> Iterator[Problem]:
 
 
 def backup_servers_exist(topology: Topology) -> Iterator[Problem]:
-    """Report backup servers that do not exist, and backends that have only backup servers."""
+    """Report unknown servers in `backup` (a backend's fallback servers), and backends with no other servers."""
     for path, _, backend in backends(topology):
         for i, name in enumerate(backend.backup):
             if name not in backend.server_names:
@@ -67,7 +67,7 @@ def backends_have_weight(topology: Topology) -> Iterator[Problem]:
 
 
 def verified_servers_have_a_name(topology: Topology) -> Iterator[Problem]:
-    """Report backends with `tls.verify` but no `tls.name`. Without a name, any certificate from the CA passes."""
+    """Report backends with `tls.verify` but no `tls.name`, which would accept any certificate from the CA."""
     for path, _, backend in backends(topology):
         if backend.tls and backend.tls.verify and not backend.tls.name:
             message = "the servers' certificates cannot be verified without a name"

@@ -73,9 +73,9 @@ def file_path(access: Access, name: str | None) -> str:
 def check_type(topology: Topology, engine: str, backend: Backend) -> str:
     """Return the type of the health check.
 
-    nginx has no active health checks, so its servers are checked by `cluster status` and by the monitoring. Both
-    use TCP instead of HTTP if the cluster does not manage the web service, because the health page is then
-    unknown.
+    nginx has no active health checks, so its backend servers are checked by `cluster status` and by the
+    monitoring. If the servers are not in the topology's `web` section, the path of their health page is unknown.
+    In that case, these checks use TCP instead of HTTP.
     """
     kind = backend.check_type
     return "tcp" if engine == "nginx" and kind == "http" and not managed_health_path(topology, backend) else kind
@@ -125,9 +125,9 @@ def address_vars(server: Server, addresses: Mapping[str, str], names: frozenset[
 def weight_vars(topology: Topology, backend: Backend, name: str, server: Server) -> dict[str, Any]:
     """Return the weight of a server, and whether it gets traffic only while all other servers are down.
 
-    In a backend with `one_at_a_time`, a drained server keeps its weight and becomes a backup server. It must stay
-    usable, because the service behind the backend (such as a database) decides which server accepts connections,
-    and might choose the drained one.
+    A server on a drained node normally gets weight 0. In a backend with `one_at_a_time` (all connections go to one
+    server), such a server keeps its weight and becomes a backup server instead. It must stay usable, because the
+    service behind the backend, such as a database, might choose the drained server to accept the connections.
     """
     is_last_resort = backend.one_at_a_time and is_drained(topology, server)
     return {

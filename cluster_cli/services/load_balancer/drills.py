@@ -15,7 +15,10 @@ PORT_BLOCKED_REASON = "keepalived checks the load balancer on the node itself, s
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield each load balancer and its virtual IPs. A target survives a failure if another node can take over."""
+    """Yield a drill target for each load balancer, and another for its virtual IPs if it has any.
+
+    A target survives the failure of a node only if another node can take over.
+    """
     for group in balancer_groups(topology):
         name, balancer = group.name, topology.load_balancers[group.name]
         yield DrillTarget(

@@ -11,7 +11,7 @@ from cluster_cli.topology.fields import IPAddress, host_port, milliseconds
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 
-HTTPS_PORT = 443  # HSTS is useful only on this port
+HTTPS_PORT = 443  # the HSTS header is sent only on this port, because it is useless on others
 
 
 def frontend_vars(

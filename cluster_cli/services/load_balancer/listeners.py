@@ -17,7 +17,8 @@ from cluster_cli.topology.sources import (
     statistics_readers,
 )
 
-SHARED_TABLES_PORT = 10025  # haproxy nodes share stick tables here, so that all use the same backend server
+# The haproxy nodes exchange their stick tables on this port, so that all nodes choose the same backend server.
+SHARED_TABLES_PORT = 10025
 PEERS_PORT = 10024  # on a reload, the old haproxy process sends its stick tables to the new process on this port
 
 
@@ -32,8 +33,8 @@ def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, no
     """Yield a load balancer's ports on one node: for its statistics, its frontends and its stick tables."""
     path: FieldPath = ("load_balancers", name)
     management_address = traffic_addresses(topology, "management").get(node)
-    # Nodes with virtual IPs query each other's statistics port to learn which of them reach a healthy server. They
-    # therefore need access even if `stats.allow` does not list them.
+    # If the load balancer has virtual IPs, its nodes get access to each other's statistics port, even if
+    # `stats.allow` does not list them. They query that port to learn which nodes can reach a healthy server.
     peers = node_sources(topology, balancer.nodes, "management") if balancer.virtual_ips else ()
     readers = tuple(dict.fromkeys((*statistics_readers(topology, balancer), *peers)))
     for address, sources in ((management_address, readers), (LOOPBACK, ())):

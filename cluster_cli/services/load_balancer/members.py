@@ -38,8 +38,9 @@ def balancer_groups(topology: Topology) -> Iterator[Members]:
 def backend_groups(topology: Topology, name: str, balancer: LoadBalancer) -> Iterator[Members]:
     """Yield one group for each backend. Its members are nodes, or addresses outside the cluster.
 
-    For a backend with `one_at_a_time`, `needed` is 0, because the service behind the backend (such as a database)
-    declares how many servers must be healthy.
+    `needed` is the number of members that must be healthy. It is 0 for a backend with `one_at_a_time` (all
+    connections go to one server), because the service behind such a backend, such as a database, declares its own
+    minimum.
     """
     for backend_name, backend in balancer.backends.items():
         yield Members(

@@ -32,8 +32,8 @@ def frontends_have_backends(topology: Topology) -> Iterator[Problem]:
 def backends_are_used(topology: Topology) -> Iterator[Problem]:
     """Report backends that no frontend uses.
 
-    Nothing is reported if a frontend has a missing or unknown backend, because an unused backend might be the one
-    that the user meant.
+    A load balancer is skipped if one of its frontends names no backend or an unknown one. The user might have
+    meant the unused backend there, so reporting that backend too would be misleading.
     """
     for name, balancer in topology.load_balancers.items():
         used = {item for frontend in balancer.frontends.values() for item in backend_names(frontend)}

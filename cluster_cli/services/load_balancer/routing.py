@@ -1,8 +1,10 @@
 """Find the backend and the certificate for each host name of a frontend.
 
-A request uses the routes of the most specific host that matches: an exact name, then the longest wildcard, then
-the routes without a host. Among that host's paths, the longest match wins. nginx chooses a single `server` block
-by the host name, so each block must list all paths for its names, including the paths of less specific hosts.
+A request uses the routes of the most specific host that matches. An exact name is the most specific, followed by
+the longest wildcard, and finally by the routes without a host. Among that host's paths, the longest match wins.
+
+nginx chooses a single `server` block by the host name and looks at no other block. Each block must therefore list
+all paths for its host names, including the paths of less specific hosts.
 """
 
 from collections.abc import Iterable, Mapping
@@ -18,7 +20,7 @@ def host_entries(frontend: Frontend, certificates: Mapping[str, str]) -> list[di
     """Return the host names with their paths and certificate, the most specific names first.
 
     Names with the same paths and certificate share one entry. `certificates` maps each name to its certificate.
-    That mapping is empty if the engine chooses certificates by itself.
+    That mapping is empty for haproxy, which chooses the certificate by itself.
     """
     host_routes = routes_by_host(frontend)
     groups: dict[tuple[int, Paths, str], list[str]] = {}

@@ -49,9 +49,10 @@ def load_balancers_have_frontends(topology: Topology) -> Iterator[Problem]:
     """Report load balancers with neither frontends nor `config`. Lines in `config` can define frontends."""
     for name, balancer in topology.load_balancers.items():
         if not balancer.frontends and not balancer.config:
-            # The message names the sections `databases`, `caches` and `shares` on purpose. If one of them is
-            # invalid, the missing frontends might be only a side effect. Validation then hides this problem,
-            # because it drops every problem that names an invalid section (topology/validation.py).
+            # The sections `databases`, `caches` and `shares` can add frontends. If one of these sections is
+            # invalid, the missing frontends might be only a side effect, and this problem should be hidden. The
+            # message therefore names all three sections: validation drops every problem whose message names an
+            # invalid section (topology/validation.py).
             message = "has no frontends, and no databases, caches or shares use it"
             yield Problem(("load_balancers", name), message, "add `frontends: {web: {bind: 80, backend: web}}`")
 
@@ -68,7 +69,7 @@ def one_at_a_time_is_supported(topology: Topology) -> Iterator[Problem]:
 
 
 def checks_use_the_backend_port(topology: Topology) -> Iterator[Problem]:
-    """Report `check.port` with engine nginx, which has no active checks."""
+    """Report backends that set `check.port` although the engine is nginx, which has no active health checks."""
     for path, balancer, backend in backends(topology):
         if backend.check.port and balancer.engine != "haproxy":
             message = f"{balancer.engine} does not support a separate port for health checks"

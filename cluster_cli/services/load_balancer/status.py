@@ -139,7 +139,8 @@ def describe_balancers(answers: QueryResults) -> dict[str, Any]:
 def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
     """Yield a problem for each server that is down, or that is drained although it should get requests.
 
-    For a backend with `one_at_a_time`, servers that are down are a problem only if no server is up.
+    In a backend with `one_at_a_time`, all connections go to one server. Servers that are down are therefore a
+    problem only if no server of that backend is up.
     """
     for name, balancer in document["load_balancers"].items():
         for key, backend in balancer["backends"].items():

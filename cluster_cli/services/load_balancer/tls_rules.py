@@ -53,7 +53,10 @@ def certificate_files_are_complete(topology: Topology) -> Iterator[Problem]:
 
 
 def acme_can_be_used(topology: Topology) -> Iterator[Problem]:
-    """Report ACME certificates that lack an ACME service, public names, or plain HTTP on port 80."""
+    """Report certificates that cannot be obtained with ACME.
+
+    ACME needs a configured ACME service, public host names, and a frontend that serves plain HTTP on port 80.
+    """
     for path, _, frontend, certificate in server_certificates(topology):
         if not certificate.acme:
             continue

@@ -51,7 +51,10 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
 
 
 def peers_vars(topology: Topology, name: str, balancer: str, address_of: Mapping[str, str]) -> dict[str, Any]:
-    """Return the haproxy nodes that must agree on one backend server; empty if no backend has `one_at_a_time`."""
+    """Return the haproxy nodes that must all choose the same backend server.
+
+    The result is empty unless a backend has `one_at_a_time`, which sends all connections to one server.
+    """
     if not any(backend.one_at_a_time for backend in topology.load_balancers[balancer].backends.values()):
         return {}
     peers = peer_nodes(topology, balancer)

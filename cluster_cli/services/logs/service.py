@@ -40,9 +40,10 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the receivers as a group.
+    """Yield the receivers as one group of redundant nodes.
 
-    No receiver has to stay up: each one has all logs, and senders queue their logs while a receiver is down.
+    The group requires no healthy receiver (`needed` is 0). Each receiver has all logs, and the senders queue their
+    logs while a receiver is down.
     """
     if topology.logs:
         nodes = topology.logs.nodes
@@ -58,8 +59,8 @@ def first_sender(topology: Topology) -> str:
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield the targets into which `cluster drill` injects faults: the receivers, their shipper, and one sender.
 
-    The shipper is the program that forwards logs to external endpoints. During a drill, the test client writes its
-    log messages on the node of the chosen sender.
+    The shipper is the program that forwards logs to external endpoints. The sender is the one on the node that
+    `first_sender` returns, because the test client of `cluster drill` writes its log messages on that node.
     """
     for receivers in members(topology):
         yield DrillTarget(

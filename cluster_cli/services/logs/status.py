@@ -53,7 +53,7 @@ def problems(rows: Mapping[str, Any]) -> Iterator[StatusProblem]:
 
 
 def summary_lines(rows: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a line for each endpoint that says which logs each receiver has forwarded."""
+    """Yield one line per endpoint. The line says which logs each receiver has forwarded to that endpoint."""
     for name, row in rows.items():
         progress = ", ".join(f"{progress_text(report)} by {node}" for node, report in row["receivers"].items())
         yield f"logs sent to {name} ({row['url']}): {progress}"

@@ -1,7 +1,7 @@
 """Collect the Prometheus alerting and recording rules of a cluster.
 
 An alert's summary can contain placeholders. `<name>` stands for the series' label `name`, and `<value>` stands for
-the series' value. `<duration>` reads that value as seconds and shows it as a duration.
+the series' value. `<duration>` also stands for the value, but treats it as seconds and formats it as a duration.
 
 Each alert has a section in docs/how-to/alerts.md, and a test case for `promtool test rules` in
 tests/e2e/support/alert_cases.py.
@@ -30,12 +30,13 @@ from cluster_cli.topology.monitoring import Monitoring
 # The metrics of a node's services count as stale after this many scrape intervals without an update.
 INTERVALS_UNTIL_STALE = 4
 DAY = 86400
-GRAFANA_UNIT = "grafana-server"  # this unit has its own, less severe alert, because no other service depends on it
+# A stopped Grafana causes only a warning instead of the critical ServiceDown, because no service depends on it.
+GRAFANA_UNIT = "grafana-server"
 PROBE_JOB = "frontends"  # the Prometheus job that probes the frontends
 # This aggregation combines the probes of all monitoring nodes into one result.
 MAX_BY_FRONTEND = "max by (balancer, frontend, address, proxy)"
-# A certificate alert (warning or critical) fires when the remaining fraction of the lifetime falls below its limit
-# here. A certificate is normally renewed when a third of its lifetime remains.
+# A warning fires when less than 25 % of a certificate's lifetime remains, and a critical alert when less than 8 %
+# remains. A certificate is normally renewed earlier, when a third of its lifetime remains.
 WARNING_LIFE_FRACTION, CRITICAL_LIFE_FRACTION = 0.25, 0.08
 
 

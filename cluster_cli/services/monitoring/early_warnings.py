@@ -1,8 +1,9 @@
 """Define the alerts about trends: resources that will run out, and traffic that differs from previous days.
 
-A falling trend alone does not fire an alert. Two more conditions must hold. First, less than half of the resource
-must be free. Second, the free amount must be at least a tenth below its minimum of the day before. As a result,
-regular changes such as log rotation cause no alerts, and neither do resources that have no history yet.
+An alert about a resource needs more than a falling trend. Two more conditions must hold. First, less than half of
+the resource must be free. Second, the free amount must have fallen to less than 90 % of yesterday's minimum. The
+second condition prevents alerts about regular changes, such as log rotation, and about resources that have no
+history yet.
 """
 
 from collections.abc import Iterator
@@ -16,19 +17,19 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 
 DAY, HOUR, HALF_HOUR, MINUTE = 86400, 3600, 1800, 60
-# The forecast time is how far an alert looks ahead. Divide it by this number to get the period in which the trend
-# is measured.
+# The forecast time is how far an alert looks ahead. The trend is measured over the recent past, for a period of
+# the forecast time divided by this number.
 TREND_DIVISOR = 4
 # Connections and sessions change faster than disk usage, so their forecast time is divided by this.
 FAST_DIVISOR = 6
-# The limits for the two conditions in the module's docstring. An alert fires only if the free amount is below this
-# percentage of the whole resource, and below this fraction of the lowest earlier free amount.
+# The limits for the two conditions in the module's docstring. An alert fires only if the free amount is less than
+# 50 % of the whole resource, and also less than 90 % of the lowest earlier free amount.
 MAX_FREE_PERCENT, NEW_LOW_FRACTION = 50, 0.9
 COMPARED_DAYS, MIN_DAYS = 7, 6  # how many previous days are compared, and how many of them must have data
 MAX_ZSCORE = 4  # a value is unusual if it is more than this many standard deviations from the mean
 # If the values of the previous days are nearly equal, this fraction of their mean replaces the standard deviation.
 MIN_STDDEV_FRACTION = 0.1
-MIN_FACTOR = 2  # an unusual value must also differ from the mean by more than this factor
+MIN_FACTOR = 2  # an unusual value must also be more than twice the mean, or less than half of it
 MIN_REQUEST_RATE = 1  # requests per second; lower rates vary too much to be compared
 BY_BACKEND = "by (balancer, proxy)"
 NOISE_DIVISOR = 10  # lag and latency are ignored while they are below a tenth of their limits
@@ -106,7 +107,7 @@ def exhaustion_alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Al
 
 
 def growing_lag_expr(name: str, database: Database, seconds: int) -> str:
-    """Return PromQL for replicas whose lag is within the limit, but grows steadily and will exceed it."""
+    """Return PromQL for replicas whose lag is still below `max_lag`, but grows steadily and will exceed it."""
     # Delayed nodes are left out, because their lag goes up and down.
     not_delayed = f',instance!~"{"|".join(database.delayed)}"' if database.delayed else ""
     lag, trend_seconds = (
@@ -132,8 +133,8 @@ def unusual_traffic_rules(topology: Topology, monitoring: Monitoring) -> Iterato
     )
     requests = f"rate(haproxy_backend_http_requests_total[{window}])"
     latency = f"avg_over_time(haproxy_backend_response_time_average_seconds[{window}])"
-    # A new label would separate a series from its stored history, which the comparison needs. So the label
-    # `balancer` is added only if backends of different load balancers have the same name.
+    # Add the label `balancer` only if it is needed to tell apart backends that have the same name. Adding a label
+    # starts a new series, which lacks the stored history that the comparison with previous days needs.
     if has_ambiguous_names(topology):
         requests, latency = add_balancer_label(topology, requests), add_balancer_label(topology, latency)
     backend = backend_phrase(topology)

@@ -26,7 +26,7 @@ def alerts_command(host: Host) -> str:
 def firing_alerts(outcomes: Mapping[str, Outcome]) -> list[Row]:
     """Return each active alert once, with the nodes that report it.
 
-    Critical alerts come before all others. Both groups are sorted by age, oldest first.
+    Critical alerts come first. Among the critical alerts, and among the others, the oldest alert comes first.
     """
     rows: dict[str, Row] = {}
     for node, outcome in outcomes.items():

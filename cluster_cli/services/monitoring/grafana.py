@@ -65,7 +65,7 @@ def data_sources(topology: Topology, node: str) -> list[Vars]:
 def package_repository_vars(topology: Topology, access: Access, node: str) -> Vars:
     """Return the variables for the repository of the Grafana package, or {} if there is no such repository.
 
-    Unless the repository has a `pin`, it is used only for the Grafana package.
+    The repository is used only for the Grafana package, unless the topology lists its packages in `pin`.
     """
     name = grafana_repository(topology, node)
     if not name:
@@ -77,8 +77,8 @@ def package_repository_vars(topology: Topology, access: Access, node: str) -> Va
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes with Grafana.
 
-    The role `grafana` installs the Grafana package. This is not left to the role `base`, because a failed
-    installation would then stop `base` too.
+    The role `grafana` installs the Grafana package itself, although the role `base` normally installs packages.
+    Otherwise, a failed installation of Grafana would make `base` fail too.
     """
     if variables := grafana_vars(cluster.topology, cluster.access, node):
         yield Role("grafana", variables, units=("grafana-server",))

@@ -34,8 +34,8 @@ SHARED_ALERTS = (
     "LogsNotTaken",
     *BACKUP_ALERTS,
 )
-# A metric can be up to this many scrape intervals old, so the limit for delays in log forwarding is raised by that
-# much time.
+# A metric can be up to this many scrape intervals old, which makes log forwarding look more delayed than it is.
+# These intervals are therefore added to the allowed delay.
 MAX_AGE_INTERVALS = 3
 DATABASE_ALERTS = ("DatabaseNoWriter", "DatabaseTwoWriters", "SiteNotFollowing", "SitesBothWritable")
 
@@ -134,7 +134,7 @@ def node_rules() -> Iterator[ProblemRule]:
 def backend_rules(name: str, balancer: LoadBalancer) -> Iterator[ProblemRule]:
     """Yield the rules for problems with a load balancer's servers.
 
-    A backend with `one_at_a_time` needs only one of its servers to be up.
+    A backend with `one_at_a_time` sends all connections to one server, so only one of its servers has to be up.
     """
     balanced = [key for key, backend in balancer.backends.items() if not backend.one_at_a_time]
     one_at_a_time = [key for key, backend in balancer.backends.items() if backend.one_at_a_time]
@@ -151,7 +151,7 @@ def backend_rules(name: str, balancer: LoadBalancer) -> Iterator[ProblemRule]:
 def down_server_exprs(topology: Topology) -> Iterator[str]:
     """Yield PromQL for servers that get no connections because they are down.
 
-    In a backend with `one_at_a_time`, the other servers count as standby while one server is up, and are left out.
+    A backend with `one_at_a_time` uses only one server. Its servers are therefore included only if none is up.
     """
     for balancer in topology.load_balancers.values():
         if balanced := [key for key, backend in balancer.backends.items() if not backend.one_at_a_time]:
@@ -164,7 +164,8 @@ def down_server_exprs(topology: Topology) -> Iterator[str]:
 def server_state_expr(balancer: LoadBalancer, backend: str) -> str:
     """Return PromQL for the state of each server of a backend: 1 (up), 0.5 (standby) or 0 (down).
 
-    In a backend with `one_at_a_time`, an unused server is on standby, unless the server or its node is stopped.
+    Only a backend with `one_at_a_time` has servers on standby. Such a backend uses one server, and its other
+    servers are on standby as long as they and their nodes are running.
     """
     state = server_up_expr(balancer, [backend])
     if not balancer.backends[backend].one_at_a_time:

@@ -12,7 +12,7 @@ from cluster_cli.topology.sources import node_sources, operator_sources
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports of the monitoring nodes. Their clients are monitoring nodes, Grafana nodes and operators.
 
-    Some process names look cut off, because the kernel keeps only the first fifteen characters of a name.
+    Some process names below are truncated, because the kernel stores only the first 15 characters of a name.
     """
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
     grafana_nodes = topology.monitoring.grafana_nodes if topology.monitoring else ()

@@ -61,7 +61,7 @@ def patience_covers_two_scrapes(topology: Topology) -> Iterator[Problem]:
 
 
 def grafana_repository_exists(topology: Topology) -> Iterator[Problem]:
-    """Report a Grafana repository that does not exist or that sets `nodes`."""
+    """Report a package repository for Grafana that is not in the topology, or that has the field `nodes`."""
     grafana, repositories = topology.monitoring and topology.monitoring.grafana, topology.system.repositories
     if not grafana or not grafana.repository:
         return

@@ -57,7 +57,7 @@ def metrics(topology: Topology) -> Iterator[Target]:
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield the monitoring node if there is only one, because losing that node would lose all metrics."""
+    """If there is only one monitoring node, yield it as a group to declare that no other node has the metrics."""
     if topology.monitoring and len(topology.monitoring.nodes) == 1:
         (node,) = topology.monitoring.nodes
         yield Members("monitoring", "node", (node,), needed=0, local_data={node: "the metrics of all nodes"})

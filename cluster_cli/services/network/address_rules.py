@@ -82,7 +82,8 @@ def addresses_are_in_subnet(topology: Topology) -> Iterator[Problem]:
 def virtual_ips_are_in_subnet(topology: Topology) -> Iterator[Problem]:
     """Report virtual IPs that are a lab's gateway, or that are outside all networks.
 
-    A virtual IP that sets `interface` is allowed outside all networks, unless it is an IPv4 address in a lab.
+    On existing machines, a virtual IP can be outside all networks if it sets `interface`. In a lab, this rule
+    allows that only for IPv6 addresses.
     """
     subnet = traffic_subnet(topology, "service")
     for path, _, vip in virtual_ips(topology):
@@ -112,7 +113,10 @@ def virtual_ips_have_a_network(topology: Topology) -> Iterator[Problem]:
 
 
 def ipv6_addresses_are_valid(topology: Topology) -> Iterator[Problem]:
-    """Report IPv6 in labs, addresses outside the IPv6 subnet, and interfaces that would lose an IPv6 address."""
+    """Report IPv6 in labs, addresses outside the IPv6 subnet, and interfaces that would lose an IPv6 address.
+
+    An interface loses its IPv6 address if `cluster` configures it, because `cluster` configures only IPv4.
+    """
     subnet = topology.network.ipv6_subnet
     if topology.is_lab and subnet:
         yield Problem(("network", "ipv6_subnet"), "labs support only IPv4", "remove it, or use your own machines")

@@ -94,7 +94,10 @@ def bond_members_are_valid(topology: Topology) -> Iterator[Problem]:
 
 
 def interface_networks_are_valid(topology: Topology) -> Iterator[Problem]:
-    """Report interfaces whose `network` is already on another interface, or whose node has no address there."""
+    """Report interfaces with an invalid `network`.
+
+    The node must have an address in that network, and no other interface of the node may name the same network.
+    """
     seen: dict[tuple[str, str], str] = {}
     for path, node_name, name, _, interface in all_interfaces(topology):
         if interface.network is None:
@@ -124,7 +127,7 @@ def additional_addresses_are_free(topology: Topology) -> Iterator[Problem]:
 
 
 def routes_are_valid(topology: Topology) -> Iterator[Problem]:
-    """Report duplicate routes and, on nodes without DHCP, routes whose router is outside the node's networks."""
+    """Report duplicate routes. On nodes without DHCP, also report routers outside the node's networks."""
     for name, node in topology.nodes.items() if not topology.is_lab else ():
         reachable = dict.fromkeys(address.network for address in configured_addresses(topology, name))
         uses_dhcp = any(interface.dhcp for interface in node.interfaces.values())

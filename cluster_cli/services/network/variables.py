@@ -1,4 +1,4 @@
-"""Build the variables of the role `network`. A node's interfaces are listed in the order of their creation."""
+"""Build the variables of the role `network`. Interfaces are listed in the order in which they must be created."""
 
 from ipaddress import IPv4Network
 from typing import Any
@@ -8,8 +8,8 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Node, Topology
 from cluster_cli.topology.networks import NodeInterface, Route
 
-# A network change that is not confirmed in time is rolled back. The time limit is the firewall's rollback time
-# multiplied by this factor, because bonds and DHCP take longer to come up.
+# A network change that is not confirmed in time is rolled back. The time limit is `firewall.rollback` multiplied
+# by this factor, because bonds and DHCP need more time to take effect than firewall rules do.
 ROLLBACK_FACTOR = 2
 CREATION_ORDER = ("physical", "bond", "vlan")
 
@@ -57,7 +57,8 @@ def interface_vars(
 def route_interface(topology: Topology, node_name: str, node: Node, route: Route) -> str:
     """Return the name of the interface that a route uses.
 
-    This is the interface in the router's network. If there is none, it is the first interface with DHCP.
+    This is the interface that is in the same network as the route's router. If no interface is in that network,
+    the first interface with DHCP is used.
     """
     networks: list[tuple[str, IPv4Network]] = [
         (name, address.network)

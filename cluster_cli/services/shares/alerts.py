@@ -8,7 +8,7 @@ from cluster_cli.topology.monitoring import Monitoring
 
 
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
-    """Yield the alerts about bricks that are down, files that are not healed, and missing mounts."""
+    """Yield the alerts about bricks that are down, files that differ between bricks, and missing mounts."""
     if not topology.shares:
         return
     urgent = urgent_seconds(monitoring)

@@ -45,7 +45,7 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 
 
 def nfs_backend(share: Share) -> Backend:
-    """Return the backend of a share. All connections go to one NFS server, which then holds all file locks."""
+    """Return the backend of a share. All connections go to one NFS server, so that it manages all file locks."""
     return Backend.model_validate(
         {
             "nodes": share.nodes,

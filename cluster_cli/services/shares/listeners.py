@@ -27,7 +27,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 
 
 def nfs_listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the port of each NFS server, which is open to the server's load balancer."""
+    """Yield the port of each NFS server. The port is open to the load balancer in front of that server."""
     address_of = cluster_addresses(topology)
     for name, share in topology.shares.items():
         balancer = topology.load_balancers.get(share.nfs.through) if share.nfs else None

@@ -8,7 +8,10 @@ from cluster_cli.topology.model import Topology
 
 
 def members(topology: Topology) -> Iterator[Members]:
-    """Yield two groups for each share: its data nodes, and its voters (the data nodes and the arbiter)."""
+    """Yield two groups for each share: its data nodes, and its voters.
+
+    The voters are the data nodes and the arbiter, if there is one. An arbiter votes but stores no file contents.
+    """
     for name, share in topology.shares.items():
         is_healthy, field = partial(is_brick_up, name), f"shares.{name}"
         yield Members(

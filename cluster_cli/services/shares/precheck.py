@@ -30,7 +30,7 @@ def refuse_hidden_files(_topology: Topology, answers: NodeOutputs, _accepted: Va
 
 
 def refuse_removed_active_site(topology: Topology, answers: NodeOutputs) -> None:
-    """Raise ClusterError if a share is a passive site, and its active site was removed from the topology."""
+    """Raise ClusterError if the active site of a share was removed from the topology, but the passive remains."""
     for name, share in topology.shares.items():
         writers = {answers[node]["writers"].get(name, name) for node in share.members if node in answers}
         if writers and not writers & topology.shares.keys():

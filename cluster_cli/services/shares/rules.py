@@ -36,7 +36,10 @@ SHARED_DIRECTORIES = {PurePosixPath(path) for path in ("/home", "/media", "/mnt"
 
 
 def bricks_form_a_majority(topology: Topology) -> Iterator[Problem]:
-    """Report shares that have neither three replicas, nor two replicas and an arbiter."""
+    """Report shares with an unsupported number of nodes.
+
+    A share needs either three replicas, or two replicas and an arbiter (a node that only votes).
+    """
     for name, share in topology.shares.items():
         replicas = len(set(share.nodes))
         if share.arbiter in share.nodes:
@@ -87,7 +90,7 @@ def mount_points_are_separate(topology: Topology) -> Iterator[Problem]:
 
 
 def nodes_have_ports_for_all_bricks(topology: Topology) -> Iterator[Problem]:
-    """Report nodes that store so many shares that there are not enough ports for their bricks."""
+    """Report nodes that store too many shares. Each share's brick needs a port, and the ports are limited."""
     brick_counts: Counter[str] = Counter()
     for name, share in topology.shares.items():
         for node in set(share.members):
@@ -140,7 +143,10 @@ def shares_with_common_server(topology: Topology) -> Iterator[tuple[str, Nfs, Nf
 
 
 def servers_have_one_group_of_clients(topology: Topology) -> Iterator[Problem]:
-    """Report shares that the clients of another load balancer could mount through a common NFS server."""
+    """Report shares that have the same NFS server, but different load balancers and client networks.
+
+    Through the common NFS server, the clients of each such share could also mount the other share.
+    """
     reasons = {
         name: f"{overlap}, so the clients of each share could mount the other one"
         for name, nfs, other, overlap in shares_with_common_server(topology)

@@ -56,7 +56,7 @@ def describe_share(
 
 def nfs_address(topology: Topology, name: str, share: Share) -> str | None:
     """Return the "ADDRESS:PATH" that NFS clients mount; None if the share has no NFS access."""
-    # Kerberos tickets are issued for a host name, so clients cannot mount the virtual IP.
+    # With Kerberos, clients must use a host name instead of the virtual IP, because tickets are issued for a name.
     host = share.kerberos.host if share.kerberos else nfs_virtual_ip(topology, share)
     return f"{host}:/{name}" if host else None
 

@@ -12,7 +12,8 @@ from cluster_cli.topology.site_pairs import Pair, pairs, share_pairs, share_site
 def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     """Yield the alerts about second sites.
 
-    The label `database` or `share` names the pair of sites, and the label `group` names one site.
+    In the metrics, the label `database` or `share` identifies both sites together. The label `group` identifies
+    one of the two sites.
     """
     if pairs(topology):
         yield from database_alerts(topology, urgent_seconds(monitoring))
@@ -77,7 +78,7 @@ def database_alerts(topology: Topology, urgent: int) -> Iterator[Alert]:
 
 
 def lag_exprs(topology: Topology, pair: Pair) -> Iterator[str]:
-    """Yield one PromQL expression for each site, which matches if the lag exceeds that site's `max_lag`."""
+    """Yield one PromQL expression per site. The expression matches if the site's lag exceeds its `max_lag`."""
     for site, operator in ((pair.first, "="), (pair.second, "!=")):
         delay = f'cluster_site_delay_seconds{{database="{pair.first}",group{operator}"{pair.first}"}}'
         yield f"min by (database, group) ({delay}) > {max(1, topology.databases[site].max_lag // SECOND)}"

@@ -9,7 +9,8 @@ from cluster_cli.topology.site_pairs import Pair, all_pairs, site_nodes
 def refuse_existing_data(topology: Topology, answers: NodeOutputs, _accepted: ValidSecrets) -> None:
     """Raise ClusterError if a new second site has data.
 
-    Otherwise, the clients of the second site would get the first site's data instead of the data they had before.
+    A second site becomes a copy of the first site. Without this check, the clients of the second site would find
+    the first site's data in place of their own.
     """
     for pair in all_pairs(topology):
         for node in site_nodes(topology, pair, pair.second):
@@ -23,7 +24,7 @@ def refuse_existing_data(topology: Topology, answers: NodeOutputs, _accepted: Va
 
 
 def describe_existing_data(pair: Pair, answers: NodeOutputs, node: str) -> str:
-    """Describe the data that a node had before its site was paired. Return "" if there is no such data."""
+    """Describe the data that a node has from before its site became a second site; "" if there is none."""
     reply = answers[node]
     if pair.is_share:
         return "files in this share" if pair.second in reply["shares"] else ""

@@ -1,4 +1,4 @@
-"""Validation rules for second sites."""
+"""Validation rules for second sites. A second site and the first site that it replicates are called a pair."""
 
 from collections.abc import Iterator, Mapping
 
@@ -42,7 +42,7 @@ def first_site_problems(
 
 
 def check_share_sites(topology: Topology) -> Iterator[Problem]:
-    """Report nodes that are at both sites of a share, and names that `cluster site` could not tell apart."""
+    """Report nodes that are at both sites of a share, and two-site shares named like a database or a cache."""
     for pair in share_pairs(topology).values():
         first, second = (topology.shares[site] for site in pair.sites)
         if node := next((member for member in second.members if member in first.members), None):
@@ -96,7 +96,10 @@ def check_witness(topology: Topology) -> Iterator[Problem]:
 
 
 def check_linked_backends(topology: Topology) -> Iterator[Problem]:
-    """Report backends with the same name but different servers, if haproxy would give them one stick table."""
+    """Report backends that would share a haproxy stick table although they have different servers.
+
+    The load balancers of both sites exchange their stick tables, and backends with the same name share one table.
+    """
     linked = (
         linked_balancers(topology, name) for pair in pairs(topology) for name in balancers_of(topology, pair)
     )

@@ -50,7 +50,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def pair_entry(topology: Topology, pair: Pair) -> dict[str, Any]:
-    """Return the fields that the role expects of every pair."""
+    """Return the fields of a pair that the role expects for both databases and shares."""
     address_of = address_texts(topology, "cluster")
     site_of = {member: site for site in pair.sites for member in site_nodes(topology, pair, site)}
     return {
@@ -85,7 +85,7 @@ def database_entry(topology: Topology, pair: Pair, node: str) -> dict[str, Any]:
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the port on which each node exchanges its state. The port is open to the nodes of the same pairs."""
+    """Yield the port on which the nodes of a pair exchange their state. It is open only to nodes of that pair."""
     for node in dict.fromkeys(node for pair in all_pairs(topology) for node in pair.nodes):
         node_pairs = pairs_on(topology, node)
         sources = node_sources(topology, tuple(other for pair in node_pairs for other in pair.nodes))

@@ -1,4 +1,4 @@
-"""The state of databases and shares with two sites."""
+"""The state of databases and shares with two sites. The two sites of one database or share are called a pair."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -73,9 +73,10 @@ def max_lag(topology: Topology, pair: Pair, site: str) -> float:
 def write_problems(name: str, row: Row, *, fenced: bool) -> Iterator[StatusProblem]:
     """Yield a problem unless the active site is the only site that accepts writes.
 
-    Two cases are skipped here, because the status of the database or share reports them: a fenced database, and a
-    site that is down although its nodes respond. Such a site can be started again without data loss, so the other
-    site does not have to be promoted.
+    Two cases are skipped here, because the status of the database or share already reports them. The first is a
+    database that is fenced (deliberately kept from accepting writes). The second is an active site that is down
+    although its nodes respond. That site can be started again without data loss, so there is no need to promote
+    the passive site.
     """
     active, passive = row["active"], row["passive"]
     if passive in row["writable"] and not row["moving"]:

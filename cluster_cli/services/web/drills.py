@@ -11,7 +11,7 @@ CONFIG_FILES = {"nginx": "/etc/nginx/nginx.conf", "apache": "/etc/apache2/apache
 
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
-    """Yield each group of web servers. A group survives a failure only if it is behind a load balancer."""
+    """Yield each group of web servers. A group survives the failure of a node only behind a load balancer."""
     for group in members(topology):
         web = topology.web[group.name]
         single_node_reason = "it has only one node" if len(web.nodes) == 1 else ""

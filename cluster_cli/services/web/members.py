@@ -11,7 +11,8 @@ from cluster_cli.topology.web import Web
 def members(topology: Topology) -> Iterator[Members]:
     """Yield the nodes of each group.
 
-    `needed` is 0, because the load balancers' backends already declare how many nodes must be healthy.
+    `needed`, the number of nodes that must be healthy, is 0 here. The backends of the load balancers already
+    declare that number for the same nodes.
     """
     for name, web in topology.web.items():
         message = f"web server {name} on {{}} is interrupted: no load balancer is in front of it"

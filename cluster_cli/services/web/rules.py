@@ -23,7 +23,7 @@ def one_web_engine_per_node(topology: Topology) -> Iterator[Problem]:
 
 
 def site_and_upstream_are_exclusive(topology: Topology) -> Iterator[Problem]:
-    """Report web servers with both a site and an upstream."""
+    """Report web servers that set both `site` (a directory to serve) and `upstream` (an application to proxy)."""
     for name, web in topology.web.items():
         if web.site and web.upstream:
             message = "a web server cannot have both `site` and `upstream`"

@@ -1,4 +1,4 @@
-"""The service `web`: nginx or Apache, which serves a site or acts as a proxy for an application."""
+"""The service `web`: nginx or Apache, which serves a website or acts as a proxy for an application."""
 
 from collections.abc import Iterator
 
@@ -48,7 +48,7 @@ def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield each port and its allowed sources. Clients are allowed only if no load balancer uses the port."""
+    """Yield each port and its allowed sources. Clients may connect directly only if no load balancer uses it."""
     for name, web in topology.web.items():
         for node in web.nodes:
             balancers = balancers_using(topology, node, web.port)

@@ -9,7 +9,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.mounts import is_mount_point
 
 ACCOUNT = "mysql"
-RECEIVED_FILE = "cluster-received.json"  # this file marks a restored copy as completely received
+RECEIVED_FILE = "cluster-received.json"  # marks a restored copy (the data from a backup) as completely received
 SYSTEM_SCHEMA = "mysql"  # no server starts without this directory
 
 
@@ -22,8 +22,8 @@ class DataDirectory:
         undone: The restored data, after the restore was undone.
 
     A data directory that is a mount point cannot be renamed. In that case, the three directories are inside the
-    data directory, and files are moved one by one. While files are being moved aside, the target directory has the
-    suffix ".part".
+    data directory, and files are moved one by one. While files are being moved to `before` or `undone`, the name
+    of that directory has the suffix ".part".
     """
 
     def __init__(self, engine: Engine, mounted: bool | None = None) -> None:
@@ -109,7 +109,7 @@ class DataDirectory:
         self.set_owner()
 
     def move_files(self, folder: str, target: str) -> None:
-        """Move all files from `folder` to `target`. The last two are the system schema and RECEIVED_FILE."""
+        """Move all files from `folder` to `target`. The system schema and RECEIVED_FILE are moved last."""
         for name in sorted(os.listdir(folder), key=lambda name: (name == RECEIVED_FILE, name == SYSTEM_SCHEMA)):
             os.rename(os.path.join(folder, name), os.path.join(target, name))
         os.rmdir(folder)

@@ -44,7 +44,7 @@ class Engine(ABC):
 
     @abstractmethod
     def start_as_first(self, *arguments: str) -> Result:
-        """Start the server on the restored data as the first node. The server will assign only unused GTIDs."""
+        """Start the server on the restored data, before the other nodes. It will assign only unused GTIDs."""
 
     @abstractmethod
     def reserve_gtids(self) -> Result:

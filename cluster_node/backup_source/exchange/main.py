@@ -1,5 +1,7 @@
 """Replace the data of this node's database, or put the previous data back. `cluster restore` runs these steps.
 
+The "restored copy" is the data from a backup that this node receives.
+
   look                    report the state of the data, together with the stored note (see the step `note`)
   note < NOTE             store a note: a JSON record that describes the restore in progress
   room BYTES              fail if there is no room for a restored copy beside the current data
@@ -10,8 +12,10 @@
   put                     move the data aside, and replace it with the restored copy; if there is no copy, leave
                           the data directory empty
   back                    put the previous data back, and move the restored data aside
-  begin SEQUENCE DOMAIN   start the server on the restored data as the first node; GTIDs continue after SEQUENCE
-                          (for MySQL: `begin < SET`; the server never assigns the GTIDs in the GTID set SET)
+  begin SEQUENCE DOMAIN   MariaDB: start the server on the restored data, before the other nodes; new GTIDs get
+                          sequence numbers above SEQUENCE
+  begin < SET             MySQL: start the server on the restored data, before the other nodes; the server never
+                          assigns the GTIDs in the GTID set SET
   spend < SET             MySQL only: start the server without replication, and mark the GTIDs in SET as used
   seat < POSITION         store the position of the restored copy, so that the server can replicate from there;
                           POSITION has the format {history: [GTID, ...], group, seqno}
@@ -22,8 +26,8 @@
 
 Each step prints its result as JSON. If a step fails, it prints the reason on stderr and exits with code 1.
 
-Every step can be repeated, and continues where it was interrupted. This works because directories are renamed
-atomically, so their names show how far the step got. Only `forget` deletes data.
+If a step is interrupted, run it again, and it continues where it stopped. Directories are renamed atomically, so
+their names show how far the step got. Only `forget` deletes data.
 """
 
 import json

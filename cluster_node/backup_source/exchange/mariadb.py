@@ -34,7 +34,7 @@ class MariaDB(Engine):
     def position_files(self, position: Mapping[str, Any]) -> dict[str, str]:
         """See the base class.
 
-        If its binary logs are missing, the server reads its GTID history from binlog.state (do_binlog_recovery in
+        A server that has no binary logs reads its GTID history from the file binlog.state (do_binlog_recovery in
         sql/log.cc). The server uses the last GTID of each domain as its position. A Galera node reads its position
         in the group from grastate.dat.
         """
@@ -48,9 +48,10 @@ class MariaDB(Engine):
         return files
 
     def start_as_first(self, *arguments: str) -> Result:
-        """See the base class. The arguments are a sequence number and a domain. GTIDs continue after the number.
+        """See the base class. The arguments are a sequence number and a GTID domain.
 
-        A Galera group gets a new id, so nodes with the previous group's data need a full state transfer to join.
+        New GTIDs in that domain continue after that sequence number. With Galera, the server starts a group with
+        a new id. Nodes that still have the previous group's data therefore need a full state transfer to join.
         """
         sequence, domain = map(int, arguments)
         is_galera = bool(self.read_option("wsrep_on"))
@@ -93,7 +94,7 @@ class MariaDB(Engine):
         return gtid.last_sequences(self.sql("SELECT @@gtid_binlog_pos")).get(domain, 0)
 
     def reserve_gtids(self) -> Result:
-        """Refuse this step. MariaDB does not need the step, because it continues numbering after its last GTID."""
+        """Refuse this step, which only MySQL needs. MariaDB always continues numbering after its last GTID."""
         raise RefusedError("this step is for MySQL only")
 
     def prepare_to_join(self) -> Result:

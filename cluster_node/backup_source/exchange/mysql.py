@@ -2,8 +2,8 @@
 
 The first restored server starts read-only and without replication. Before it accepts writes, all GTIDs that the
 old data used, plus a safety margin, are added to gtid_purged. The restored server therefore assigns no GTID twice.
-Any other server that still has the old data gets an error instead of replicating (see "gtid_purged" in MySQL's
-manual).
+If a server that still has the old data tries to replicate from the restored server, it gets an error (see
+"gtid_purged" in MySQL's manual).
 
 If a single node is restored and will rejoin a running database, that node also starts without replication. Its
 position is checked, and the replication settings that came with the restored backup (the "copy") are removed. The
@@ -27,8 +27,9 @@ GROUP_UNIT = "cluster-group-join"  # the unit that joins the group (role group_r
 # This Group Replication member action makes each new primary writable. `start_as_first` disables the action, so
 # that the restored server stays read-only.
 PROMOTION_ACTION = "'mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION'"
-# The backup node gave this account all privileges in the restored copy. LIMIT_PRIVILEGES_SQL reduces them to
-# those that BACKUP_PRIVILEGES lists in the module mysql_accounts.
+# In the restored copy, this account has all privileges, because the backup node granted them in order to replay
+# binary logs. LIMIT_PRIVILEGES_SQL reduces the privileges to the list BACKUP_PRIVILEGES in the module
+# mysql_accounts.
 BACKUP_ACCOUNT = "'mysql'@'localhost'"
 LIMIT_PRIVILEGES_SQL = f"""CREATE USER IF NOT EXISTS {BACKUP_ACCOUNT} IDENTIFIED WITH auth_socket;
 REVOKE ALL PRIVILEGES, GRANT OPTION FROM {BACKUP_ACCOUNT};
@@ -44,9 +45,10 @@ class MySQL(Engine):
     client = ("mysql", "--no-defaults", "--connect-timeout=3", "-BN", "--raw")
     version_command = ("mysqld", "--version")
     mode = 0o700
-    # The name begins with a dot, because `mysqld --initialize` needs an empty data directory but ignores such
-    # names. The subdirectory is readable only by root, because a running server would otherwise load the
-    # tablespaces in it (see Dir_Walker in storage/innobase).
+    # `aside` is the subdirectory of the data directory to which data is moved aside. `mysqld --initialize` needs
+    # an empty data directory, but ignores names that begin with a dot, so the name begins with one. The
+    # subdirectory is readable only by root, because a running server would otherwise load the tablespaces in it
+    # (see Dir_Walker in storage/innobase).
     aside, aside_mode = ".cluster-aside", 0o700
     never_moved = frozenset({aside})
 
@@ -97,7 +99,7 @@ class MySQL(Engine):
         return {"position": self.position()}
 
     def has_restored_data(self) -> bool:
-        """See the base class. Cloning another node replaces the system tablespace, which changes its inode."""
+        """See the base class. If the server has cloned another node, its system tablespace has a new inode."""
         if not os.path.exists(self.prepared_marker):
             return True
         inode: int = read_json(self.prepared_marker)["inode"]

@@ -72,7 +72,10 @@ class Steps:
         write_atomically(NOTE_FILE, text)
 
     def check_space(self, nbytes: str) -> None:
-        """Raise RefusedError if a copy of `nbytes` bytes does not fit. An earlier copy's space counts as free."""
+        """Raise RefusedError if a copy of `nbytes` bytes does not fit on the disk.
+
+        The space of a copy that was received earlier counts as free, because `receive` deletes that copy.
+        """
         incoming = self.data.restore_path("incoming")
         free = self.data.free_space() + directory_size(incoming)
         shortfall = int(nbytes) + MIN_FREE_BYTES - free

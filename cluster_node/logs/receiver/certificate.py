@@ -1,7 +1,7 @@
 """Check whether the receiver's certificate has expired.
 
 The receiver must close its port before its certificate expires, or logs are lost. A sending node discards its
-queued logs if the receiver presents an expired certificate, but keeps them if the port is closed.
+queued logs if the receiver presents an expired certificate, but keeps them if the receiver's port is closed.
 """
 
 import math
@@ -27,7 +27,10 @@ def expiry_time(config: str) -> float:
 
 
 def check_expiry(expires_at: float) -> str:
-    """If the certificate has expired or is about to, create the marker file and return a message, otherwise ""."""
+    """If the certificate has expired or is about to expire, create the marker file and return a message.
+
+    Otherwise, return "".
+    """
     if time.time() + MARGIN_SECONDS <= expires_at:
         return ""
     if folder := os.environ.get("RUNTIME_DIRECTORY"):  # set by systemd

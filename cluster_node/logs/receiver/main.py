@@ -1,8 +1,8 @@
 """Run rsyslog as a log receiver while there is enough free space, and remove old logs.
 
 rsyslog loses records that it cannot write. On a full disk, it reports "message lost" for each record. So this
-program stops rsyslog before the disk is full. The nodes keep records that no receiver has acknowledged, and send
-them later. rsyslog is also stopped when the certificate expires.
+program stops rsyslog before the disk is full. The sending nodes keep the records that no receiver has
+acknowledged, and send them later. This program also stops rsyslog when the receiver's certificate expires.
 
 Usage: log-receiver CONFIG RESERVED_MEGABYTES LIMIT_MEGABYTES METRICS FOLDER=DAYS...
 
@@ -10,7 +10,8 @@ Arguments:
     CONFIG: The configuration file of rsyslog.
     RESERVED_MEGABYTES: The disk space that must stay free.
     LIMIT_MEGABYTES: The size limit for all stored logs, or 0 for no limit. Above the limit, the oldest logs are
-        removed. Logs in the last FOLDER are removed only if the other folders have none left.
+        removed. Logs in the last FOLDER are removed only if removing the old logs of the other folders is not
+        enough.
     METRICS: The file to which metrics for Prometheus are written.
     FOLDER=DAYS: A directory with logs, and for how many days its logs are kept.
 """

@@ -50,7 +50,7 @@ class StoredLogs:
                         yield StoredFile(index, status.st_mtime, not name.endswith(".log"), status.st_size, path)
 
     def clean_up(self) -> bool:
-        """Remove rotated files that are too old. Then remove the oldest ones until the total size fits the limit.
+        """Remove rotated files that are too old. Then remove more, oldest first, until the size limit is met.
 
         Return whether files were rotated early. In that case, rsyslog must reopen its files. Otherwise it would
         keep writing to the rotated files.
@@ -81,9 +81,10 @@ class StoredLogs:
             self.size -= file.size
 
     def rotate_large(self, files: list[StoredFile]) -> bool:
-        """Rotate large current files early, so that a cleanup can remove a small amount of logs at a time.
+        """Rotate the large files among those that rsyslog is writing to, without waiting for logrotate.
 
-        Return whether any file was rotated.
+        A cleanup removes whole files, so smaller files let it remove fewer logs at a time. Return whether any file
+        was rotated.
         """
         large = [file.path for file in files if file.size > self.limit / ROTATION_DIVISOR]
         if self.size > self.limit and not large:

@@ -58,7 +58,7 @@ def receive(rsyslog: Rsyslog, stored: StoredLogs, reserved_bytes: int, report: C
         report: A function that is called after each check. Its argument is True if logs are being accepted.
     """
     obstacle, checks, closed_checks = "", 0, 0
-    expires_at = expiry_time(rsyslog.config)  # read only once: a new certificate restarts this program
+    expires_at = expiry_time(rsyslog.config)  # read once: this program is restarted if the certificate changes
     while not rsyslog.stopping.is_set():
         if checks % CLEANUP_EVERY == 0 and stored.clean_up():
             rsyslog.reopen_files()

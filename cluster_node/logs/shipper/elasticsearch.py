@@ -1,7 +1,7 @@
 """Build requests for the bulk API of Elasticsearch and OpenSearch, and interpret the responses.
 
-A record's id is a digest of its content. If another receiver has sent the record, or if it is sent again, the
-endpoint responds that the record already exists (409).
+To prevent duplicates, a record's id is a digest of its content. If this log receiver or another one has already
+sent the record, the endpoint responds that the record exists (409).
 """
 
 import json
@@ -39,8 +39,8 @@ def parse_refusals(_: Settings, status: int, text: str) -> tuple[int, str]:
     """Return how many records the endpoint will never accept, and why.
 
     Raises NotAcceptedError if the whole request must be sent again. A record with status 400 counts as invalid
-    only if the endpoint accepts other records of the request. If all records fail, the fault is at the endpoint.
-    For example, the endpoint may be unable to create the index.
+    only if the endpoint accepts other records of the request. If all records fail, the endpoint is assumed to be
+    at fault, and the request is sent again. For example, the endpoint might be unable to create the index.
     """
     if status not in ACCEPTED:
         raise NotAcceptedError(error_text(status, text))

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from cluster_node.logs.shipper.protocol import Settings
 
 TIMEOUT = 30  # time limit for a response
-MAX_RESPONSE_BYTES = 16 * 2**20  # the rest of a response is not read
+MAX_RESPONSE_BYTES = 16 * 2**20  # at most this much of a response is read
 MAX_SHOWN_CHARACTERS = 200  # an error message shows at most this much of a response
 PORTS = {"https": 443, "http": 80}
 STATUS_EXPLANATIONS = {

@@ -27,7 +27,7 @@ def headers(settings: Settings) -> dict[str, str]:
 
 
 def body(settings: Settings, records: Sequence[Record]) -> bytes:
-    """Return a push request."""
+    """Return the body of a request to Loki's push API."""
     streams: dict[tuple[str, ...], dict[str, Any]] = {}
     for record in records:
         labels = {"cluster": settings["cluster"]} | {name: getattr(record, name) for name in LABELS}

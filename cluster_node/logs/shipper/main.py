@@ -23,7 +23,7 @@ from cluster_node.logs.shipper.shipping import Shipper
 from cluster_node.logs.shipper.stored_logs import StoredLogs
 
 REPORT_INTERVAL = 2.0
-STOP_TIMEOUT = 10  # how long a running request may still take after SIGTERM
+STOP_TIMEOUT = 10  # seconds that a running request gets to finish after SIGTERM
 PROTOCOLS: Mapping[str, Protocol] = {"elasticsearch": elasticsearch, "loki": loki}
 METRICS = (  # each row has the metric's name, its key in the status, its type and its help text
     (

@@ -8,13 +8,14 @@ from contextlib import suppress
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.logs.shipper.streams import Position
 
-# After a crash, the records since the last save are sent again. The endpoint drops the duplicates.
+# The progress is saved this often. After a crash, the records that were sent after the last save are sent again.
+# The endpoint drops the duplicates.
 SAVE_INTERVAL_SECONDS = 5
 COUNTERS = ("sent", "refused", "lost_bytes")
 
 
 class Progress:
-    """The position in each stream, and the counters of one endpoint.
+    """The progress of one endpoint: counters, and a position in each stream (a log file and its rotated files).
 
     Attributes:
         path: The file in which the progress is stored.

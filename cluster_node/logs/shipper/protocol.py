@@ -22,4 +22,7 @@ class Protocol(Interface):
         """Return the body of a request with these records."""
 
     def parse_refusals(self, settings: Settings, status: int, text: str, /) -> tuple[int, str]:
-        """Return how many records will never be accepted, and why. Raise NotAcceptedError to retry them all."""
+        """Return how many records the endpoint will never accept, and why.
+
+        Raises NotAcceptedError if the whole request must be sent again.
+        """

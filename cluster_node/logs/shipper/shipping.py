@@ -93,7 +93,7 @@ class Shipper:
     def read_batch(self) -> Batch:
         """Read the next records from each stream until the batch is full.
 
-        The next batch starts with the streams that were left out.
+        If the batch is full before all streams were read, the next batch starts with the remaining streams.
         """
         files = self.stored.streams()
         names = self.refresh_streams(files)

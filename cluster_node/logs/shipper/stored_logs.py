@@ -25,7 +25,7 @@ class StoredLogs:
         return streams
 
     def cached_files(self, folder: str) -> dict[str, list[str]]:
-        """Return the files of a directory by stem. An unchanged directory is not read again."""
+        """Return the result of `files_by_stem` for a directory. An unchanged directory is not read again."""
         try:
             mtime = os.stat(folder).st_mtime
             if folder not in self.cache or self.cache[folder][0] != mtime:
@@ -38,7 +38,10 @@ class StoredLogs:
 
 
 def files_by_stem(folder: str) -> dict[str, list[str]]:
-    """Return a directory's logs by stem, oldest first. Ignore a .gz file if the uncompressed file exists."""
+    """Group a directory's log files by stem (the name before `.log`), with the oldest file of each stem first.
+
+    A .gz file is ignored if the uncompressed file also exists.
+    """
     by_date: dict[str, dict[str, str]] = {}
     for name in sorted(os.listdir(folder), reverse=True):
         if match := FILE_NAME.fullmatch(name):

@@ -68,7 +68,7 @@ def first_line_digest(path: str) -> str:
 
 
 def complete_lines(text: bytes, limit: int) -> bytes:
-    """Return the complete lines of a text. If one unfinished line has `limit` bytes, return that line."""
+    """Return the complete lines of a text. If the text is a single unfinished line of `limit` bytes, return it."""
     return text[: text.rfind(b"\n") + 1] or (text if len(text) == limit else b"")
 
 

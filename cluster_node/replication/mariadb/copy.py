@@ -92,7 +92,10 @@ def tls_options(settings: Settings, peer: str) -> str:
 
 
 def verify_certificate(settings: Settings) -> None:
-    """Raise RefusedError if this node's certificate is invalid. A TLS handshake would fail without a reason."""
+    """Raise RefusedError if this node's certificate is invalid.
+
+    Without this check, the TLS handshake would fail, and its error message would not say why.
+    """
     certificate = f"{settings.certificate}/cert.pem"
     try:
         run("openssl", "verify", "-CAfile", settings.authority, "-untrusted", certificate, certificate)

@@ -89,7 +89,7 @@ class MariaDB(Engine):
         return gtid.contains(server.value("SELECT @@gtid_binlog_state"), position)
 
     def extra_transactions(self, server: Server, settings: Settings, node: str) -> str:  # noqa: ARG002
-        """Return "". With gtid_strict_mode, a MariaDB server with extra transactions refuses to replicate."""
+        """Return "" without a check. In gtid_strict_mode, a server with extra transactions does not replicate."""
         return ""
 
     def change_password(self, server: Server, password: str) -> None:

@@ -1,6 +1,6 @@
 """Replace the data directory with a received copy.
 
-The previous data is kept, unless it contains no user data or is only an incomplete copy.
+The previous data is kept. It is deleted only if it contains no user data, or if it is an incomplete copy.
 
 If the data directory is a mount point, it cannot be renamed. In that case, the previous data and the incoming copy
 each get a folder inside one special subdirectory. The server and mariabackup skip that subdirectory
@@ -77,7 +77,7 @@ def replace_in_mount_point(disposable: bool, owner: pwd.struct_passwd) -> str:
 def folder_for_previous_data(partial_dirs: list[str]) -> str:
     """Return the directory that an interrupted run has partly filled, or create a new one.
 
-    A partly filled directory is not reused if that would overwrite one of its files.
+    A partly filled directory is not reused if moving the data into it would overwrite one of its files.
     """
     if partial_dirs and set(os.listdir(partial_dirs[-1])).isdisjoint(os.listdir(paths.DATA)):
         return partial_dirs[-1]

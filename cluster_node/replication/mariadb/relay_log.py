@@ -48,7 +48,8 @@ def saved_files() -> list[str]:
 def save() -> None:
     """Save the relay log as hard links, which survive when the server deletes the original files.
 
-    An existing saved relay log is kept, because the replica has not yet received the changes in that log again.
+    If a saved relay log already exists, do nothing. That log is still needed, because the replica has not yet
+    received its changes from the source a second time.
     """
     if os.path.isdir(saved_folder()):
         return

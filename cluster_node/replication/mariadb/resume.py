@@ -1,12 +1,12 @@
 """Resume MariaDB's replication without losing received changes.
 
 A replica that uses GTIDs deletes its relay log when both replication threads start (sql/slave.cc,
-start_slave_threads), and requests the deleted changes again. If the source has failed by then, those changes are
-lost. Yet clients were already told that the changes are committed, because this replica had received them. A
-replica therefore applies its relay log before it starts replication.
+start_slave_threads), and requests the deleted changes from its source again. If the source has failed by then,
+those changes are lost. Yet the source has already told its clients that the changes are committed, because this
+replica had acknowledged them. This module therefore applies the relay log before it starts replication.
 
-A delayed replica must not apply its relay log yet. It keeps a copy of the log until it has received the same
-changes again. If the source does not send those changes, the replica applies the saved log immediately.
+A delayed replica should not apply its relay log before the delay has passed. Instead, it saves the log until it
+has received the same changes again. Only if the source does not send them, the saved log is applied immediately.
 """
 
 import shutil

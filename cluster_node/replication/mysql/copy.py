@@ -145,7 +145,10 @@ def try_clone(server: Server, sql: str, *values: str) -> list[str]:
 
 
 def execute_clone(server: Server, errors: list[str], sql: str, *values: str) -> None:
-    """Execute CLONE, and append any error to `errors`. A lost connection is normal once the copy is complete."""
+    """Execute CLONE, and append any error to `errors`. A lost connection does not count as an error.
+
+    The connection is lost when the copy is complete, because the server then restarts.
+    """
     try:
         server.execute(sql, *values)
     except pymysql.MySQLError as error:

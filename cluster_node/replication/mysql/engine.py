@@ -22,8 +22,8 @@ from cluster_node.replication.settings import Settings
 
 START_RECEIVING = "START REPLICA IO_THREAD"
 UNUSED_PORT = 1  # no server listens on this port
-# The statements that the package's postinst script runs for an empty data directory. SHUTDOWN is left out: `mysqld
-# --initialize` exits by itself, and SHUTDOWN might stop it too early.
+# The statements that the package's postinst script runs for an empty data directory. The script's SHUTDOWN is left
+# out, because `mysqld --initialize` exits by itself, and SHUTDOWN might stop it too early.
 INIT_STATEMENTS = """USE mysql;
 INSTALL PLUGIN auth_socket SONAME 'auth_socket.so';
 ALTER USER 'root'@'localhost' IDENTIFIED WITH 'auth_socket';
@@ -167,7 +167,7 @@ class MySQL(Engine):
         return ""
 
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:  # noqa: ARG002
-        """Start replication, unless the data is a fresh clone with the replication settings of the cloned node.
+        """Start replication, unless the data is a fresh clone, which still has the donor's replication settings.
 
         No received change is lost: with relay_log_recovery = OFF, MySQL applies its relay log even if the source
         is unavailable, and then receives later changes. This was tested with `kill -9` while the replica was

@@ -49,7 +49,8 @@ class Engine(ABC):
         writable, receiver = self.is_writable(server), self.receiver(server)
         if (membership := self.membership(server, busy=writable or bool(receiver))) is None:
             return NodeState(node, site, term, writable=writable, receiver=receiver)
-        # Read the position first and the history second. If the position were newer than the history, the node
+        # Read the position before the history (see `History` in state.py). In the opposite order, a new history
+        # could arrive between the two reads. The node would then report the old history with a later position, and
         # would seem to have writes that did not come from the other site.
         if not writable:
             self.catch_up(server)
@@ -74,8 +75,8 @@ class Engine(ABC):
     def close(self, server: Server) -> None:
         """Make the server read-only, and kill application sessions so that clients reconnect to the other site.
 
-        The sessions are killed even if a running write blocks the change to read-only, so that the next attempt
-        can succeed.
+        A running write can make the change to read-only fail. The sessions are killed in that case too, so that
+        the next attempt can succeed.
         """
         try:
             self.set_read_only(server)

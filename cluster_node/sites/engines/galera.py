@@ -30,7 +30,7 @@ class Galera(MariaDB):
         server.execute("SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1")
 
     def prepare(self, server: Server, own: NodeState) -> None:
-        """Save the GTIDs' server id for the next start, and set the GTID domain again.
+        """Make the server's next start use the server id in the data's GTIDs. Also set the GTID domain again.
 
         After a crash of all nodes, Galera uses domain 0 although it reports the configured domain. So the domain
         is set even if it looks correct.
@@ -44,7 +44,8 @@ class Galera(MariaDB):
         """Change the server id. This does not change the server id that the group uses in its GTIDs.
 
         The group must not accept writes during the change. Galera allows the change only while wsrep_gtid_mode is
-        off. All three steps are in one statement, so that the change cannot stop half-way.
+        off. One statement turns that mode off, changes the id and turns the mode on again, so that the change
+        cannot stop half-way.
         """
         server.execute(
             "BEGIN NOT ATOMIC SET GLOBAL wsrep_gtid_mode = OFF; SET GLOBAL server_id = %s;"

@@ -21,7 +21,10 @@ class MariaDB(Engine):
     kill = "KILL HARD"
 
     def position(self, server: Server) -> str:
-        """See the base class. Read gtid_slave_pos too, because a fresh copy's binary log can lack the position."""
+        """See the base class.
+
+        The binary log of freshly copied data can lack the position, so gtid_slave_pos is read too.
+        """
         row = server.rows("SELECT @@gtid_slave_pos, @@gtid_binlog_pos")[0]
         return gtid.in_domain(gtid.merge(*row.values()), self.pair.domain)
 

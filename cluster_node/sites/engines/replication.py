@@ -38,7 +38,7 @@ class Replication(Engine):
             return Membership((self.pair.node_at(source.host), node), may_write=False) if is_healthy else None
         if not server.value(f"SELECT @@{self.primary_prefix}_enabled"):
             return None
-        # A primary with no connected replica may have been replaced in a failover, so it must not begin to write.
+        # If a primary has no connected replica, a failover might have replaced it, so it must not begin to write.
         clients = server.rows("SHOW GLOBAL STATUS LIKE %s", f"{self.primary_prefix}_clients")[0]["Value"]
         is_handing_over = has_resigned() and not os.path.exists(self.fence)
         return Membership((node,), not is_handing_over and (busy or clients != "0"))

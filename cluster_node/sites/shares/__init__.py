@@ -1,1 +1,1 @@
-"""The part of the service that handles shares. One node of the passive site keeps copying the files with rsync."""
+"""Handle shares that have two sites. One node of the passive site copies the files with rsync, in a loop."""

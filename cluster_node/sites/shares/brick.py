@@ -31,7 +31,10 @@ class Brick:
         return pid is not None and process_age(pid) >= START_SECONDS
 
     def set_open(self, is_open: bool, until: float | None = None) -> bool:
-        """Make the brick accept or refuse writes. Return False if a running brick has not been signalled yet."""
+        """Make the brick accept or refuse writes. `until` is when the permission to write expires.
+
+        A running brick applies the change only on SIGHUP. Return False if that signal could not be sent yet.
+        """
         if gate.set_writable(self.name, is_open, until):
             self.last_signal = None
         pid = brick_pid(self.name)
@@ -42,13 +45,16 @@ class Brick:
         return pid is None or (pid, is_open) == self.last_signal
 
     def is_guarded(self) -> bool:
-        """Return whether `set_open` has an effect. The role `glusterfs` must prepare the volume first."""
+        """Return whether `set_open` has an effect. It has none until the role `glusterfs` sets up the volume."""
         return gate.is_read_only_by_default(self.name)
 
     def mark(self) -> Mark | None:
-        """Return the mark, which records the site that wrote the files. It can be outdated during a heal."""
+        """Return the mark, an attribute that records which site wrote the files.
+
+        The mark can be outdated while GlusterFS is healing this brick.
+        """
         return read_mark(self.folder)
 
     def saved(self) -> tuple[str, ...]:
-        """Return the names of the directories in which a copy has saved the files that it replaced."""
+        """Return the names of the directories in which rsync has backed up the files that it replaced."""
         return tuple(sorted(path.name for path in Path(self.folder, SAVED_FOLDER).glob("*")))

@@ -23,7 +23,7 @@ from cluster_node.sites.shares.worker import Worker
 from cluster_node.sites.state import NodeState, Receiver
 
 FILES_LOST = "it has lost its files"
-RETRY_SECONDS = 5.0  # a source is kept for at least this long, even if it fails
+RETRY_SECONDS = 5.0  # the node from which files are copied is used for at least this long, even if it fails
 Step = tuple[Job | None, str]  # the leader's job, and the site's problem
 
 
@@ -50,7 +50,9 @@ class ShareController(BaseController):
         if refusal := self.refusal_for_record(record):
             self.brick.set_open(False)  # do this first, because reading from a failing disk can raise an error
         own = self.observe(record)
-        if not own.member:  # the other site may be promoted while this brick is down, so confirm again later
+        # While this brick is down, the other site might be promoted. So this node must later confirm again that
+        # its site is the active site.
+        if not own.member:
             store.forget_confirmation(self.pair.name)
         elif record.active == own.site and not record.moving:
             self.confirm(own, self.states_with(own), record)

@@ -1,6 +1,7 @@
 """Decide what a share's site may do, given the marks of both sites. These are pure functions.
 
-A mark says which site wrote the files, and how recent a copy of them is (see cluster_node/glusterfs/marks.py).
+A mark is an attribute of a site's share. It says which site wrote the files and, if they are a copy, when they
+were copied (see cluster_node/glusterfs/marks.py).
 """
 
 import secrets
@@ -30,14 +31,17 @@ def is_site_read_only(nodes: Sequence[str], states: States, record: Record) -> b
 
 
 def may_have_own_files(own: Mark | None, source: Mark) -> bool:
-    """Return whether a site might have files that the source never got. If so, rsync must back up old files."""
+    """Return whether the site with the mark `own` might have files that the source site never got.
+
+    If so, rsync must back up the files that it replaces or deletes.
+    """
     if own is None or own.saving or own.line != source.line:
         return True
     return own.site != source.site and own.term != source.inherits
 
 
 def may_copy(own: Mark | None, source: Mark, other_site: str, record: Record) -> bool:
-    """Return whether the other site's files, which have the mark `source`, are allowed to replace this site's."""
+    """Return whether this site's files may be replaced with the other site's, which have the mark `source`."""
     if record.moving:
         return source.site == other_site and not may_have_own_files(own, source)
     return is_written_by(source, record)

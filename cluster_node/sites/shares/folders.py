@@ -1,4 +1,4 @@
-"""Name the service's own files in a share. These files are not copied to the other site.
+"""Name the files that cluster-sites.service stores in a share. These files are not copied to the other site.
 
 The paths are relative to the share's top directory.
 """

@@ -122,7 +122,8 @@ def copy_files(
         code, messages = run_rsync(options, connection, descriptors, is_wanted)
     if code not in ((0,) if job.record.moving else (0, EXIT_VANISHED)):
         raise RefusedError(f"rsync from {job.source} failed: {messages or f'exit code {code}'}")
-    # If a file vanished at the source, rsync left this site's version in place, so the next run must back it up.
+    # If a file vanished at the source during the run, rsync left this site's version of that file in place. So if
+    # this run had to back up the files that it replaced, the next run must do so too.
     return decisions.mark_after_copy(source, job.record, started_at, saving=must_save and code == EXIT_VANISHED)
 
 
@@ -190,6 +191,6 @@ def run_rsync(
 
 
 def parse_rsync_result(code: int, messages: Iterable[str]) -> tuple[int, str]:
-    """Return rsync's exit code and first error. If all errors are about deleted files, return EXIT_VANISHED."""
+    """Return rsync's exit code and first error. If only vanished files failed, the code is EXIT_VANISHED."""
     error = next((line.strip()[:300] for line in messages if not VANISHED_MESSAGE.match(line)), "")
     return EXIT_VANISHED if code == EXIT_INCOMPLETE and not error else code, error

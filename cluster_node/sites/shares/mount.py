@@ -17,7 +17,7 @@ MOUNT_SECONDS = 20.0
 
 
 class Mount:
-    """Mounts this site's volume of a share on first use, and again if the GlusterFS client has died.
+    """Mounts this site's volume of a share on first use, and mounts it again if the GlusterFS client has died.
 
     Args:
         options: Additional options for glusterfs(8).

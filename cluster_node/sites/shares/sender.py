@@ -37,7 +37,7 @@ timeout = {IDLE_SECONDS}
 
 
 class Sender:
-    """Responds to GET /PAIR/files with the mark, which records the site that wrote the files.
+    """Responds to GET /PAIR/files with the share's mark, an attribute that records which site wrote the files.
 
     After the response, the connection carries the rsync protocol.
     """

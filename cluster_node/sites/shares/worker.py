@@ -51,10 +51,10 @@ class Worker:
             self.changed.notify()
 
     def error(self, job: Job) -> str:
-        """Return why the last job failed, if that job had the same term as `job`.
+        """Return why the last job failed, or "" if it succeeded or its record had another term than `job.record`.
 
-        Return "" if the current attempt has already run for longer than the lock and reply timeouts together. Such
-        an attempt must be making progress.
+        Also return "" if the current attempt has already run for longer than the lock and reply timeouts together.
+        Such an attempt must be making progress, so the last error no longer applies.
         """
         last, started_at = self.last, self.started_at
         is_running = (

@@ -1,7 +1,8 @@
 ---
-# A node writes log lines while the endpoints (mocks of Elasticsearch and Loki) fail. First they stop. Then Elasticsearch
-# refuses the password, and Loki presents an untrusted certificate. The log shippers are killed, too. Both log receivers
-# forward each line to the endpoints, but in the end, each endpoint must have every line exactly once.
+# Tests that no log line is lost or duplicated while the endpoints (mocks of Elasticsearch and Loki) fail. A node writes
+# log lines during each failure. First, the endpoints stop. Then Elasticsearch refuses the password, and Loki presents an
+# untrusted certificate. The test also kills the log shippers, which forward the lines from the two log receivers to the
+# endpoints. Each line is sent twice, once from each receiver. In the end, each endpoint must have stored it exactly once.
 - name: Stop the endpoints, and write log lines
   ansible.builtin.shell:
     executable: /bin/bash

@@ -1,6 +1,6 @@
 ---
 # The endpoints are mocks of Elasticsearch and Loki. They run on the node that is not a log receiver, and use that node's
-# certificate. prepare.yml makes the log receivers trust the certificate.
+# certificate. prepare.yml makes the log receivers trust this certificate.
 endpoint_node: "{{ groups['logs'] | map('extract', hostvars) | rejectattr('logs_receives') | map(attribute='inventory_hostname') | first }}"
 endpoint_address: "{{ hostvars[endpoint_node]['ansible_host'] }}"
 endpoints: /var/lib/endpoints

@@ -1,6 +1,6 @@
 ---
 # Two machines, each with two additional interfaces. On node b, ifupdown manages both of these interfaces.
-# Containers might not support bonds or VLANs, so tests/audit/test_network_vm.py tests them in a virtual machine.
+# Containers might not support bonds or VLANs, so tests/audit/test_network_vm.py tests those features in a VM.
 name: m-network
 network: {subnet: 10.89.109.0/24}
 networks:

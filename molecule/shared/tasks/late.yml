@@ -1,6 +1,7 @@
 ---
-# Writes on the primary (db1). The delayed replica (db3) must receive the change but apply it only on request, even
-# after a restart. drift_unit is the server's systemd unit (mariadb or mysql), and also the name of the SQL client.
+# Creates a schema on the primary (db1). The delayed replica (db3) must receive this change at once, but must not apply it
+# until the test requests that. A restart of db3's server must not apply the change either.
+# drift_unit is the server's systemd unit (mariadb or mysql), and also the name of the SQL client.
 - name: Write on the primary, and check the replicas
   ansible.builtin.shell:
     executable: /bin/bash

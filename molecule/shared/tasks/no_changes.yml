@@ -1,5 +1,6 @@
 ---
-# Applies the role with correct variables after refuse.yml, and checks that nothing changes.
+# Applies the role with correct variables, and checks that nothing changes. Include refuse.yml first, because this file
+# compares the node with the state that refuse.yml recorded (drift_before).
 - name: Apply the role
   ansible.builtin.include_role:
     name: "{{ drift_role }}"

@@ -1,5 +1,6 @@
 ---
-# Breaks the node with the shell command drift_break, applies the role, and checks that the node is as before.
+# Breaks the node with the shell command drift_break, and applies the role. Then checks that the files in drift_files
+# have their original content again, and that the shell command drift_works succeeds.
 - name: Break the node by hand
   ansible.builtin.shell:
     cmd: |

@@ -7,7 +7,7 @@
       ( {{ drift_break | default('true') }} ) >&2
       {{ drift_show_service }}
   register: drift_before
-  changed_when: true # drift_break may do anything
+  changed_when: true # the caller's command drift_break might change the node
 
 - name: Apply the role
   ansible.builtin.include_role:

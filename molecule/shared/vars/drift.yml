@@ -1,7 +1,7 @@
 ---
-# The play variables that each side_effect.yml sets:
+# Variables for the tests that break a node by hand (drift) and then apply a role. Each side_effect.yml must set these:
 #   drift_unit   systemd unit of the service, '' for none
-#   drift_files  its configuration files and directories
+#   drift_files  configuration files and directories of the service
 #   drift_works  shell command that succeeds on the node if the service works
 drift_role: "{{ role_tested | default(lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME') | split('-') | first) }}"
 
@@ -13,7 +13,8 @@ drift_show_service: >-
   {{ 'systemctl show -p ActiveState,MainPID,InvocationID,StateChangeTimestampMonotonic ' ~ drift_unit
      if drift_unit else 'true' }}
 
-# Shell command that requests the URL given as its argument, and fails if the request fails. Nodes have no curl.
+# Shell command that requests the URL given as its argument, and fails if the request fails.
+# It uses Python, because the nodes have no curl.
 drift_get: python3 -c 'import sys, urllib.request; urllib.request.urlopen(sys.argv[1], timeout=3)'
 
 # Whether this is the first node of the play. Some tests break the first node in a different way than the other nodes.

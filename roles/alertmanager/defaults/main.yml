@@ -8,7 +8,8 @@ alertmanager_authority: /etc/cluster/certificates/ca.pem
 alertmanager_gossip_port: 9094
 # The other Alertmanagers, each as "address:port". They coordinate so that each notification is sent only once.
 alertmanager_peers: []
-# Seconds to wait for more alerts of a group before the first notification is sent.
+# Alertmanager groups related alerts into one notification. This is how many seconds it waits for more alerts of a group before it
+# sends the first notification.
 alertmanager_group_wait_seconds: 15
 # Seconds between two notifications about changes in a group.
 alertmanager_group_interval_seconds: 120

@@ -24,10 +24,10 @@ argument_specs:
         description: The other Alertmanagers, each as "address:port". They coordinate so that each notification is sent only once.
       alertmanager_group_wait_seconds:
         type: int
-        description: Seconds to wait for more alerts of a group before the first notification is sent.
+        description: Seconds to wait for more related alerts, so that the first notification reports them as one group.
       alertmanager_group_interval_seconds:
         type: int
-        description: Seconds between two notifications about changes in a group.
+        description: Seconds between two notifications about changes in a group of related alerts.
       alertmanager_receivers:
         type: list
         elements: dict

@@ -28,6 +28,7 @@ backup_databases: []
 # The file sets that are backed up. A set consists of files on nodes (role backup_files) or of a service's snapshots.
 # meta/argument_specs.yml describes the fields.
 backup_sets: []
-# Server packages that are needed to test service snapshots, and their systemd units. The role masks the units.
+# To test the snapshots of a service such as etcd, this node needs the service's server. These are the server's packages and their
+# systemd units. The role masks the units, so that they never start.
 backup_test_packages: []
 backup_test_units: []

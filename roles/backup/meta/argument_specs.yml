@@ -177,7 +177,7 @@ argument_specs:
       backup_test_packages:
         type: list
         elements: str
-        description: Server packages that are needed to test service snapshots.
+        description: Packages of the servers, such as etcd, that this node needs in order to test the snapshots of services.
       backup_test_units:
         type: list
         elements: str

@@ -24,4 +24,4 @@ argument_specs:
         description: Maps the name of each file set to the absolute paths of its files and directories.
       backup_files_programs:
         type: dict
-        description: Maps each set of service snapshots to the cluster_node module that creates and restores the snapshots.
+        description: For each set that backs up a service such as etcd, the cluster_node module that creates and restores its snapshots.

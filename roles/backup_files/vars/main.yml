@@ -5,7 +5,7 @@ __backup_files_settings: /etc/cluster/backup-files.json
 __backup_files_unit: /etc/systemd/system/cluster-backup-files.service
 # `cluster restore NAME --to cluster` runs this program.
 __backup_files_exchange_program: /usr/local/lib/cluster/files-exchanger
-# Earlier versions installed the program as this single file. The role removes the file.
+# Earlier versions installed the program for `cluster restore` as this single file. The role removes the file.
 __backup_files_obsolete_program: /usr/local/lib/cluster/files-exchange
 # Programs that create and restore service snapshots.
 __backup_files_snapshot_programs: >-

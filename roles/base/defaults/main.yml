@@ -16,7 +16,7 @@ base_timezone: Etc/UTC
 base_locale: C.UTF-8
 # Units that the node needs. The role stops other units that `cluster` has set up. If the list is empty, no unit is stopped.
 base_units: []
-# Units that the role stops if they are not in base_units, in addition to the built-in list of such units.
+# The role has a built-in list of units that it stops if they are not in base_units. These units are added to that list.
 base_removable_units: []
 # The administrator's account, and public keys to add to it. The account has sudo privileges, and Ansible also logs in
 # with it. Existing keys are kept.

@@ -86,7 +86,7 @@ argument_specs:
       base_removable_units:
         type: list
         elements: str
-        description: Units that the role stops if they are not in base_units, in addition to the built-in list of such units.
+        description: The role has a built-in list of units that it stops if they are not in base_units. These units are added to that list.
       base_admin_user:
         type: str
         description: Administrator's account. It has sudo privileges, and Ansible also logs in with it.

@@ -46,7 +46,9 @@ argument_specs:
       firewall_resets:
         type: list
         elements: dict
-        description: Servers that get a TCP reset if they send a packet that belongs to no known connection, instead of a silent drop.
+        description: >-
+          Servers that get a TCP reset if they send a packet that belongs to no known connection. Such a packet from any other
+          sender is silently dropped.
         options:
           address:
             type: str

@@ -16,7 +16,8 @@ galera_authority: /etc/cluster/certificates/ca.pem
 galera_schemas: []
 # Application accounts. meta/argument_specs.yml describes their fields.
 galera_accounts: []
-# Name of the secret that holds the replication password for standbys and for the other site. Empty if there are neither.
+# Name of the secret that holds the password with which standby replicas and a second site replicate from this group. Empty if the
+# database has neither standbys nor a second site.
 galera_follower_secret: ''
 # Name of this site, if the database spans two sites. With a site name, a new server is read-only until the role `sites` makes it writable.
 galera_site: ''

@@ -5,7 +5,7 @@ argument_specs:
     options:
       galera_name:
         type: str
-        description: Name of the group.
+        description: Name of the Galera group, which consists of all nodes of this database.
       galera_node:
         type: str
         description: Name of this node.
@@ -65,8 +65,8 @@ argument_specs:
       galera_follower_secret:
         type: str
         description: >-
-          Name of the secret with the password that standby replicas and the other site use to replicate. Empty if the database has
-          neither.
+          Name of the secret that holds the replication password. Standby replicas log in with this password, and so does the other
+          site of a database with two sites. Empty if the database has neither standby replicas nor a second site.
       galera_site:
         type: str
         description: Name of this site, if the database spans two sites. If it is set, a new server starts read-only (see role C(sites)).
@@ -82,7 +82,7 @@ argument_specs:
         description: Additional server variables.
       galera_my_cnf:
         type: str
-        description: Additional lines for the server's section of the configuration. galera_settings overrides these lines.
+        description: Additional lines for the server's section of the configuration. galera_settings takes precedence over them.
       galera_time_zone:
         type: str
         description: Server time zone, such as Europe/Athens. Empty for the node's time zone.

@@ -14,8 +14,9 @@
     lost_nodes: "{{ galera_lost }}"
     domain: "{{ omit if galera_site else galera_domain_id }}" # with two sites, nodes share a server ID, so GTIDs need no correction
 
-# After all nodes have crashed, they can log writes in GTID domain 0. Correct all running nodes before any node restarts. Otherwise,
-# the restarted node could keep sequence numbers that differ from the group's.
+# If the group has formed again after a crash of all nodes, the nodes may log writes in GTID domain 0 instead of the group's domain.
+# This task must correct all running nodes before a later task restarts any node. Otherwise, the restarted node could keep sequence
+# numbers that differ from those of the other nodes.
 # With two sites, this task is skipped, because cluster-sites.service sets the domain.
 - name: Switch the node back to the group's GTID domain
   ansible.builtin.command: timeout 120 python3 -I {{ __galera_numbering_program }} {{ galera_domain_id }}
@@ -47,6 +48,6 @@
       - /etc/systemd/system/cluster-galera-numbering.service
     healthy: "{{ __galera_healthy }}"
     timeout: 600
-    roll_back: false # no rollback is needed, because cluster.core.settings_trial has tried the new settings
+    roll_back: false # no rollback is needed, because cluster.core.settings_trial has already tested the new settings
     in_use: "{{ __galera_in_use }}"
   when: __galera_installed

@@ -27,12 +27,13 @@ __galera_sockets: [mariadb.socket, mariadb-extra.socket]
 __galera_healthy: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_local_state'" | grep -qw 4
 
-# Succeeds if another member is connected. If the last member were restarted, there would be no group that it could join.
+# Succeeds if another member is connected. This matters before a restart: the only running member would find no group to rejoin.
 __galera_has_other_members: >-
   mariadb --no-defaults --skip-ssl -BNe "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qvw 1
 
-# Decides the restart order. The command succeeds if clients are using the node. It prints 2 if the node commits a client's write
-# during a one-second sample, and 1 otherwise. The node that prints the highest value is restarted last.
+# This command decides the restart order, so that the node that clients write to is restarted last. The command watches the node for
+# one second, and prints a score. The score is 2 if a client wrote to this node in that second, and 1 otherwise. The command succeeds
+# if a client wrote to the node or is connected to it. Among such nodes, a higher score means a later restart.
 __galera_in_use: >-
   mariadb --no-defaults --skip-ssl -BNe "
   SELECT COUNT(*) FROM information_schema.processlist WHERE user IN
@@ -42,8 +43,9 @@ __galera_in_use: >-
 
 __galera_commits: SHOW STATUS LIKE 'wsrep_local_commits'
 
-# After peer_timeout, members relay messages around a stalled link. After suspect_timeout, they split the group. To give
-# relaying a chance, suspect_timeout must be longer than peer_timeout. The role `garbd` has the same timeouts.
+# If the link between two members stalls for peer_timeout, other members start to relay the messages between the two. If a member
+# stays silent for suspect_timeout, the group splits. suspect_timeout must be longer than peer_timeout, so that relaying can prevent
+# the split. The role `garbd` has the same timeouts.
 __galera_provider_options:
   - gmcast.listen_addr=ssl://{{ galera_address }}:4567
   - ist.recv_addr={{ galera_address }}:4568

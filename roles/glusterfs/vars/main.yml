@@ -35,8 +35,8 @@ __glusterfs_two_site_options:
   # With flush-behind, closing a file succeeds before its data has reached the bricks. That data would be lost when a site stops
   # accepting writes.
   performance.flush-behind: 'off'
-  # Bricks do not become writable at the same instant. If this option were on, a file could be created only on the brick that
-  # becomes writable first.
+  # Bricks do not become writable at the same instant. If this option were on, a new file might end up on just one brick: the
+  # brick that became writable first.
   cluster.optimistic-change-log: 'off'
 __glusterfs_one_site_options: {features.read-only: 'off', performance.flush-behind: 'on', cluster.optimistic-change-log: 'on'}
 
@@ -50,7 +50,7 @@ __glusterfs_volumes: >-
   {%- endfor -%}
   {{ found }}
 
-# The sandbox is loose, because GlusterFS acts on behalf of all file owners, and mounts its own volumes for some tasks.
+# This systemd sandbox has to allow a lot. GlusterFS acts on behalf of all file owners, and for some tasks it mounts its own volumes.
 __glusterfs_sandbox: |-
   CapabilityBoundingSet=CAP_SYS_ADMIN CAP_CHOWN CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER CAP_FSETID
   CapabilityBoundingSet=CAP_KILL CAP_MKNOD CAP_NET_BIND_SERVICE CAP_SETGID CAP_SETUID CAP_SYS_NICE CAP_SYS_RESOURCE

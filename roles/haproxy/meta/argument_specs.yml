@@ -281,7 +281,7 @@ argument_specs:
       haproxy_peers:
         type: list
         elements: dict
-        description: All load balancers. They agree on which server gets the connections of each backend with one_at_a_time.
+        description: All load balancer nodes. If a backend has one_at_a_time, these nodes agree on the server that gets its connections.
         options:
           name:
             type: str

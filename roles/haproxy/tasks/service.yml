@@ -9,7 +9,7 @@
     restart_existing: false
     check: "{{ __haproxy_check }} /etc/haproxy/haproxy.cfg"
     # The sandbox drop-in restricts access to the master socket. If haproxy was running before this role first configured it, the
-    # drop-in takes effect only at the next start. So the health command also restricts the socket with chmod.
+    # drop-in takes effect only at the next start. To protect the socket until then, `healthy` also runs chmod.
     healthy: "{{ __haproxy_healthy }} && { chmod -f o= /run/haproxy-master.sock || true; }"
     parts: "{{ __haproxy_server_states }}"
     helpers: ["{{ __haproxy_wait_script }}", "{{ __haproxy_close_script }}"]

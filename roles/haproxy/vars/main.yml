@@ -74,8 +74,8 @@ __haproxy_stats_binds: >-
   {{ [haproxy_stats['address']] if haproxy_stats['address'] in ['*', '0.0.0.0', '127.0.0.1']
      else [haproxy_stats['address'], '127.0.0.1'] }}
 
-# Connections that are allowed beyond haproxy_maxconn. The frontends together can use half of this reserve; the other half is
-# reserved for health checks and monitoring.
+# The number of connections that haproxy allows in addition to haproxy_maxconn. Clients of the frontends can use half of these extra
+# connections. The other half stays free for health checks and monitoring.
 __haproxy_reserved_connections: 100
 
 # Open files that haproxy needs: two for each connection, and some for the process itself.
@@ -92,8 +92,8 @@ __haproxy_healthy: >-
   { echo "no process with the new configuration answers on port {{ haproxy_stats['port'] }}" >&2; exit 1; }
 
 # Prints the state of each server that is not drained or in maintenance. The check status INI means that the server has not been
-# checked yet (haproxy's management guide, "show stat"). The command tries the master socket first, because on that socket "@1"
-# always addresses the newest worker.
+# checked yet (haproxy's management guide, "show stat"). After a reload, the states must come from the newest worker process. So the
+# command tries the master socket first, where "@1" always addresses that worker.
 __haproxy_server_states: >-
   { echo "@1 show stat -1 4 -1" | socat - /run/haproxy-master.sock | grep , ||
   echo "show stat -1 4 -1" | socat - /run/haproxy/admin.sock; } | awk -F, '$2 && !/^#/ && $18 !~ /^(MAINT|DRAIN)/

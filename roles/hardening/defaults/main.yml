@@ -18,8 +18,8 @@ hardening_updates:
   reboot: false
 
 # Kernel settings. An asterisk stands for all network interfaces. A file in /etc/sysctl.d overrides these settings if its name sorts
-# after this role's file. One such file holds the topology's system.sysctl. A setting that a node cannot change is written only as a
-# comment.
+# after the name of this role's file. That is how `system.sysctl` in the topology overrides them. If a setting cannot be changed on a
+# node, it is written to the file only as a comment.
 hardening_sysctl:
   # Ignore redirects and source routes, which could divert packets to an attacker.
   net.ipv4.conf.*.accept_redirects: 0

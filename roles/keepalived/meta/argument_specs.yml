@@ -57,8 +57,8 @@ argument_specs:
       keepalived_drained:
         type: bool
         description: >-
-          Whether this node is drained. A drained node gives up its addresses when its configuration changes, even if
-          keepalived_preempt is false.
+          Whether this node is drained, which means that it should hold an address only if no other node can. A drained node gives
+          up its addresses when its configuration changes, even if keepalived_preempt is false.
       keepalived_unicast:
         type: bool
         description: Whether advertisements are sent to each peer, instead of by multicast.
@@ -87,8 +87,8 @@ argument_specs:
         description: >-
           Targets that cluster-vip-watch.service probes with TCP connections, each as ADDRESS:PORT. `local` is a port of
           keepalived_service on this node. `peers` lists one port for every other node. `servers` lists one port for every backend
-          server. Without `servers`, the network is not watched. If this variable is empty, cluster-vip-watch.service is not
-          installed.
+          server. Without `servers`, packet loss and isolation are not detected. If this variable is empty,
+          cluster-vip-watch.service is not installed.
       keepalived_extra_config:
         type: str
         description: Additional blocks for the end of keepalived.conf.

@@ -10,8 +10,9 @@
     canary: true
   when: keepalived_watch | length > 0
 
-# Addresses must move only after open requests have finished. With preemption, this node keeps its addresses until the last task in
-# this file hands them over. Without preemption, hand them over now, because the restart below would move them abruptly.
+# An address must move only after its open requests have finished. With preemption, this task makes the node keep its addresses, and
+# the last task in this file hands them over. Without preemption, this task hands them over at once. Otherwise the restart of
+# keepalived in the next task would move them abruptly.
 - name: Prepare to hand over addresses
   ansible.builtin.command:
     argv: "{{ [__keepalived_library ~ '/hand-over', 'keep' if keepalived_preempt else 'move'] + __keepalived_instances_to_move }}"
@@ -32,7 +33,7 @@
     in_use: "{{ __keepalived_in_use }}"
   register: __keepalived_service_result
 
-# With the default interval, the election takes at most 0.4 s, so there is no need to wait.
+# This task is skipped with the default advertisement interval, because the election then takes at most 0.4 s.
 - name: Wait until a node holds each address
   ansible.builtin.command:
     argv: [sh, -c, "{{ __keepalived_await_election }}"]

@@ -88,8 +88,8 @@ __keepalived_helper_files: >-
   {%- endif -%}
   {{ files }}
 
-# The instances whose address this node must hand over if it holds that address. The list is empty if the advertisement
-# interval exceeds 1 s, because new connections would have to wait too long.
+# The instances for which this node must run the script `hand-over`, in case it holds their address. That script blocks new
+# connections until the address has moved. With an advertisement interval above 1 s, that would take too long, so the list is empty.
 __keepalived_instances_to_move: >-
   {%- set names = [] -%}
   {%- for instance in keepalived_instances if keepalived_advert_ms <= 1000 -%}
@@ -100,8 +100,8 @@ __keepalived_instances_to_move: >-
   {%-   endif -%}
   {%- endfor -%}
   {{ names }}
-# Whether the holder gives up an address by entering the state FAULT. The alternative, lowering its priority, takes 3 to 4
-# intervals and needs preemption.
+# Whether a node gives up an address by entering the state FAULT. If false, the node lowers its priority instead. That takes 3 to 4
+# advertisement intervals, and works only with preemption.
 __keepalived_releases_by_fault: "{{ not keepalived_preempt or keepalived_advert_ms > 200 }}"
 
 # Succeeds if the node holds a virtual IP.

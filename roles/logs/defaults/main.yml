@@ -3,7 +3,8 @@
 logs_receivers: []
 # Log files of local services that do not log to the journal, for example [{service: nginx, path: /var/log/nginx/*.log}].
 logs_files: []
-# Maximum size of each disk queue. This node has one queue per receiver. A queue grows while its receiver is unreachable.
+# Maximum size of each disk queue for ordinary logs. This node has one such queue per receiver. A queue grows while its receiver is
+# unreachable. Security logs have separate queues of 64 MiB.
 logs_queue_size: 1g
 # Whether this node receives logs.
 logs_receives: false
@@ -20,7 +21,7 @@ logs_keep_days: 30
 logs_keep_security_days: 180
 # Maximum size of all stored logs, in MiB; 0 for no limit. The oldest logs are removed first, and security logs last.
 logs_keep_megabytes: 0
-# Free space in MiB below which a receiver accepts no logs. The threshold is capped at a tenth of the disk.
+# A receiver accepts no logs while less than this many MiB are free. If a tenth of the disk is smaller, that tenth is the limit.
 logs_reserve_megabytes: 256
 # Endpoints to which a receiver forwards all logs, for example
 # [{name: search, kind: elasticsearch, url: "https://192.0.2.9:9200"}].

@@ -66,7 +66,7 @@ argument_specs:
       logs_reserve_megabytes:
         type: int
         description: >-
-          Free space in MiB below which a receiver accepts no logs. The threshold is capped at a tenth of the disk.
+          A receiver accepts no logs while less than this many MiB are free. If a tenth of the disk is smaller, that tenth is the limit.
       logs_ship:
         type: list
         elements: dict

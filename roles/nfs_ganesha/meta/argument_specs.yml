@@ -15,7 +15,7 @@ argument_specs:
         description: Maps each share that requires a Kerberos ticket to its minimum security flavor (krb5, krb5i or krb5p).
       nfs_ganesha_realm:
         type: str
-        description: Kerberos realm. Each user of the realm gets the permissions of the node's account with the same name.
+        description: Kerberos realm. Each user of the realm gets the permissions of the local account that has the same name.
       nfs_ganesha_keytab_secret:
         type: str
         description: Name of the secret with the server's keytab file, in base64.

@@ -6,6 +6,6 @@
     helpers: ["{{ __nfs_ganesha_keytab }}", "{{ __nfs_ganesha_idmap }}"] # a rollback restores or deletes these files too
     reload: false
     healthy: timeout 1 bash -c '</dev/tcp/{{ nfs_ganesha_address }}/2049'
-    # The server that clients use is restarted last.
+    # This command counts the connected clients, so that the node with the clients is restarted last.
     carries: ss -Hnt state established 'sport = :2049' | wc -l
     timeout: 30

@@ -253,7 +253,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Networks that can read the statistics. All clients can read /healthz.
+            description: Networks that can read the statistics. The page /healthz is open to all clients, whatever this list says.
       nginx_maxconn:
         type: int
         description: Maximum number of concurrent connections of a worker process.

@@ -42,7 +42,7 @@ __nginx_helper_files: >-
 
 __nginx_sandbox: /etc/systemd/system/nginx.service.d/40-sandbox.conf
 
-# Succeeds if a process with this configuration responds.
+# Succeeds if an nginx process that has loaded this configuration responds.
 __nginx_healthy: >-
   bash -c 'exec 3<>/dev/tcp/127.0.0.1/{{ nginx_stats["port"] }} &&
   printf "GET /healthz HTTP/1.0\r\n\r\n" >&3 && timeout 2 grep -q "^ok {{ __nginx_mark }}" <&3' ||
@@ -51,15 +51,15 @@ __nginx_healthy: >-
 # Succeeds if the node holds a virtual IP.
 __nginx_in_use: grep -qsx MASTER /run/keepalived-states/*
 
-# Passwords for the statistics. During a rotation, there are two. They are sorted by age, so that the password files do not
-# change when the newer password becomes the current one.
+# Passwords for the statistics. During a password rotation, two are valid, and each has its own file. The passwords are sorted by
+# age, not by which one is current. That way, the files stay unchanged when the newer password becomes the current one.
 __nginx_status_passwords: >-
   {{ lookup('cluster.core.secret', 'stats_password', valid=true, numbered=true)
      | sort(attribute='number') | map(attribute='value') | list }}
 __nginx_status_users: [/etc/nginx/status_users, /etc/nginx/status_users_beside]
 
-# Mozilla's "intermediate" list without finite-field Diffie-Hellman. All clients since 2013 support these ciphers. OpenSSL chooses
-# the ciphers of TLS 1.3.
+# The ciphers for TLS 1.2: Mozilla's "intermediate" list without finite-field Diffie-Hellman. All clients from 2013 or later
+# support these ciphers. For TLS 1.3, OpenSSL chooses the ciphers.
 __nginx_ciphers:
   - ECDHE-ECDSA-AES128-GCM-SHA256
   - ECDHE-RSA-AES128-GCM-SHA256

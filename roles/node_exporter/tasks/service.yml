@@ -4,7 +4,8 @@
     service: cluster-metrics
     restart_config: ["{{ __node_exporter_program_unit }}", "{{ __node_exporter_program }}", "{{ __node_exporter_settings }}"]
     reload: false
-    canary: true # the program serves no clients, so it restarts on one node first, then on all others in parallel
+    # Restart on one node first, then on all others in parallel. That is safe, because the program serves no clients.
+    canary: true
     healthy: test -s {{ __node_exporter_metrics_folder }}/cluster.prom
     timeout: 30
 

@@ -11,8 +11,8 @@ __node_exporter_program_unit: /etc/systemd/system/cluster-metrics.service
 __node_exporter_settings: /etc/cluster/metrics.json
 __node_exporter_digests: /var/lib/cluster/files.json # digests of all files that cluster.core.managed_files has written
 
-# Mount points that are not disks of the node. Some belong to containers on the node. If the node itself is a container, the
-# container engine adds others.
+# Mount points to leave out of the metrics, because they are not disks of the node. They include the mounts of containers that run
+# on the node. If the node itself is a container, they also include the mounts that the container engine adds.
 __node_exporter_excluded_mount_points: ^/(dev|proc|run|sys|etc/.+|var/lib/docker/.+|var/lib/containers/storage/.+)($|/)
 __node_exporter_excluded_file_systems: >-
   ^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tmpfs|tracefs)$

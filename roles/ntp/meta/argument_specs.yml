@@ -41,4 +41,4 @@ argument_specs:
         description: Shortest polling interval within the cluster, as a power of 2 in seconds.
       ntp_maxpoll:
         type: int
-        description: Longest polling interval within the cluster, as a power of 2 in seconds. For peers, it is capped at 3.
+        description: Longest polling interval within the cluster, as a power of 2 in seconds. For ntp_peers, the value is capped at 3.

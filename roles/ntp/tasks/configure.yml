@@ -31,7 +31,8 @@
       - path: /etc/systemd/system/chrony.service.d/40-sandbox.conf
         content: "{{ lookup('cluster.core.template', 'sandbox.conf.j2') }}"
       - path: /etc/systemd/system/chrony.service.d/10-cluster.conf
-        # Debian's unit requires the capability to set the clock. Some containers lack it, and chronyd -x does not need it.
+        # Debian's unit starts only if it has the capability to set the clock, and some containers lack that capability. In a
+        # container, this file removes the condition, because chronyd -x does not set the clock.
         content: |
           # Managed by cluster (role ntp).
           {% if __ntp_in_container %}

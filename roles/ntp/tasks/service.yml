@@ -2,7 +2,7 @@
 - name: Run chrony
   cluster.core.service_config:
     service: chrony
-    config: ["{{ __ntp_key_file }}"] # chronyd can reload only this file
+    config: ["{{ __ntp_key_file }}"] # the only file that chronyd can reload without a restart
     restart_config:
       - /etc/chrony/chrony.conf
       - /etc/default/chrony

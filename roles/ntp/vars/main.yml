@@ -12,7 +12,7 @@ __ntp_key_file: /etc/chrony/cluster.keys
 # The valid keys, the current one first. While the key is rotated, there are two. The number of a key never changes.
 __ntp_keys: "{{ lookup('cluster.core.secret', 'ntp_key', valid=true, numbered=true) }}"
 
-# Without an upstream, a server distributes its own time. chrony 4.3 starts doing so immediately. chrony 4.9 first waits
-# for 300 s, unless this option is set.
+# A time server without an upstream server distributes its own time. chrony 4.3 starts doing so immediately, but chrony 4.9 first
+# waits for 300 s. This option removes the wait.
 __ntp_waitunsynced: " waitunsynced 0"
 __ntp_waitunsynced_if_supported: "{{ __ntp_waitunsynced if __ntp_waitunsynced_check['rc'] | default(1) == 0 else '' }}"

@@ -14,8 +14,8 @@ prometheus_retention_gigabytes: 0
 prometheus_jobs: []
 # Alertmanagers, as address:port.
 prometheus_alertmanagers: []
-# Groups of rules in Prometheus's format. In annotations, <label> stands for a label, <value> for the value, and
-# <duration> for a value in seconds that is shown as a duration.
+# Groups of rules in Prometheus's format. In annotations, a name in angle brackets, such as <instance>, stands for that label.
+# <value> stands for the alert's value, and <duration> shows a value in seconds as a duration.
 prometheus_groups: []
 # A status page as a console template, with [[ ... ]] as template delimiters. Empty for none.
 prometheus_page: ''

@@ -11,7 +11,7 @@
     restart_config: ["{{ __redis_units }}/{{ __redis_server }}.service"]
     healthy: "{{ __redis_run }} check_server"
     carries: "{{ __redis_run }} is_primary"
-    timeout: 600 # a replica first copies all data
+    timeout: 600 # long, because a replica first copies all data
   when: __redis_serves
 
 - name: Run Sentinel

@@ -21,16 +21,16 @@ __redis_serves: "{{ redis_address in redis_servers | map(attribute='address') }}
 __redis_votes: "{{ redis_address in redis_sentinels | map(attribute='address') }}"
 
 __redis_sentinel_port: 26379
-# The Sentinels replace a primary that does not respond for this long. The replicas disconnect from that primary earlier
-# (cluster_node/redis/replica_guard.py).
+# The Sentinels replace a primary that does not respond for this long. The replicas disconnect from such a primary before this
+# time is over (see cluster_node/redis/replica_guard.py).
 __redis_down_after_ms: 3000
 # If the Sentinels do not agree on which of them performs a failover, they try again after twice this time.
 __redis_failover_timeout_ms: 5000
 # A primary that has lost its replicas refuses writes after this time. The time must not exceed __redis_down_after_ms.
 __redis_max_lag_seconds: 3
 
-# Size of the replication backlog: a tenth of the memory limit, but at least 64 MiB. The backlog counts towards that
-# limit, so its size is capped at a quarter of the limit.
+# Size of the replication backlog. It is 10 % of the memory limit or 64 MiB, whichever is larger. The result is then capped at
+# 25 % of the memory limit, because the backlog counts towards that limit.
 __redis_backlog_bytes: >-
   {{ [[64, redis_memory_megabytes // 10] | max * 1048576, redis_memory_megabytes * 1048576 // 4] | min }}
 

@@ -9,7 +9,7 @@ replication_port: 3306
 # Names of the nodes that hold data, and their addresses by name. The list must have the same order on every node.
 replication_nodes: ["{{ inventory_hostname }}"]
 replication_addresses: "{{ {inventory_hostname: replication_address} }}"
-# Addresses of standbys and of the other site's nodes. They replicate the database but do not acknowledge writes.
+# Addresses of further replicas that do not acknowledge writes: standbys, and the nodes at the database's other site.
 replication_followers: []
 replication_server_id: 1
 # MariaDB's GTID domain.
@@ -31,7 +31,8 @@ replication_settings: {}
 replication_my_cnf: ''
 # Server time zone, such as Europe/Athens. Empty for the node's time zone.
 replication_time_zone: ''
-# Percentage of the node's memory for the InnoDB buffer pool. Containers get 128 MB, because they cannot see their memory limit.
+# Percentage of the node's memory for the InnoDB buffer pool. In a container, the pool is 128 MB instead, because a container
+# cannot see its memory limit.
 replication_memory_percent: 40
 # Name of this site, if the database has two sites. If set, only the role `sites` makes the primary writable.
 replication_site: ''

@@ -30,7 +30,8 @@ argument_specs:
         type: list
         elements: str
         description: >-
-          Addresses of standbys and of the other site's nodes. They replicate the database but do not acknowledge writes.
+          Addresses of further replicas that do not acknowledge writes. These are standbys, and the nodes at the database's other
+          site.
       replication_site:
         type: str
         description: >-

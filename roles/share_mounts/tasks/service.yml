@@ -6,7 +6,7 @@
 - name: Mount each share
   cluster.core.service_config:
     service: "{{ item['unit'] }}"
-    enabled: false # the unit of the previous task starts the mounts at boot
+    enabled: false # not needed, because cluster-shares.service (previous task) starts the mounts at boot
     healthy: mountpoint -q {{ item['path'] }}
     timeout: 60
   loop: "{{ __share_mounts_units.values() | list }}"

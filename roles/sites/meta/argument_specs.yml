@@ -24,7 +24,7 @@ argument_specs:
       sites_pairs:
         type: list
         elements: dict
-        description: The databases for which this node is a data node or the witness.
+        description: The databases for which this node is a data node or the witness (the tie-breaker at a third site).
         options:
           name:
             type: str
@@ -53,8 +53,8 @@ argument_specs:
             type: int
             required: true
             description: >-
-              Seconds for which the active site keeps accepting writes after it loses contact with the other site and the witness.
-              0 for no limit.
+              Seconds for which the active site keeps accepting writes after it loses contact with both the other site and the
+              witness. 0 for no limit.
           max_lag:
             type: int
             required: true
@@ -79,11 +79,11 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name of the first site and its volume. This site is active initially.
+            description: Name of the first site, which is also the name of its GlusterFS volume. This site is active initially.
           second:
             type: str
             required: true
-            description: Name of the second site and its volume.
+            description: Name of the second site, which is also the name of its GlusterFS volume.
           nodes:
             type: list
             elements: dict

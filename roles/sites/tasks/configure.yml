@@ -1,6 +1,6 @@
 ---
 # This directory must survive `cluster down`, because it can contain files with the unreplicated writes of a former active site.
-# So it is not a StateDirectory= of the unit: `cluster down` deletes state directories.
+# `cluster down` deletes the directories that a unit declares with StateDirectory=, so this task creates the directory instead.
 - name: Create the directory that records which site is active
   ansible.builtin.file:
     path: "{{ __sites_home }}"

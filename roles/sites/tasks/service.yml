@@ -21,8 +21,8 @@
     reload: false
   when: __sites_copies_files
 
-# This task comes last, so that cluster-sites is already running: only that service makes a restarted server writable again.
-# Only Galera needs the task, because servers in the other modes always start read-only.
+# After this task, a restarted server stays read-only until cluster-sites makes it writable. So the task comes last, when
+# cluster-sites is already running. Only Galera needs the task, because servers in the other modes always start read-only.
 - name: Make the server start read-only
   cluster.core.managed_files:
     files:

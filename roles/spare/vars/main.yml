@@ -1,5 +1,6 @@
 ---
-# Units in the order in which they are stopped. The health check is first, so that load balancers stop using the server.
+# Units in the order in which they are stopped. The health check (cluster-doorbell) is first, so that the load balancers stop using
+# the database server before that server stops.
 __spare_units:
   - cluster-doorbell
   - cluster-backup-source

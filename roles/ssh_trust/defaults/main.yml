@@ -13,10 +13,10 @@ ssh_trust_source_addresses: []
 ssh_trust_certificate_days: 365
 # ID of this node's user certificate. The ID appears in the logs of other nodes.
 ssh_trust_key_id: "{{ ssh_trust_user }} of {{ inventory_hostname }}"
-# Addresses of all nodes. Logins from these addresses are checked for revoked certificates. If the list is empty, all logins are
-# checked.
+# Addresses of all nodes. A login as ssh_trust_user is checked for revoked certificates only if it comes from one of these
+# addresses. If the list is empty, logins from all addresses are checked.
 ssh_trust_node_addresses: []
-# Whether operators can log in (group cluster-operators of role access).
+# Whether operators can log in. They are the members of the group cluster-operators, which the role `access` manages.
 ssh_trust_operators: false
 # IDs of revoked certificates, and fingerprints (SHA256:...) of revoked keys.
 ssh_trust_revoked: []
@@ -25,5 +25,5 @@ ssh_trust_allow_tcp_forwarding: "no"
 ssh_trust_permit_root_login: prohibit-password
 ssh_trust_max_auth_tries: 3
 ssh_trust_max_startups: 50:30:200
-# Whether /etc/issue.net (role hardening) is shown before a login.
+# Whether /etc/issue.net, which the role `hardening` writes, is shown before a login.
 ssh_trust_banner: false

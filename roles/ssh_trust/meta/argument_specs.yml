@@ -50,11 +50,11 @@ argument_specs:
         type: list
         elements: str
         description: >-
-          Addresses of all nodes. Logins from these addresses are checked for revoked certificates. If the list is empty, all
-          logins are checked.
+          Addresses of all nodes. A login as ssh_trust_user is checked for revoked certificates only if it comes from one of
+          these addresses. If the list is empty, logins from all addresses are checked.
       ssh_trust_operators:
         type: bool
-        description: Whether operators can log in (group cluster-operators of role access).
+        description: Whether operators can log in. They are the members of the group cluster-operators, which the role access manages.
       ssh_trust_revoked:
         type: list
         elements: str

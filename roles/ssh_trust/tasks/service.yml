@@ -7,7 +7,8 @@
       - /etc/ssh/sshd_config.d
       - "{{ __ssh_trust_host_certificate }}"
     check: /usr/sbin/sshd -t
-    canary: true # reload one node first, then all others in parallel: a configuration that works on one node works on all
+    # Reload one node first, then all others in parallel. That is safe, because a configuration that works on one node works on all.
+    canary: true
     enabled: "{{ __ssh_trust_socket == 'no' }}" # with socket activation, ssh.socket starts the server instead
     # The server must present its host certificate on its port.
     healthy: >-

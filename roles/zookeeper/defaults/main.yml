@@ -9,7 +9,7 @@ zookeeper_members:
 # The directory with this node's certificate and key (combined.pem), and the file with the CA certificate.
 zookeeper_certificate: /etc/cluster/certificates/zookeeper
 zookeeper_authority: /etc/cluster/certificates/ca.pem
-# Memory of the server, in MiB. All data must fit into half of it.
+# Memory of the server, in MiB. All data must fit into half of this amount.
 zookeeper_memory_megabytes: 512
 # Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
 zookeeper_metrics_seconds: 0

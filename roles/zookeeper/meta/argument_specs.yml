@@ -31,7 +31,7 @@ argument_specs:
         description: CA certificate that signed the certificates of all nodes and clients.
       zookeeper_memory_megabytes:
         type: int
-        description: Memory of the server, in MiB. All data must fit into half of it.
+        description: Memory of the server, in MiB. All data must fit into half of this amount.
       zookeeper_metrics_seconds:
         type: int
         description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.

@@ -1,5 +1,5 @@
-# Two gateways with addresses in an outer and an inner network. All addresses move if a node loses either network, and
-# a program on the node is notified.
+# Two gateways with addresses in an outer and an inner network. If a gateway loses either network, all of its virtual
+# IPs move to the other gateway. keepalived reports each move to a program on the node.
 # Source: zillow/linuxgateway, etc/keepalived/keepalived.conf
 name: configurations
 provider: podman

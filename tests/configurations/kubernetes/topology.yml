@@ -1,4 +1,5 @@
-# The load balancer of a new Kubernetes cluster. An external bootstrap machine serves until the control plane is up.
+# The load balancer of a new Kubernetes cluster. An external bootstrap machine answers the requests until the
+# control plane is up.
 # Source: Akaronte/okd4.12-install, haproxy.cfg
 name: configurations
 provider: podman

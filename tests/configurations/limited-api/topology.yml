@@ -1,4 +1,5 @@
-# An API that limits each client, answers only for its own host names, and adds headers for browsers.
+# An API that limits each client's requests and connections, answers only for its own host names, and adds security
+# headers for browsers.
 # Source: Aareez01/HAProxy-Setup-with-Rate-Limiting-CORS-and-OWASP-Compliance, haproxy.cfg
 name: configurations
 provider: podman

@@ -17,7 +17,8 @@ load_balancers:
           - {paths: [/library], backend: library}
           - {paths: [/socket.io, /v1], backend: player}
           - {hosts: [tools.example.com], backend: tools}
-          - {hosts: [tools.example.com], paths: [/socket.io, /v1], backend: player} # host routes take precedence
+          # These paths must be repeated for this host, because a route with a host overrides routes without one.
+          - {hosts: [tools.example.com], paths: [/socket.io, /v1], backend: player}
     backends:
       pages: {nodes: [app1], port: 3000}
       player:
@@ -25,7 +26,7 @@ load_balancers:
         check: {interval: 5s, fall: 1, rise: 1}
         servers: {main: {node: app1, options: slowstart 10s}}
       tools: {nodes: [app1], port: 3010}
-      library: # resolved by DNS; the name does not exist in the test
+      library: # the server's address is a DNS name, which does not resolve in the test
         port: 80
         servers: {hosted: {address: library.invalid}}
         error_page: down.html

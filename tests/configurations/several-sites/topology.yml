@@ -1,5 +1,5 @@
-# Sites of several owners share one port, and each site has its own certificate. One application runs two servers on the
-# same machine.
+# Web sites of several owners share one port, and each web site has its own certificate. One application has two
+# servers on the same machine.
 # Source: jordifierro/server-setup, haproxy/haproxy.cfg
 name: configurations
 provider: podman

@@ -20,7 +20,7 @@ TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # has the a
 SHARE_SITES = CHECKOUT / "tests/golden/inventories/share-sites.yml"
 MONITORING_NODE = "mon1"
 STEP = 15  # seconds between two values of a series
-MARGIN = 120  # seconds that a rule may take to fire, in addition to its `for` duration
+MARGIN = 120  # seconds that a rule is allowed to take to fire, in addition to its `for` duration
 LONG, HOURS = 1200, 4000  # seconds; cases that are longer than these use a larger evaluation interval
 DAY, WEEK = 86400, 7 * 86400
 Rules = list[dict[str, Any]]
@@ -76,7 +76,7 @@ def counter_from_rates(*parts: tuple[float, int], step: int) -> str:
 def single_series(
     series: str, firing_value: float, silent_value: float, *, summary_value: str = "", **labels: str
 ) -> tuple[Any, ...]:
-    """Return the arguments of a Case that follow the alert's name, for a rule that reads one series."""
+    """For a rule that reads one series, return all arguments of its Case except the first, the alert's name."""
     selector = ",".join(f'{key}="{value}"' for key, value in labels.items())
     name = f"{series}{{{selector}}}"
     return {name: constant(firing_value)}, {name: constant(silent_value)}, labels, summary_value
@@ -137,7 +137,7 @@ def disk(size: int, free: int, avail: int) -> dict[str, str]:
 
 
 def missing_backup_case(alert: str, kind: str, name: str = "orders") -> Case:
-    """Return a case in which the backup of `name` is missing, while `main` has one."""
+    """Return a case in which `name` has no backup, while the database `main` has a backup."""
     main_series, other_series = BACKUP.format("main", kind), BACKUP.format(name, kind)
     labels = {"database": name, "instance": "mon1", "kind": kind}
     both = {main_series: constant(1), other_series: constant(1)}
@@ -154,7 +154,7 @@ def exhaustion_cases(name: str, used: str, limit: str, labels: Mapping[str, str]
         ("20+0.2x{n}", constant(76), hour),
         ("20+0.2x{n}", "60+0.01x{n}", hour),  # does not reach the limit within 4 hours
         ("20+0.2x{n}", "_x120 20+0.4x{n}", hour),  # has no history
-        ("20+0x5279 20+0.25x{n}", "20+0.25x239 80+0x239 20+0x4799 20+0.25x{n}", next_day),  # same as yesterday
+        ("20+0x5279 20+0.25x{n}", "20+0.25x239 80+0x239 20+0x4799 20+0.25x{n}", next_day),  # grew yesterday too
     ):
         yield Case(
             name,
@@ -431,7 +431,7 @@ CASES: tuple[Case, ...] = (
             " ".join(["0+0.1x79"] * 20),  # catches up every 20 minutes
             "3+0.0001x{n}",  # does not reach the limit within a day
             "_x1200 3+0.01x{n}",  # has no history
-            "15+0.01x{n}",  # ReplicationLagging covers this
+            "15+0.01x{n}",  # the alert ReplicationLagging fires instead
         )
     ),
     *(
@@ -447,10 +447,10 @@ CASES: tuple[Case, ...] = (
         for well in (
             f"_x4320 {counter_from_rates((20, 4 * DAY), (60, DAY), step=60)}",  # four days of history are too few
             counter_from_rates((0.1, WEEK), (0.9, DAY), step=60),  # hardly any requests
-            counter_from_rates((20, WEEK), (30, DAY), step=60),  # less than twice as many
+            counter_from_rates((20, WEEK), (30, DAY), step=60),  # less than twice the usual rate
             counter_from_rates(
                 *((rate, DAY) for rate in (100, 20, 100, 20, 100, 100, 20, 20)), step=60
-            ),  # as on other days
+            ),  # this rate also occurred on other days
         )
     ),
     Case(
@@ -458,7 +458,7 @@ CASES: tuple[Case, ...] = (
         {REQUESTS: counter_from_rates(*OFFICE_HOURS, (20, DAY // 2), (40, DAY // 2), step=60)},
         {
             REQUESTS: counter_from_rates(*OFFICE_HOURS, (20, DAY // 2), (100, DAY // 2), step=60)
-        },  # as every day at this time
+        },  # the usual rate for this time of day
         {"proxy": "shop"},
         "400m",
         WEEK + DAY // 2 + 5400,
@@ -478,10 +478,10 @@ CASES: tuple[Case, ...] = (
             60,
         )
         for well in (
-            [(0.3, DAY // 2), (0.1, DAY // 2)] * 8,  # as every day at this time
-            [(0.01, WEEK), (0.04, DAY)],  # slower, but still too fast to matter
-            [(0.2, WEEK), (0.35, DAY)],  # less than twice as long
-            [(0.1, WEEK), (0.6, DAY)],  # AnswersSlow covers this
+            [(0.3, DAY // 2), (0.1, DAY // 2)] * 8,  # the usual response time for this time of day
+            [(0.01, WEEK), (0.04, DAY)],  # slower than usual, but still fast enough
+            [(0.2, WEEK), (0.35, DAY)],  # less than twice the usual response time
+            [(0.1, WEEK), (0.6, DAY)],  # the alert AnswersSlow fires instead
         )
     ),
     Case("CoordinationNoLeader", *single_series("etcd_server_has_leader", 0, 1, instance="web1")),
@@ -611,7 +611,7 @@ CASES: tuple[Case, ...] = (
     Case(
         "TargetMissing",
         {UP: constant(1), 'up{job="mysqld",instance="lb1"}': constant(0)},
-        {UP: constant(0), 'up{job="mysqld",instance="lb1"}': constant(0)},  # NodeDown covers this
+        {UP: constant(0), 'up{job="mysqld",instance="lb1"}': constant(0)},  # the alert NodeDown fires instead
         {"job": "mysqld", "instance": "lb1"},
     ),
     Case(
@@ -687,7 +687,7 @@ def all_rules() -> Rules:
 
 
 def to_prometheus_template(text: str) -> str:
-    """Return a summary in the syntax of Prometheus, as the role prometheus does."""
+    """Convert the placeholders in an alert's summary to Prometheus's syntax, as the role `prometheus` does."""
     text = text.replace("<value>", "{{ $value | humanize }}")
     text = text.replace("<duration>", "{{ $value | humanizeDuration }}")
     return re.sub(r"<([a-z_]+)>", r"{{ $labels.\1 }}", text)

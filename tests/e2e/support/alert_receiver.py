@@ -22,7 +22,7 @@ SUBJECT_LABELS = (
     "database",
     "cache",
     "share",
-)  # the first of these labels that an alert has identifies what the alert is about
+)  # labels that identify an alert's subject; if an alert has several of them, the first one is used
 ALERT_TIMEOUT = 60  # seconds; an alert arrives after about five seconds, but the machine may be busy
 
 

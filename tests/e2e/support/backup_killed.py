@@ -1,4 +1,7 @@
-"""Checks that kill a restore into the running database, and then repeat the restore or undo it with --undo."""
+"""Check that an interrupted restore of a running database can be completed or undone.
+
+Each check kills `cluster restore`, and then either repeats the command or runs it with --undo.
+"""
 
 from cluster_node.drill.verdict import OK
 
@@ -15,7 +18,7 @@ def check_killed_restore(
     """Kill a restore, finish or undo it, and check the rows on every node and the next backup.
 
     Args:
-        stage: The stage in which the restore is killed.
+        stage: The stage (step) of `cluster restore` during which the command is killed.
         after: Seconds between the start of that stage and the kill.
         recovery: `again` repeats the restore, `undo` undoes it.
         kill_undo_after: If set, the undo is also killed after this number of seconds, and then repeated.

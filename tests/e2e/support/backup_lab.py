@@ -1,4 +1,4 @@
-"""A backup node of a lab: its backups, restores, and damage to its repository."""
+"""Helpers for the backup node of a lab. They make and restore backups, and damage the node's repository."""
 
 import base64
 import io
@@ -75,7 +75,7 @@ class Backups:
         return process
 
     def run_and_kill(self, stage: str, *args: str, after: float = 0.0) -> None:
-        """Run `cluster WORDS -C ...`, and kill all its processes `after` seconds into a stage."""
+        """Run `cluster WORDS -C ...`, and kill all its processes `after` seconds after `stage` has started."""
         assert kill_during_stage(stage, (*args, "-C", self.stack.folder), after), (
             f"the stage {stage} ended before the command was killed"
         )
@@ -113,7 +113,7 @@ class Backups:
         wait_for("a scheduled run to fetch the binary logs", lambda: self.last_fetch() > timestamp, seconds)
 
     def last_fetch(self) -> float:
-        """Return the Unix time of the last successful fetch of binary logs, even of a fetch with no new logs."""
+        """Return the Unix time of the last successful fetch of binary logs, even if it found no new logs."""
         return float((self.state().get("binlogs", {}).get("good") or {}).get("at", 0))
 
     @contextmanager
@@ -139,7 +139,7 @@ class Backups:
             for name in names:
                 engine.run(
                     "update", "--cpu-quota", str(UNLIMITED_CORES * PERIOD), name
-                )  # podman 4 cannot remove a limit
+                )  # podman 4 cannot remove a limit, so set one that is never reached
 
     @contextmanager
     def rate_limited(self, megabytes: int) -> Iterator[None]:

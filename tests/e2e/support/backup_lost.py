@@ -1,4 +1,4 @@
-"""Recovery after all nodes and the control machine were lost.
+"""Check that a cluster can be recovered after all nodes and the control machine were lost.
 
 The recovery uses a backup repository and the recovery sheet, which lists the repository's keys.
 """
@@ -21,7 +21,8 @@ ROWS, TIMEOUT = 200, 240
 def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Recover a lost cluster with `cluster up --restore-from`, and check all rows. The first attempt is killed.
 
-    Running the command again must not change the data. New backups must work with the same keys.
+    After the recovery has succeeded, running the command again must not change the data. New backups must work
+    with the same keys.
     """
     with shop.ledger("lost") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)

@@ -1,4 +1,6 @@
-"""Checks of restores to random points in time, in a table whose rows are inserted, changed and deleted.
+"""Check that a table can be restored to random points in time.
+
+Between those points, rows are inserted, changed and deleted.
 
 The ledger is a group of test clients that insert unique rows and record which writes were acknowledged.
 """
@@ -101,7 +103,7 @@ def check_position_restore(backups: Backups, position: str, rows: set[int]) -> f
 
 
 def check_timestamp_restore(backups: Backups, ledger: Ledger, timestamp: int) -> None:
-    """Restore to a Unix time, and check that all rows from before it exist, and none from after it."""
+    """Restore to a Unix time. Check that all rows written before that time exist, and that no later row does."""
     text = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(timestamp))
     backups.cli("restore", backups.database, "--to", "scratch", "--at", text)
     restored_ids = set(

@@ -1,4 +1,7 @@
-"""Restore of the replica db2 from a backup while the primary db1 keeps running, with MariaDB or MySQL."""
+"""Check that the replica db2 can be restored from a backup while the primary db1 keeps running.
+
+The checks work with both MariaDB and MySQL.
+"""
 
 import time
 from functools import partial
@@ -17,7 +20,7 @@ def check_replica_restore(shop: Shop, backups: Backups) -> None:
     """Restore a damaged replica, kill the restore once, and check that the replica has all acknowledged rows."""
     with shop.ledger("rotten") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
-    # The writers stay stopped during the restore. Otherwise their writes would wait for the replica, and
+    # The test clients stay stopped during the restore. Otherwise their writes would wait for the replica, and
     # reconnecting clients would use up all connections.
     assert "db1 accepts writes" in backups.cli("restore", "main", "--node", "db1", "--yes", code=1).err
     backups.corrupt_data("db2")
@@ -52,4 +55,4 @@ def check_refusal_without_binlogs(shop: Shop, backups: Backups) -> None:
     assert "cluster rejoin db2 --clone" in result.err
     assert backups.stack.status()["databases"]["main"]["restore"] is None
     backups.stack.settle(TIMEOUT)
-    backups.wait_for_binlogs(time.time())  # they now come from the replica, which has all binary logs
+    backups.wait_for_binlogs(time.time())  # the binary logs now come from the replica, which has all of them

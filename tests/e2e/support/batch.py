@@ -1,4 +1,4 @@
-"""Large transactions that run in addition to the test's writers, and make nodes lag."""
+"""Make database nodes lag, by writing large transactions in addition to a test's normal writes."""
 
 import threading
 from collections.abc import Callable

@@ -17,7 +17,7 @@ PAUSE = 0.02  # seconds between two writes of a writer
 
 @dataclass
 class Writers:
-    """Sixteen clients that write through one address. The keys outlast the `with` block, until they expire.
+    """Sixteen clients that write through one address. Their keys remain after the `with` block until they expire.
 
     Attributes:
         replicas: Number of replicas that must confirm a write. With 0, the primary's reply is enough.

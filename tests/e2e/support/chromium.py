@@ -1,4 +1,4 @@
-"""Headless Chromium with an imported certificate, as `cluster certs browser` describes."""
+"""Run headless Chromium with a client certificate, which is imported as `cluster certs browser` describes."""
 
 import json
 import os
@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-# This policy selects the certificate without a dialogue.
+# This policy makes Chromium select the client certificate without asking the user.
 POLICY = Path("/etc/chromium/policies/managed/cluster-e2e.json")
 TIMEOUT = 120
 

@@ -36,7 +36,7 @@ class TlsSettings:
 
 @dataclass
 class Load:
-    """Clients that send one request after the other, each over a new connection. Only status 200 is a success.
+    """Clients that keep sending requests, and open a new connection for each one. Only status 200 is a success.
 
     Attributes:
         pause: Seconds between the requests of a client. Without a pause, the clients use a whole processor and

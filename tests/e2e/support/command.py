@@ -43,7 +43,8 @@ def cluster(
 ) -> Done:
     """Run `cluster WORDS...` outside of the checkout.
 
-    In `make test`, the command starts from a fork server, unless `program` names an executable.
+    In `make test`, the command starts as a fork of a process that has already imported `cluster`, which is faster.
+    If `program` names an executable, that executable is run instead.
     """
     start_time, variables = time.monotonic(), {**os.environ, **(env or {})}
     if program or DRILL:
@@ -69,9 +70,10 @@ def start(*args: str | Path) -> "subprocess.Popen[str]":
 
 
 def kill_during_stage(stage: str, args: Sequence[str | Path], after: float) -> bool:
-    """Run `cluster WORDS...`, kill it `after` seconds into a stage, and return whether it was still running.
+    """Run `cluster WORDS...`, and kill it during one of its stages. Return whether it was still running.
 
-    Fails the test if the command exits before this stage.
+    `after` is the number of seconds between the start of the stage and the kill. Fails the test if the command
+    exits before this stage.
     """
     process = start(*args)
     _read_until(process, stage)

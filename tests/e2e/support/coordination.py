@@ -18,7 +18,7 @@ from .command import wait_for
 CLIENTS = {"etcd": ("coordination_client.py",), "zookeeper": ("zookeeper_client.py", "coordination_client.py")}
 START_SECONDS, SETTLE_SECONDS, MAX_SECONDS = 60, 240, 1200
 PAUSE = 0.1  # seconds between two writes of a writer
-PREFIXES = itertools.count(int(time.time()))  # each fault has its own keys
+PREFIXES = itertools.count(int(time.time()))  # each fault test writes its keys under a new prefix
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Sends the queries of all dashboards to a running Prometheus. Most queries must return data."""
+"""Send the queries of all dashboards to Prometheus. A query must return data unless `may_be_empty` is set."""
 
 import base64
 import json
@@ -15,7 +15,7 @@ from cluster_cli.topology.model import Topology
 
 from ..conftest import Stack
 
-RATE_INTERVAL, TIME_RANGE = "30s", "5m"  # a lab has new samples every second or two, and a short history
+RATE_INTERVAL, TIME_RANGE = "30s", "5m"  # short, because a lab has a sample every 1 to 2 s and little history
 # Runs on the node, which has a certificate for Prometheus. Prints the number of rows or the error of each query.
 QUERY_PROGRAM = """
 import base64, json, ssl, sys, urllib.error, urllib.parse, urllib.request, zlib
@@ -119,5 +119,5 @@ def dashboard_queries(dashboard: Dashboard, topology: Topology) -> Iterator[tupl
 
 
 def escape_quotes(program: str) -> str:
-    """Quote a program for the single quotes of a shell."""
+    """Escape a program's text, so that it can be put between single quotes in a shell command."""
     return program.replace("'", "'\\''")

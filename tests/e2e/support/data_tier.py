@@ -26,9 +26,10 @@ from .peek import NodeExecutor
 
 SEED = int(os.environ.get("CLUSTER_SEED", "1"))
 WRITERS = 16
-PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)  # seconds between writes; rows before and after a fault
+# The seconds between two writes, and the number of rows to write before and after a fault.
+PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)
 SETTLE_SECONDS = 180
-SAMPLER_TABLE = "shop.sampler"  # the table for the writes that show whether a node accepts writes
+SAMPLER_TABLE = "shop.sampler"  # test writes go to this table, to find out which nodes accept writes
 TABLE_NUMBERS = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
 RESULTS: list[tuple[str, ...]] = []  # (mode, fault, acknowledged, longest gap, verdict) of all faults of a session
 
@@ -46,7 +47,7 @@ class Mode:
         client: The command line of the SQL client.
         position_query: A query whose result is equal on all nodes after writes have stopped.
         auto_failover: Whether another node takes over automatically.
-        auto_recovery: Whether nodes that lost their majority form a group again automatically.
+        auto_recovery: Whether the nodes form a group again automatically after their group has lost its majority.
         gap_seconds: Upper limit for the median interruption of writes.
     """
 
@@ -85,7 +86,7 @@ REPLICATION = Mode(
     position_query="SELECT @@gtid_binlog_pos",
     auto_failover=False,
     auto_recovery=False,
-    gap_seconds=30.0,  # with an operator who acts at once
+    gap_seconds=30.0,  # assumes that an operator runs `cluster failover` at once
 )
 GROUP_REPLICATION = Mode(
     name="group_replication",
@@ -110,7 +111,7 @@ MYSQL_REPLICATION = Mode(  # has its own lab: test_databases_mysql.py
     position_query="SELECT @@gtid_executed",
     auto_failover=False,
     auto_recovery=False,
-    gap_seconds=30.0,  # with an operator who acts at once
+    gap_seconds=30.0,  # assumes that an operator runs `cluster failover` at once
 )
 
 
@@ -162,7 +163,7 @@ class Database:
         return result
 
     def writer(self) -> str:
-        """Return the node that a client reaches for writes."""
+        """Return the node that gets the writes when a client connects to the write port."""
         with closing(self.connect()) as connection, connection.cursor() as cursor:
             cursor.execute("SELECT @@hostname")
             return str(cursor.fetchone()[0])
@@ -176,7 +177,7 @@ class Database:
         return self.peek.run(node, ["bash", "-c", self._health_check_command(node, path)]).returncode == 0
 
     def _health_check_command(self, node: str, path: str) -> str:
-        """Return a shell command that succeeds if the doorbell of a node responds with 200."""
+        """Return a shell command that succeeds if a node's health check responds with status 200."""
         address = self.addresses[node]
         request = f"printf 'GET {path} HTTP/1.0\\r\\n\\r\\n' >&3; read -t 3 -r line <&3; [[ $line == *' 200 '* ]]"
         return f"exec 3<>/dev/tcp/{address}/9200 && {{ {request}; }}"
@@ -201,7 +202,7 @@ class Database:
         self.stack.settle(SETTLE_SECONDS)
 
     def retry_command(self, *args: object, seconds: float = 180) -> None:
-        """Repeat `cluster WORDS` until it succeeds, because a node may be booting."""
+        """Repeat `cluster WORDS` until it succeeds. It can fail at first while a node is still booting."""
         start_time = time.monotonic()
         while (result := cluster(*args, timeout=600)).code != 0:
             assert time.monotonic() - start_time < seconds, result
@@ -240,7 +241,7 @@ class Database:
 
     @contextmanager
     def ledger(self, pause: float = PAUSE) -> Iterator[tuple[Ledger, str]]:
-        """Run a ledger with its own table. Each writer waits `pause` seconds between rows."""
+        """Run test clients (a ledger) that write to a new table. Each waits `pause` seconds between two rows."""
         table = f"ledger_{next(TABLE_NUMBERS)}"
         with closing(self.connect()) as connection:
             create_table(connection, table)
@@ -255,7 +256,7 @@ class Database:
     def write_during_fault(
         self, description: str, fault: Callable[[Ledger], object], *, lagging: bool = False
     ) -> Verdict:
-        """Cause a fault while the ledger writes, wait for all nodes, and return the verdict.
+        """Cause a fault while test clients write. Wait until all nodes are in sync again, and return the verdict.
 
         The verdict is the result of comparing the acknowledged writes with the rows on each node.
 

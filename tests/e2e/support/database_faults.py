@@ -1,4 +1,4 @@
-"""Faults of databases while clients write. Each fault cleans up after itself, and works in all modes.
+"""Faults to inject into a database while clients write. Each fault cleans up after itself, and works in all modes.
 
 The writer is the database node that accepts writes. The ledger is the group of test clients, which record their
 acknowledged writes. A mode is the way in which a database replicates, such as Galera.
@@ -18,13 +18,14 @@ from .faults import injected_fault
 
 FAULT_SECONDS = 20  # how long a fault lasts
 RESTART_SECONDS = 60
-CATCH_UP_SECONDS = 180  # time limit for a node that returns during writes, possibly with large transactions
+CATCH_UP_SECONDS = 180  # time limit for a returning node to catch up, even while large transactions are written
 RESUME_SECONDS = 60  # time limit for writes to resume
 AT_ONCE, RANDOM_ORDER = "at once", "in an order drawn from the seed"
 WRITER_ORDERS = ("the writer first", "the writer last")
 ORDERS = (AT_ONCE, *WRITER_ORDERS, RANDOM_ORDER)
 START_INTERVAL = 8  # seconds between the starts of two nodes
-# Moves the data to a small tmpfs by copying, because the directory may be a mount point. lost+found imitates ext4.
+# Moves the data to a small tmpfs. The data is copied, because the data directory might be a mount point, which
+# cannot be renamed. A lost+found directory is added, so that the tmpfs looks like an ext4 disk.
 MOVE = (
     "systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.big; "
     "mount -t tmpfs -o size=$(( $(du -sm /var/lib/mysql | cut -f1) + 512 ))m none /var/lib/mysql; "
@@ -73,9 +74,10 @@ def wait_for_recovery(database: Database, node: str) -> float:
 
 
 def try_rejoin(database: Database, node: str) -> bool:
-    """Run `cluster rejoin` for a node that a failover has stopped, and return whether it replicates.
+    """Run `cluster rejoin` for a node that was replaced in a failover. Return whether the node now replicates.
 
-    The command is needed even if the node accepts reads, because a former primary accepts reads too.
+    Run the command even if the node already accepts reads. A former primary accepts reads even though it does not
+    replicate yet.
     """
     result = cluster("rejoin", node, "--yes", "-C", database.stack.folder, timeout=600)
     return result.code == 0 or "already" in result.err
@@ -141,7 +143,7 @@ def power_on(database: Database, order: str, writer: str, lost: str) -> None:
 
 
 def writer_fault(database: Database, name: str) -> Fault:
-    """Inject a fault of `cluster drill` into the writer until FAULT_SECONDS after another node has taken over."""
+    """Inject a fault of `cluster drill` into the writer. End it FAULT_SECONDS after another node takes over."""
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()

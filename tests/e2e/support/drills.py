@@ -21,7 +21,7 @@ from .command import Done, cluster, start, wait_for
 
 PRIMARY_LOST = "database/main/primary-lost"
 CLEANUP_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
-HEALTHY_SECONDS = 300  # as in a drill; a database node must also rejoin its group
+HEALTHY_SECONDS = 300  # the limit that a drill uses; long enough for a database node to rejoin its group
 # Prints the leftovers of a fault: its unit, packet rules, interfaces, files, mounts and frozen processes.
 FAULT_LEFTOVERS = (
     f"systemctl is-active cluster-drill | grep -v inactive; nft list tables | grep {TABLE}; "
@@ -65,7 +65,8 @@ def assert_drills_passed(result: Done) -> None:
 def run_forced_drill(stack: Stack, name: str, *allowed: str, options: Sequence[str] = ()) -> dict[str, Any]:
     """Run a drill with --force, and return its result.
 
-    The drill is allowed to fail only because of an outage, or for a reason that contains an `allowed` text.
+    The drill is allowed to fail only because an outage was too long, or for a reason that contains one of the
+    texts in `allowed`.
     """
     stack.settle()
     [row] = drill(stack, name, "--force", *options).json["drills"]
@@ -97,7 +98,7 @@ def kill_drill(
     nodes, databases = stack.workspace.topology.nodes, stack.workspace.topology.databases.values()
     process = start("drill", name, "-C", stack.folder, "--plain", *options)
     assert process.stderr
-    lines = (line for line in process.stderr if name in line)  # they say "a node" until the target is chosen
+    lines = (line for line in process.stderr if name in line)  # the lines say "a node" until a node is chosen
     reached = {"start": lambda _: True, "fault": lambda line: "a node" not in line}
     assert any(map(reached.get(since, lambda line: since in line), lines)), f"{name} exited before its {since}"
     time.sleep(delay)

@@ -21,7 +21,11 @@ FIND_DUMP_PROCESS = "pgrep -x mariadb-dump || pgrep -x mysqldump || true"
 
 
 def check_consistent_dump(shop: Shop, backups: Backups, rows: int, folder: Path) -> None:
-    """Dump during writes, compare the dump with a restore to its position, load it, and compare all nodes."""
+    """Check that a dump that is made during writes has exactly the rows at the position that it reports.
+
+    The expected rows come from restoring a backup to that position. After the dump is loaded, every node must have
+    exactly those rows.
+    """
     with shop.ledger("dumped") as ledger:
         ledger.wait_for(rows, TIMEOUT)
         before = {record.number for record in ledger.records() if record.kind == OK}

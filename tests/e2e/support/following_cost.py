@@ -1,10 +1,11 @@
-"""How much throughput the active site loses because another site replicates from it.
+"""Measure how much write throughput the active site (`east`) loses because `west` replicates from it.
 
 Lab nodes share the host's processors, which distorts the result. So the test measures under two CPU limits. With
 `equal_shares`, each node of the active site has a fixed share of a processor, like a separate slow machine. With
 `one_core`, the database servers of that site share one core, so sending changes takes CPU time from writes.
 
-The other site receives the changes without applying them, which makes no difference to the sender.
+During the measurement, `west` receives the changes but does not apply them. The work of `east` is the same either
+way.
 """
 
 import os
@@ -96,7 +97,7 @@ def start_fetching(sites: TwoSites, receiver: str) -> None:
 
 @contextmanager
 def without_backups(sites: TwoSites) -> Iterator[None]:
-    """Stop the backups, because their bursts of work would hide the difference."""
+    """Stop the backups, because their bursts of work would hide the cost of replication."""
     sites.stack.on("witness1", "systemctl stop cluster-backup.target 'cluster-backup*.service'", 120)
     try:
         yield
@@ -111,7 +112,7 @@ def without_applying(sites: TwoSites, receiver: str) -> Iterator[None]:
         sites.stack.on(node, "systemctl stop cluster-sites")
     try:
         sites.sql(receiver, replication_statement(sites, "STOP"))
-        if sites.engine == "mariadb":  # stopping both threads discards the relay log, so delay the changes instead
+        if sites.engine == "mariadb":  # MariaDB discards its relay log if both threads stop, so delay the changes
             sites.sql(receiver, "CHANGE MASTER 'site' TO MASTER_DELAY = 3600; START SLAVE 'site'")
         yield
     finally:

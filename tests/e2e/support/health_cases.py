@@ -1,4 +1,7 @@
-"""Test cases for `promtool test rules`. Each problem on the status page has series with and without it."""
+"""Test cases for `promtool test rules`, which check the rules behind the status page.
+
+Each case has one set of series for which a problem must be reported, and one set for which it must not.
+"""
 
 import json
 from collections.abc import Mapping
@@ -129,7 +132,7 @@ STATES: tuple[tuple[Series, int | None, int], ...] = (
     (HEALTHY, 0, 0),
     ({**HEALTHY, UP: 0}, 2, 2),
     ({**HEALTHY, 'cluster_unit_active{instance="lb1",unit="haproxy"}': 0}, 1, 2),
-    ({**HEALTHY, **servers("shop", {("lb2", "lb1"): "DOWN"})}, 1, 2),  # lb1 warns even though its units run
+    ({**HEALTHY, **servers("shop", {("lb2", "lb1"): "DOWN"})}, 1, 2),  # lb1 is active, but down in a backend
     (
         {**HEALTHY, 'ALERTS{instance="lb1",alertname="MemoryShort",alertstate="firing",severity="warning"}': 1},
         0,
@@ -141,7 +144,10 @@ STATES: tuple[tuple[Series, int | None, int], ...] = (
 
 
 def promql_test(name: str, series: Series, *expected: tuple[str, list[dict[str, Any]]]) -> dict[str, Any]:
-    """Return a promtool test that expects these results of expressions after one minute."""
+    """Return a promtool test that evaluates expressions after one minute.
+
+    `expected` contains pairs of an expression and the samples that it must return.
+    """
     return {
         "name": name,
         "interval": "15s",

@@ -63,7 +63,10 @@ def writes_resume(ledger: Ledger, seconds: float) -> bool:
 
 
 def repair(database: Database, ledger: Ledger, verb: str, method: str) -> str:
-    """Repair the database with `method`, or else with the other method. Describe the repair that worked."""
+    """Repair the database with `method`, and describe the repair that worked.
+
+    If writes do not resume, try the other method in REPAIRS.
+    """
     order = sorted(REPAIRS, key=lambda name: name != method)
     for name in order:
         code = REPAIRS[name](database, verb).code
@@ -90,7 +93,7 @@ def switchover_killed(database: Database, point: int, method: str) -> Fault:
 
 
 def failover_killed(database: Database, point: int, method: str) -> Fault:
-    """Stop the primary's server, kill the failover, and let the node return."""
+    """Stop the primary's server, kill `cluster failover`, and then start the old primary's server again."""
 
     def fault(ledger: Ledger) -> None:
         lost = database.writer()

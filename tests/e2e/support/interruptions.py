@@ -28,7 +28,10 @@ def random_moments(name: str, count: int, nodes: int, span: float) -> list[Momen
 
 @dataclass
 class Interruptions:
-    """Follows the progress of an upgrade, and interrupts each run once until all moments are used."""
+    """Follows the progress of an upgrade, and interrupts it at the planned moments.
+
+    Each run of the upgrade command is interrupted at most once. The next run then uses the next moment.
+    """
 
     remaining: list[Moment]
     nodes: int

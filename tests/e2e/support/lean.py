@@ -3,7 +3,7 @@
 import os
 import re
 
-DRILL = os.environ.get("CLUSTER_DRILL") == "1"  # set by `make drill`: all faults, and ten kills
+DRILL = os.environ.get("CLUSTER_DRILL") == "1"  # set by `make drill`, which tests more faults and repeats them
 SLOW_VRRP = "vrrp: {advert_interval: 500ms}"
 
 

@@ -1,12 +1,13 @@
 """Newly installed Debian machines for `provider: existing`.
 
-They are containers, but not a lab of `cluster`. To use them by hand:
+They are containers, but `cluster` does not create them, and treats them as real machines. To use them by hand:
 
     python -m tests.e2e.support.machines up trial 10.89.150.0/24 a=trixie b=bookworm    prints a topology
     python -m tests.e2e.support.machines down trial                                     removes the machines
 
 To test a machine that already runs services, install the services in the running machine, not in the image.
-The overlay file system cannot rename directories that come from the image.
+Otherwise their directories could not be renamed, because the overlay file system cannot rename directories that
+come from the image.
 """
 
 import hashlib

@@ -1,4 +1,4 @@
-"""Commands that change a cluster under load, with a timeline of what the clients saw."""
+"""Run commands that change a cluster while clients use it, and print a timeline of what the clients saw."""
 
 import os
 import queue

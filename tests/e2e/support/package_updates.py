@@ -1,4 +1,7 @@
-"""Security updates of two small packages, from a package archive on the node itself. One package is on hold."""
+"""Shell scripts that offer security updates for two small test packages, from an archive on the node itself.
+
+One of the packages is put on hold with `apt-mark hold`.
+"""
 
 FIRST, HELD = "cluster-test-first", "cluster-test-held"
 ARCHIVE = r"""set -eu
@@ -35,6 +38,6 @@ def offer_script(version: str, *, script: str = "exit 0") -> str:
 
 
 def install_script(version: str) -> str:
-    """Return a shell script that installs a version of both packages, and holds one of them."""
+    """Return a shell script that installs a version of both packages, and puts one of them on hold."""
     files = " ".join(f"./{name}_{version}.deb" for name in (FIRST, HELD))
     return f"{offer_script(version)}dpkg --install {files}\napt-mark hold {HELD}\n"

@@ -1,6 +1,7 @@
 """Run commands in lab nodes without `podman exec`, which costs 0.1 s of processor time per call.
 
-These commands have more privileges than the node's own processes, so do not use them to test the node's limits.
+These commands have more privileges than the node's own processes, so do not use them to test what a node is
+allowed to do.
 """
 
 import subprocess

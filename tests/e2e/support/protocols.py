@@ -1,4 +1,4 @@
-"""Load balancer clients for protocols that http.client does not support."""
+"""Clients that test load balancers, mostly with protocols that http.client does not support."""
 
 import socket
 import ssl

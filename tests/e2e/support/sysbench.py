@@ -24,7 +24,8 @@ class Target:
 
     Attributes:
         node: The node that runs sysbench.
-        certificate_node: A database node whose certificate sysbench borrows. Any cluster certificate would work.
+        certificate_node: A database node whose certificate sysbench uses as its client certificate. Any other
+            certificate from the cluster's CA would work too.
         workload: The name of a sysbench test, and its options.
     """
 

@@ -2,7 +2,7 @@
 
 The only feature of the minimal configuration is X-Forwarded-For, because every application needs that header.
 The real and the minimal load balancer run on the same node, and use the same backend servers. Each round measures
-them in the order real, minimal, minimal, real, so that other work on the machine affects both.
+them in the order real, minimal, minimal, real, so that other work on the machine affects both alike.
 """
 
 import re

@@ -20,8 +20,9 @@ from .data_tier import DRILL, SEED, TABLE_NUMBERS, WRITERS
 ROWS = 100 if DRILL else 20  # wait for this many rows to be sure that clients are writing
 DATABASE_NAMES = {"east": "main", "west": "main-west"}  # the database at each site
 OTHER_SITE = {"east": "west", "west": "east"}
-# Seconds between the rows of a writer. The replicating site needs this pause to keep up, because a single thread
-# there applies the rows of all writers. The pause is longer in `make test`, where another lab shares the CPUs.
+# Seconds that each client waits between two inserts. Without this pause, the replicating site would fall behind,
+# because a single thread there applies the inserts of all clients. The pause is longer in `make test`, where
+# another lab shares the CPUs.
 PAUSE = 0.2 if DRILL else 1.5
 MYSQL_PAUSE = 0.6  # six MySQL servers on two cores cannot apply rows any faster
 
@@ -130,7 +131,10 @@ class TwoSites:
         wait_for(f"the nodes of {site} to report", all_reported, 120, every=1)
 
     def saved_rows(self, site: str, table: str) -> tuple[str, list[int]]:
-        """Return the SQL that `site rejoin` saved for a site, and the row ids that it inserts into `table`."""
+        """Return the site's unreplicated writes, which `cluster site rejoin` stored in a file.
+
+        The result has their SQL, and the ids of the rows that this SQL inserts into `table`.
+        """
         text = self.run("site", "writes", site, "--sql").out
         return text, [
             int(row_id)

@@ -67,7 +67,7 @@ class ZooKeeper:
         self.create(connection, f"{self.parent}/{number}")
 
     def rows(self) -> Iterator[str]:
-        """Yield the keys that the first member has locally, without asking the other members."""
+        """Yield the keys in the first member's local data. The other members are not asked."""
         connection = self.connect(self.settings["addresses"][0], 10)
         try:
             response, position = self.call(connection, CHILDREN, b"", self.parent.encode(), last=b"\0"), 4

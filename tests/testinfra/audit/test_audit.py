@@ -69,4 +69,4 @@ def test_commands_run_as_root_are_recorded(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.check_exposure(observed["sandbox"], 3.5)  # it needs access to the logs of all services
+    sandbox.check_exposure(observed["sandbox"], 3.5)  # a high limit: rsyslog needs access to all services' logs

@@ -62,7 +62,10 @@ def test_database_nodes_answer_the_backup_node(node, observed):
 
 
 def test_last_restore_test_succeeded(observed):
-    """Failed backups are ignored here, because they are retried soon and `cluster status` reports them."""
+    """No backup has failed its last restore test.
+
+    A failure to make a backup is ignored here, because the job is retried soon and `cluster status` reports it.
+    """
     state = json.loads(observed["list"].stdout)["databases"]
     failed = {name: kinds["proof"]["bad"] for name, kinds in state.items() if kinds.get("proof", {}).get("bad")}
     assert failed == {}

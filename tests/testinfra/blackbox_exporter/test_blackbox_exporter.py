@@ -8,7 +8,7 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Arguments: TARGETS PORT. Repeats failed probes for up to 10 seconds, because a virtual IP may just have moved.
+# Arguments: TARGETS PORT. Retries failed probes for up to 10 seconds, in case a virtual IP has just moved.
 PROBES = """
 import json, sys, time, urllib.parse, urllib.request
 opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -71,9 +71,10 @@ def test_requests_from_other_machines_are_refused(asked):
 
 
 def test_clients_get_answers_from_all_frontends(node, observed, applications):
-    """Frontends of the user's applications are ignored, because the applications might not be installed yet.
+    """The probe of every frontend succeeds.
 
-    If such a frontend does not answer, the tests of the load balancers report it.
+    Frontends of the user's applications are ignored, because the applications might not be installed yet. If such
+    a frontend does not answer, the tests of the load balancers report it.
     """
     assert observed["seen"].rc == 0, observed["seen"].stderr[-1000:]
     ignored = {

@@ -70,7 +70,7 @@ def test_node_trusts_the_root_certificate(node, observed):
 
 
 def test_keys_are_readable_by_their_service_only(node, observed):
-    """Keys that the topology no longer needs are checked, too."""
+    """Only root and the service's group can read a private key, even if the topology no longer needs the key."""
     groups = {row["name"]: row["group"] for row in node.vars["certificates_wanted"]}
     for line in observed["private"].stdout.splitlines():
         path, mode, owner, group = line.split()

@@ -1,4 +1,7 @@
-"""Tests of the delay between the sites of a lab. They check only lower bounds, so they pass on a busy machine."""
+"""Tests of the simulated network delay between the sites of a lab.
+
+The tests check only that the delay is long enough, so that they also pass on a busy machine.
+"""
 
 import re
 
@@ -7,7 +10,7 @@ import sandbox
 import units
 
 UNIT = "cluster-distance"
-MAX_PINGED = 8  # the highest number of addresses that a node pings
+MAX_PINGED = 8  # a node pings at most this many addresses
 ROUNDING = 0.99  # allows for rounding, because ping prints only three digits
 
 
@@ -54,7 +57,10 @@ def test_both_directions_add_up_to_the_round_trip(inventory, observed_on):
 
 
 def test_packet_loss_matches_the_topology(node, observed):
-    """Read the iptables rule, because measuring the loss needs thousands of packets and could fail by chance."""
+    """The iptables rule drops the share of packets that the topology sets.
+
+    The loss is not measured, because a measurement needs thousands of packets and could fail by chance.
+    """
     assert observed["rules"].rc == 0, "the iptables chain cluster-link is not loaded"
     match = re.search(r"--probability ([\d.]+)", observed["rules"].stdout)
     assert (float(match[1]) * 100 if match else 0) == pytest.approx(node.vars["distance_loss_percent"], abs=1e-5)

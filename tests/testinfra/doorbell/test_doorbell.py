@@ -83,6 +83,9 @@ def test_a_fence_is_on_all_nodes_of_a_database(databases, fences, record_propert
 
 
 def test_health_endpoint_gives_the_same_answer_over_the_network(asked, observed):
-    """With a firewall, the control machine has access only if it is a load balancer."""
+    """The control machine gets the same HTTP statuses as the node gets from its own endpoint.
+
+    Nothing is checked if the control machine cannot connect. The firewall admits it only if it is a load balancer.
+    """
     if set(asked["doorbell"].values()) != {None}:
         assert [str(code) for code in asked["doorbell"].values()] == observed["itself"].stdout.split()[:2]

@@ -104,7 +104,10 @@ def declared_listeners(node, config):
 
 
 def test_only_declared_ports_are_open(node, observed, pytestconfig):
-    """On existing machines, other programs may listen on loopback addresses. In a lab, nothing else may listen."""
+    """Every listening port is declared in the topology.
+
+    Outside a lab, undeclared ports are tolerated if they listen only on a loopback address.
+    """
     listeners, is_lab = declared_listeners(node, pytestconfig), pytestconfig.cluster_workspace.topology.is_lab
     unmanaged = {
         (protocol, port) for protocol, _, port in listeners if not listeners[protocol, _, port].is_managed
@@ -122,7 +125,7 @@ def test_only_declared_ports_are_open(node, observed, pytestconfig):
 
 
 def test_declared_ports_are_in_use(node, observed, pytestconfig):
-    """Services whose role was not applied yet are ignored."""
+    """The expected process listens on each declared port. Skip services whose role has not been applied yet."""
     listening = listening_sockets(observed["sockets"])
     applied = {"ssh", *json.loads(observed["applied"].stdout or "{}").get("services", [])}
     running = set().union(*listening.values())

@@ -50,7 +50,10 @@ def test_all_nodes_hold_the_same_data(inventory, observed_on):
 
 
 def test_writes_get_gtids_that_backups_follow(node, observed):
-    """Two-site databases are exempt: cluster-sites.service sets their GTID domain before a site accepts writes."""
+    """Writes get GTIDs in a domain other than the default domain 0.
+
+    Two-site databases are exempt: cluster-sites.service sets their GTID domain before a site accepts writes.
+    """
     assert node.vars.get("galera_site") or not observed["gtid"].stdout.startswith("0-")
 
 

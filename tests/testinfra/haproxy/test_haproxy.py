@@ -20,8 +20,9 @@ grep -o 'ok [0-9a-f]*' /etc/haproxy/haproxy.cfg
 # These results mean that the health check reached the node, so the fault is in the application (haproxy's
 # management guide, section 9.1, check_status).
 APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
-# Prints the state of the servers. On a busy node, the verification itself can make a health check time out. So the
-# command retries briefly while a server is marked as down and its last check either timed out or succeeded.
+# Prints the state of the servers. On a busy node, the verification itself can make a health check time out, so a
+# healthy server can be marked as down for a moment. The command therefore retries briefly while a server is marked
+# as down and its last check either timed out or succeeded (which means that the server is about to be marked up).
 SHOW_SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
   rows=$(echo 'show stat' | socat - /run/haproxy/admin.sock)
   printf '%s\n' "$rows" | grep -Eq ',DOWN[^,]*,.*,(\* )?L7(TOUT|OK),' || break
@@ -56,10 +57,10 @@ def test_running_process_has_the_configuration_on_disk(observed):
 
 
 def test_every_server_is_up(node, observed, shut, applications, inventory, record_property):
-    """A server that is down fails the test, with one exception for the user's applications.
+    """haproxy reports every backend server as up.
 
-    An application might not be installed yet. So if its host is reachable or outside the cluster, the server is
-    only reported as a note.
+    Servers of the user's applications are an exception, because an application might not be installed yet. If such
+    a server is down, but its machine is reachable or is outside the cluster, the test passes and leaves a note.
     """
     nodes = {address for host in inventory.hosts for address in (host.address, *host.addresses.values())}
     rows = list(csv.DictReader(io.StringIO(observed["servers"].stdout.removeprefix("# "))))

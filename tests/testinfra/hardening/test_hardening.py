@@ -14,7 +14,7 @@ from cluster_cli.services.hardening.updates import limits
 
 DAY = 86400
 SYSCTL_FILE = "/etc/sysctl.d/80-cluster-hardening.conf"
-# Prints the keys that other sysctl files override. Only files that are read after the cluster's file can do that.
+# Prints the keys in the sysctl files that are read after SYSCTL_FILE. Only these files can override its settings.
 LIST_OVERRIDES = f"""
 import pathlib, re
 for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
@@ -23,7 +23,7 @@ for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
             print(*re.findall(r"^-?([a-z][^=]*[^ =]) *=", path.read_text(), re.MULTILINE), sep="\\n")
 """
 # Prints the settings of automatic updates, their next start in local time, and the limit of core dumps.
-# While updates are running, the timer has no next start, so the minute in which the updates started is used.
+# While updates are running, the timer has no next start. The minute in which they started is then printed instead.
 READ_SYSTEMD = """
 import json, time
 from cluster_cli.nodes.systemd import BUS, OBJECT, call_methods, properties, property_call
@@ -41,7 +41,8 @@ print(json.dumps({
     "core dumps": call_methods([property_call(OBJECT, f"{BUS}.Manager", "DefaultLimitCORE")])[0],
 }))
 """
-# Prints the expected and the current value of each setting, for each interface. One process is faster than many.
+# Prints the expected and the current value of each setting, for each interface. The values are read in one Python
+# process, which is faster than starting a process for each setting.
 READ_SYSCTL = f"""
 import glob, re
 for key, expected in re.findall(r"^([^#=\\s]+) *= *(.*)", open("{SYSCTL_FILE}").read(), re.MULTILINE):

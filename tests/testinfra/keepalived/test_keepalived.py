@@ -99,7 +99,7 @@ def probe_frontends(node):
 
 
 def probe_connection(node, address, port, seconds):
-    """Return whether a connection stays open, or its error. Retry briefly, because a virtual IP may be moving."""
+    """Return whether a connection stays open, or its error. Retry briefly, in case a virtual IP is moving."""
     deadline = time.monotonic() + client.RESPONSE_TIMEOUT
     while True:
         try:
@@ -114,7 +114,10 @@ ASK = {"kept": probe_frontends}
 
 
 def virtual_ports(node, address):
-    """For each frontend that listens on a virtual address, yield its name, its port and the seconds to wait."""
+    """For each frontend that listens on a virtual address, yield its name, its port and a duration.
+
+    A connection that stays open for that many seconds has reached a server.
+    """
     service = node.vars["keepalived_service"]
     backends = {backend["name"]: backend for backend in node.vars.get(f"{service}_backends", [])}
     for frontend in node.vars.get(f"{service}_frontends", []):
@@ -129,5 +132,5 @@ def virtual_ports(node, address):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.check_exposure(observed["sandbox"], 3.5)  # it needs root privileges for addresses and raw packets
+    sandbox.check_exposure(observed["sandbox"], 3.5)  # keepalived needs root for addresses and raw packets
     assert set(observed["scripts run as"].stdout.split()) == {"keepalived_script"}

@@ -13,7 +13,8 @@ MARKER = secrets.token_hex(8)
 LOGS_DIR, SECURITY_DIR = "/var/log/cluster/logs", "/var/log/cluster/security"
 SENDER_CONFIG, RECEIVER_CONFIG = "/etc/cluster/logs/sender.conf", "/etc/cluster/logs/receiver.conf"
 SHIPPING = "/etc/cluster/logs/shipping"
-# Waits until every endpoint has all logs written so far. Prints the errors of endpoints that are still behind.
+# Waits until every endpoint has received all logs that were written before the wait began. Prints the errors of
+# the endpoints that are still behind.
 WAIT_FOR_SHIPPING = """
 import json, time
 began = time.time()
@@ -65,7 +66,10 @@ def test_rsyslog_runs_with_a_valid_configuration(node, observed):
 
 
 def test_queues_are_checked_before_start(observed):
-    """The result "code=(null)" also passes, because systemd forgets the exit status when it reloads its units."""
+    """The program log-spool checked the queues successfully before the sender started.
+
+    The result "code=(null)" also passes, because systemd forgets the exit status when it reloads its units.
+    """
     results = [line for line in observed["spool"].stdout.splitlines() if "/log-spool " in line]
     assert len(results) == 1
     assert "code=exited ; status=0" in results[0] or "code=(null)" in results[0], results
@@ -115,6 +119,6 @@ def test_receivers_accept_only_nodes_of_the_cluster(observed, certificate, answe
 
 
 def test_service_is_sandboxed(node, observed):
-    sandbox.check_exposure(observed["sandbox"], 2.5)  # it needs access to the logs of all services
+    sandbox.check_exposure(observed["sandbox"], 2.5)  # the sender needs access to the logs of all services
     if node.vars["logs_receives"]:
         sandbox.check_exposure(observed["receiver sandbox"], 2.5)

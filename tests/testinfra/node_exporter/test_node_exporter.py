@@ -8,8 +8,8 @@ import units
 
 from cluster_cli.nodes.collect import Program
 
-# Lists the managed files that were changed. It checks them directly, because the metrics might not show a recent
-# repair yet.
+# Lists the managed files that were changed. The program checks the files directly, because the metrics can still
+# report a file as changed shortly after it was repaired.
 LIST_CHANGED_FILES = """
 import sys
 sys.dont_write_bytecode = True
@@ -91,7 +91,10 @@ def test_metrics_are_recent(node, observed):
 
 
 def test_memory_use_is_low(observed):
-    """Memory includes child processes. Shared memory is divided among its processes (Pss in proc(5))."""
+    """The two metrics services, with their child processes, together use less than MAX_MEGABYTES.
+
+    Shared memory is divided among the processes that share it (Pss in proc(5)).
+    """
     kilobytes = [int(row) for row in observed["memory"].stdout.splitlines()]
     assert len(kilobytes) == 2
     assert all(kilobytes)

@@ -7,9 +7,10 @@ import units
 MAX_OFFSET = 0.1  # seconds
 NORMAL, LOCAL_CLOCK_ID = "Normal", "7F7F0101"
 
-# Counts the peers (the other time servers) that do not follow this node, or that have not replied. A local clock
-# has stratum 10. `sources` can show stratum 0 for a peer that follows this node, because chrony ignores that
-# peer's samples. So the command also runs `ntpdata`, which shows the stratum from the peer's last reply.
+# Counts the peers (the other time servers) that do not take their time from this node, or that have not replied.
+# A server on its local clock has stratum 10, so the peers that follow it have a stratum above 10. But `sources`
+# can show stratum 0 for a peer that follows this node, because chrony ignores that peer's samples. The command
+# therefore also runs `ntpdata`, which shows the stratum from the peer's last reply.
 COUNT_RIVAL_SERVERS = """chronyc -c -n sources | awk -F, '$1 == "=" && $4 <= 10 {print $3}' |
     xargs -rn1 chronyc -n ntpdata | awk '$1 == "Stratum" && $3 <= 10' | wc -l"""
 
@@ -30,7 +31,8 @@ def sources_command(node):
 COLLECT = {
     "sandbox": sandbox.question("chrony"),
     "account": units.account("chrony"),
-    # After its start, chrony needs a few seconds to select a source, and the servers need time to agree on one.
+    # Retry, because after a start chrony needs a few seconds to select a source, and the time servers need a while
+    # to agree on a common source.
     "tracking": f"""for try in $(seq 40); do now=$(chronyc -c -n tracking)
         case $now in
         7F7F0101,*,Normal) [ "$({COUNT_RIVAL_SERVERS})" = 0 ] && break;;

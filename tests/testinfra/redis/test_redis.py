@@ -119,7 +119,10 @@ def test_services_are_sandboxed(node, observed):
 
 
 def test_load_balancers_forward_to_the_primary(pytestconfig):
-    """A client connects from this machine. The certificate of the server is also valid for the virtual IP."""
+    """A client on the control machine that connects to a cache's virtual IP reaches the primary.
+
+    The client also verifies that the server's certificate is valid for the virtual IP.
+    """
     topology = pytestconfig.cluster_workspace.topology
     paths = pytestconfig.cluster_workspace.paths
     balanced = {name: item for name, item in topology.caches.items() if item.balancers}

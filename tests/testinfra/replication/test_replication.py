@@ -161,7 +161,7 @@ def test_acknowledged_writes_are_on_disk_and_on_a_replica(node, observed):
     )
     if replication_state(observed).get(
         "site_primary"
-    ):  # this node must not acknowledge the writes of the other site
+    ):  # in a two-site database, a site's primary must not acknowledge writes replicated from the other site
         del expected[ACK_SETTING[engine]]
     assert {name: variables[name] for name in expected} == expected
     name, minimum = ACK_TIMEOUT[engine]

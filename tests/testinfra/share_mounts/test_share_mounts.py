@@ -22,11 +22,14 @@ def test_shares_are_mounted_at_boot(observed):
 
 
 def test_service_is_sandboxed(observed):
-    sandbox.check_exposure(observed["sandbox"], 4.0)  # it must see all mounts
+    sandbox.check_exposure(observed["sandbox"], 4.0)  # a high limit, because the service must see all mounts
 
 
 def test_a_written_file_can_be_read_on_all_nodes(inventory, pytestconfig):
-    """At the passive site of a share with two sites, the write must fail instead."""
+    """A file that one node writes to a share can be read on every node that mounts the share.
+
+    At the passive site of a share with two sites, the write must fail instead.
+    """
     for share, (path, hosts) in mounts(inventory).items():
         file, pair = f"{path}/{TEST_FILE}", share_pair_of(pytestconfig.cluster_workspace.topology, share)
         if pair and active_site(inventory, pair) != share:

@@ -23,7 +23,7 @@ COLLECT = {
 
 @pytest.fixture
 def rows(pytestconfig, observed_on):
-    """Return the state of each pair of sites. A pair is left out unless this run verifies all its nodes."""
+    """Return the state of each pair of sites. Omit a pair if some of its nodes are not being verified."""
 
     def report(node, name):
         lines = observed_on(node)["reports"].stdout.splitlines()
@@ -52,7 +52,11 @@ def test_only_the_active_site_accepts_writes(rows, fences):
 
 
 def test_the_other_site_follows(rows, pytestconfig, record_property):
-    """A share that is still being copied is only reported, because copying can take longer than `cluster up`."""
+    """The passive site replicates from the active site, and its lag is within the limit.
+
+    If a share is still being copied to the passive site, the test passes and leaves a note. The reason is that the
+    copying can still be in progress when `cluster up` runs the verification.
+    """
     for pair, row in rows.items():
         limit = max_lag(pytestconfig.cluster_workspace.topology, pair, row["passive"])
         for problem in replication_problems(row, limit):
@@ -78,6 +82,10 @@ def test_password_is_readable_by_root_only(observed):
 
 
 def test_service_is_sandboxed(node, observed):
-    """The limit is higher on nodes that copy a share, where the service must mount it and access all its files."""
+    """systemd's exposure rating of the service is within the limit.
+
+    The limit is higher on nodes that copy a share between sites. There, the service must mount the share and
+    access all files in it.
+    """
     members = {member["name"] for pair in node.vars["sites_shares"] for member in pair["nodes"] if member["site"]}
     sandbox.check_exposure(observed["sandbox"], 4.5 if node.name in members else 2.4)

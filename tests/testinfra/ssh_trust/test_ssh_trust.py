@@ -14,7 +14,10 @@ LOG_IN = (
 
 
 def neighbour(node):
-    """Return the node after `node` in the list, so that each node opens one connection and accepts one."""
+    """Return the name of the node that follows `node` in the list of all nodes.
+
+    Each node logs in only to the next node, so that it opens one connection and accepts one connection.
+    """
     patterns = node.vars["ssh_trust_host_patterns"]  # for each node: its names, then its address
     address = node.vars["ssh_trust_source_addresses"][0]
     return patterns[(patterns.index(address) + 1) % len(patterns)]

@@ -1,4 +1,4 @@
-"""Tests of a standby: it keeps a delayed copy of each database, and accepts no clients from the network."""
+"""Tests of a standby node: it runs a delayed replica of each database, and accepts no clients from the network."""
 
 import json
 

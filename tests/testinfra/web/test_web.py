@@ -1,4 +1,4 @@
-"""Tests of web servers, with direct requests."""
+"""Tests of web servers. The requests go directly to each server, not through a load balancer."""
 
 import json
 
@@ -26,7 +26,7 @@ def test_configuration_on_disk_is_valid(observed):
 
 
 def http_sites(node):
-    """Return all sites except those for gRPC, which might not accept HTTP/1.1."""
+    """Return all web sites except those for gRPC, which might not accept HTTP/1.1."""
     return [site for site in node.vars["web_sites"] if not site["upstream"].startswith("grpc://")]
 
 
@@ -39,7 +39,10 @@ def test_health_page_of_every_site_names_this_node(node):
 
 
 def test_every_site_answers_and_names_its_server(node, pytestconfig, record_property):
-    """A missing application is reported, and the test passes."""
+    """Every web site answers with status 200, and the response names this node.
+
+    If a web site forwards to a user's application that is missing or fails, the test passes and leaves a note.
+    """
     for site in http_sites(node):
         response = client.get(node, node.address, site["port"])
         is_user_app = site["upstream"] and not is_managed(

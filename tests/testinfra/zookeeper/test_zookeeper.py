@@ -49,7 +49,8 @@ COLLECT = {
     "service": units.state("cluster-zookeeper", "cluster-zookeeper-members.path"),
     "sandbox": sandbox.question("cluster-zookeeper"),
     "account": units.account("cluster-zookeeper"),
-    # runs in a separate process, because the other programs have imported other parts of cluster_node
+    # The client needs its own process. The other programs of COLLECT share one process, and have already imported
+    # a different subset of the package cluster_node there.
     "client": f"python3 -IB -c {shlex.quote(CLIENT)}",
     "status": "python3 -IB /usr/local/lib/cluster/zookeeper status",
     "secrets": "stat -c '%U %G %a' /etc/cluster/zookeeper/settings.json",

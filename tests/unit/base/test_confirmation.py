@@ -31,7 +31,7 @@ def test_without_a_terminal_only_the_error_is_printed(answer: TextIO, capsys: py
 
 
 def test_without_standard_input_only_the_error_is_printed(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Python sets `sys.stdin` to None if the caller has closed standard input."""
+    """The error is also raised if the caller has closed standard input, in which case `sys.stdin` is None."""
     monkeypatch.setattr(sys, "stdin", None)
     with pytest.raises(ClusterError, match="there is no terminal"):
         confirm_name("shop", "its nodes will be lost", yes=False)

@@ -48,9 +48,10 @@ def run_playbook(folder, strategy_name, forks=5):
 
 
 def test_results_match_the_linear_strategy(tmp_path):
-    """Backslashes mean different things in YAML and in a template file.
+    """A playbook gives the same results with both strategies, also when compiled code comes from the cache.
 
-    So the strategy must compile the same template text separately for each.
+    The playbook uses the same Jinja expression in YAML and in a template file. A backslash means different things
+    in these two places, so the strategy must not reuse the code that it compiled for one place in the other.
     """
     assert strategy()["ANSIBLE_STRATEGY"] == "cluster.core.accelerated", "this ansible-core is not in TESTED"
     (tmp_path / "play.yml").write_text(PLAY)

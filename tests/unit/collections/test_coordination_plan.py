@@ -1,4 +1,4 @@
-"""Whether the nodes of a coordination service start a new cluster."""
+"""Whether the nodes of a coordination service (etcd or ZooKeeper) must start a new, empty cluster."""
 
 import pytest
 from ansible_collections.cluster.core.plugins.plugin_utils.coordination_plan import (

@@ -1,4 +1,4 @@
-"""The recorded digests of the files that the cluster wrote to a node."""
+"""The recorded digests of the files that `cluster` wrote to a node."""
 
 import json
 from pathlib import Path

@@ -1,4 +1,7 @@
-"""The restrictions that systemd units share. Their text must stay stable: a change restarts most services."""
+"""The filter `sandbox`, which generates the security restrictions that systemd units have in common.
+
+The generated text must stay stable, because any change to it would restart most services.
+"""
 
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.filter.sandbox import sandbox
 

@@ -107,7 +107,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 
 def test_rules_on_disk_are_restored_if_the_unit_does_not_start(files: Path) -> None:
-    """The rollback timer restores only the rules in the kernel, so the next boot would load the new file."""
+    """Otherwise the next boot would load the new file, because the rollback timer restores only the live rules."""
     (files / "RULES").write_text("old")
     with pytest.raises(RefusedError, match=r"systemctl start .* failed: reason"):
         firewall.persist(Node("systemctl start"))
@@ -135,7 +135,7 @@ def test_a_failed_removal_is_reported(files: Path, monkeypatch: pytest.MonkeyPat
 def test_rules_are_loaded_only_if_something_is_outdated(
     files: Path, monkeypatch: pytest.MonkeyPatch, outdated: str
 ) -> None:
-    """Whenever the rules are loaded, the diff is not empty."""
+    """`outdated` names the one item that is out of date. Each case that loads the rules also reports a diff."""
     texts = {"RULES": "new", "UNIT": "unit", "DROP_IN": firewall.DROP_IN_TEXT, "BOOT_LINK": "", "token": ""}
     for name, text in texts.items():
         (files / name).write_text(text)

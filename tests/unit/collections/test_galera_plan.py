@@ -1,4 +1,4 @@
-"""The node that starts a Galera group. All nodes must respond, and the most advanced one is chosen."""
+"""Choosing the node that starts a Galera group. All nodes must respond, and the one with the newest data wins."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -85,13 +85,13 @@ def test_different_databases_prevent_the_start() -> None:
 
 
 def test_a_node_with_its_own_databases_does_not_join() -> None:
-    """Only that node fails. The members of the group continue."""
+    """A conflict is reported only for the node with its own databases (db3), not for the group's members."""
     states = {"db1": RUNNING, "db2": RUNNING, "db3": IN_USE}
     assert [bool(find_conflict(name, states)) for name in states] == [False, False, True]
 
 
 def test_data_of_an_old_group_is_set_aside() -> None:
-    """The data of db2 is replaced. db3 is merely behind its group, so db3 keeps its data."""
+    """db2 has data from an old group, so its data is replaced. db3 merely lags behind, so it keeps its data."""
     lost = NodeState(running=False, data="the data of a database", joined=True)
     lagging = NodeState(running=False, group=GROUP, seqno=3, data="the data of a database", joined=True)
     states = {"db1": RUNNING, "db2": lost, "db3": lagging}

@@ -1,4 +1,4 @@
-"""The node that starts a MySQL group. All nodes must respond, and one must have all transactions."""
+"""Choosing the node that starts a MySQL group. All nodes must respond, and one must have all transactions."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -95,7 +95,7 @@ def test_the_first_node_has_all_transactions(sets: dict[str, str]) -> None:
 
 
 def test_nodes_without_data_receive_copies_in_order() -> None:
-    """In a new group, there is nothing to copy."""
+    """Each empty node gets a copy of the data. If all nodes are empty, there is nothing to copy."""
     states = {"db1": NEW, "db2": up_to(3), "db3": NEW}
     assert copy_receivers(states, Plan(first="db2"), MEMBERS) == ["db1", "db3"]
     assert copy_receivers({"db2": NodeState("ONLINE", live=True), "db3": NEW}, Plan(), MEMBERS) == ["db3"]

@@ -1,4 +1,4 @@
-"""The order in which nodes apply a change. A node waits for the nodes that have less traffic."""
+"""The order in which nodes apply a change. A node waits until all nodes with less traffic have applied it."""
 
 import threading
 from collections.abc import Callable

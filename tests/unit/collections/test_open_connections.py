@@ -1,4 +1,4 @@
-"""A new firewall must not break the connections that the node has already opened, so these are detected."""
+"""Finding a node's outgoing connections in the output of `ss`, so that a new firewall does not break them."""
 
 from ansible_collections.cluster.core.plugins.module_utils.open_connections import parse_outgoing
 

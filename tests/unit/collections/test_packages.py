@@ -15,7 +15,7 @@ class TaskFailedError(Exception):
 
 
 class Node:
-    """A fake Ansible module. `errors` lists the errors of the next calls of each command."""
+    """A fake Ansible module. `errors` maps a command to a list of errors; each call fails with the next one."""
 
     def __init__(self, **errors):
         self.errors, self.installed, self.calls, self.policies = errors, ["shop"], [], []

@@ -102,7 +102,7 @@ def test_a_diverged_replica_does_not_stop_the_repair_of_others(tmp_path: Path) -
 
 
 def test_a_failed_copy_does_not_stop_the_next_one() -> None:
-    """Both the donor and the receiver notice that the first copy failed."""
+    """Copying the data to db2 fails on both the sending and the receiving node. db3 still gets its copy."""
     nodes = Nodes(
         {"db1": PRIMARY, "db2": BLANK, "db3": BLANK}, {"db1: give db2": refuse, "db2: receive db1 db1": refuse}
     )
@@ -111,7 +111,7 @@ def test_a_failed_copy_does_not_stop_the_next_one() -> None:
 
 
 def test_a_primary_without_replicas_reports_the_error_of_each_node(tmp_path: Path) -> None:
-    """db2 is still copying at the timeout, and the connection to db3 is lost."""
+    """The primary's error names both causes: db2 is still copying at the timeout, and db3 lost its connection."""
 
     def copy_slowly() -> dict[str, Any]:
         wait_until(lambda: any(tmp_path.glob("*.failed.db1")), 10)

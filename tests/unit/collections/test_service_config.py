@@ -68,9 +68,9 @@ def test_a_reload_skips_daemon_reload_if_the_units_are_unchanged(monkeypatch, re
 @pytest.mark.parametrize(
     ("known", "restarts_existing", "expected"),
     [
-        ({}, False, "reload"),  # the service was running before the cluster was set up
-        ({"taken_over": ["haproxy"]}, False, "restart"),  # the cluster has already changed it once
-        ({"services": ["haproxy"]}, False, "restart"),  # the cluster started it
+        ({}, False, "reload"),  # the service was running before `cluster` set up the node
+        ({"taken_over": ["haproxy"]}, False, "restart"),  # `cluster` has already changed it once
+        ({"services": ["haproxy"]}, False, "restart"),  # `cluster` started it
         ({}, True, "restart"),
     ],
 )
@@ -101,7 +101,10 @@ def test_a_service_that_exited_before_its_reload_is_started(monkeypatch: pytest.
 def test_a_failure_blocks_the_change_only_on_other_nodes_of_the_same_play(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Web servers and load balancers can both use nginx, and one Ansible process configures them."""
+    """A failed change of nginx on a web server must not block the change of nginx on a load balancer.
+
+    Both plays run in the same Ansible process, and both change a service with the same name.
+    """
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.setattr(ActionBase, "run", lambda *_: {})
 
@@ -124,7 +127,10 @@ def test_a_failure_blocks_the_change_only_on_other_nodes_of_the_same_play(
 def test_a_new_node_starts_only_after_the_other_nodes_changed_successfully(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, verdict: str, expected: list[str]
 ) -> None:
-    """A new keepalived gets no VRRP advertisements until the node that has the virtual IP is reloaded."""
+    """keepalived starts on the new node lb3 only after it was reloaded on lb1, which holds the virtual IP.
+
+    Before that reload, lb1 sends no VRRP advertisements to lb3, so lb3 would also claim the virtual IP.
+    """
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.setattr(ActionBase, "run", lambda *_: {})
     holder = NodeMessages("keepalived-", {"inventory_hostname": "lb1"})

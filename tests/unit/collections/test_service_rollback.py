@@ -108,7 +108,7 @@ def test_a_change_is_not_undone_if_the_service_was_already_unhealthy(node: Node)
 
 
 def test_an_invalid_previous_configuration_is_not_restored(node: Node) -> None:
-    """Somebody has edited the file, but not reloaded the service."""
+    """The previous file is invalid although the service is healthy, because it was edited without a reload."""
     node.config.write_text("invalid")
     assert "the previous configuration is invalid: syntax error" in node.change("bad")
     assert node.config.read_text() == "bad"
@@ -152,7 +152,10 @@ def test_services_without_roll_back_keep_the_new_files(node: Node) -> None:
 
 
 def test_a_response_from_the_old_process_does_not_count(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A web server starts its new processes some time after the reload."""
+    """Right after a reload, a web server's old processes still pass the health check with the old configuration.
+
+    The check must wait for the new processes, so that the bad configuration is detected and undone.
+    """
     run = node.run_command
 
     def slow(command: str | list[str], **options: Any) -> tuple[int, str, str]:
@@ -173,7 +176,10 @@ def test_a_response_from_the_old_process_does_not_count(node: Node, monkeypatch:
 def test_there_is_no_wait_for_old_processes_if_they_fail_the_check(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The health checks of load balancers look for a marker that only the new configuration has."""
+    """If the old processes fail the health check, only the new processes can pass it, so no wait is needed.
+
+    This applies to load balancers, whose health checks look for a marker that only the new configuration has.
+    """
     pauses: list[float] = []
     monkeypatch.setattr(service_config.time, "sleep", pauses.append)
     node.used = "another mark"

@@ -1,4 +1,4 @@
-"""The node that tries new settings first."""
+"""New database settings are first tried on one node: the node that clients use least."""
 
 from pathlib import Path
 from types import SimpleNamespace

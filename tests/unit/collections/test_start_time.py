@@ -1,4 +1,7 @@
-"""A server is outdated if its files changed while it was starting, because it had already read the old files."""
+"""A server counts as outdated if its configuration files changed while it was starting.
+
+A server reads these files at the beginning of its start, so it misses later changes.
+"""
 
 import time
 from collections.abc import Callable

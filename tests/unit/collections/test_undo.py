@@ -45,7 +45,7 @@ class Systemd:
 
 
 def test_the_initial_state_is_recorded_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The first ledger entry saves the initial state. Later entries do not, even if the saved state is missing."""
+    """Only adding the first ledger entry saves the initial state. A deleted initial state is not saved again."""
     monkeypatch.setattr(ledger, "FOLDER", str(tmp_path))
     monkeypatch.setattr(ledger, "LEDGER", str(tmp_path / "ledger.json"))
     monkeypatch.setattr(ledger.initial_state, "PATH", str(tmp_path / "before.json"))
@@ -76,7 +76,11 @@ def test_units_that_ran_before_are_restored() -> None:
 
 
 def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
-    """An old keepalived would claim the virtual IP, even after a reboot. System services like chrony do start."""
+    """If only this node is uninstalled, a keepalived that ran before the installation is stopped and disabled.
+
+    Otherwise it would claim the virtual IP that the other nodes still use, either now or after a reboot. System
+    services such as chrony are started again.
+    """
     changes = CHANGES | {"created": [], "services": ["keepalived", "chrony"]}
     initial = {"active": ["keepalived.service", "chrony.service"], "enabled": {"keepalived.service": "enabled"}}
     systemd = Systemd()
@@ -88,9 +92,9 @@ def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:
 
 
 def test_units_are_restored_without_a_recorded_state() -> None:
-    """Older versions of `cluster` recorded only the services that they started.
+    """Without a saved initial state, a unit is started again unless the ledger says that `cluster` started it.
 
-    Any other unit therefore counts as having run before the installation.
+    Older versions of `cluster` saved no initial state, and recorded only the services that they started.
     """
     systemd = Systemd()
     tracked = units.Units(systemd, CHANGES, None, [])
@@ -108,7 +112,7 @@ def test_units_are_restored_without_a_recorded_state() -> None:
     ],
 )
 def test_standard_directories_are_never_removed(path, folders):
-    """Debian creates an empty /srv, for example."""
+    """Directories that Debian itself creates, such as /srv, are kept even if they are empty."""
     assert list(unlisted_files.parent_folders(path)) == folders
 
 
@@ -195,7 +199,7 @@ def test_services_run_again_if_packages_cannot_be_removed(initial: dict[str, Any
 
 
 def test_only_accounts_that_the_cluster_created_are_locked(monkeypatch: pytest.MonkeyPatch) -> None:
-    """An account that predates the cluster can be an operator too, but it belongs to the user."""
+    """bob's account existed before the installation, so it stays unlocked even if bob is an operator."""
     rows = [("alice", "cluster operator"), ("bob", "Bob,,,"), ("carol", "cluster operator,room 7")]
     accounts = [SimpleNamespace(pw_name=name, pw_gecos=comment) for name, comment in rows]
     monkeypatch.setattr(undo.pwd, "getpwall", lambda: accounts)

@@ -1,4 +1,7 @@
-"""Messages suggest only commands and options that exist, and never pass a node where a cluster is expected."""
+"""Commands that messages suggest must be valid.
+
+They must use only existing subcommands and options, and must not have a node's name as the CLUSTER argument.
+"""
 
 import ast
 import re

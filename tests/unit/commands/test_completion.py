@@ -21,7 +21,7 @@ def completions(folder: Path, *args: str) -> list[str]:
     "words", [("ssh", "-C", "{}", "d"), ("logs", "{}", "-n", "d"), ("rejoin", "-C", "{}", "d")]
 )
 def test_names_of_nodes_are_offered(tmp_path: Path, words: tuple[str, ...]) -> None:
-    """Nodes are completed for an argument and for an option, wherever the cluster is named."""
+    """Node names are completed in arguments and in options, whether the cluster is an argument or follows -C."""
     assert completions(tmp_path, *(word.format(tmp_path) for word in words)) == ["db1", "db2"]
 
 

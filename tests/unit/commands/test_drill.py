@@ -1,4 +1,7 @@
-"""`cluster drill` refuses conflicting options before it acts, and chooses different random drills each time."""
+"""`cluster drill` refuses conflicting options before it acts, and chooses different random drills each time.
+
+A drill injects a fault into a service to test its failover.
+"""
 
 import json
 from collections.abc import Sequence

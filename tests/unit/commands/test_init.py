@@ -1,4 +1,4 @@
-"""A topology is replaced completely or not at all, and its old text is kept."""
+"""`cluster init` replaces a topology file completely or not at all, and saves the old text in another file."""
 
 import resource
 import sys

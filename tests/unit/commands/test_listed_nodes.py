@@ -1,4 +1,4 @@
-"""`cluster node add --inventory` adds the new machines in an inventory, and removes none."""
+"""`cluster node add --inventory` adds an inventory's new machines to the topology, and never removes a node."""
 
 import json
 from pathlib import Path

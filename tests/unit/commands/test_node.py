@@ -196,7 +196,10 @@ def test_an_interrupted_removal_continues(tmp_path: Path, monkeypatch: pytest.Mo
 def test_the_node_with_the_only_tested_backups_cannot_be_removed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A second backup node is empty at first, because it does not copy the backups of the first node."""
+    """web3 can be removed only after the other backup node, web2, has a backup that passed a restore test.
+
+    Having a second backup node is not enough, because a new one does not copy the backups of the first node.
+    """
     text = f"{LAB}\nbackup: {{nodes: [web2, web3], files: {{pages: {{nodes: [web1], paths: [/srv/pages]}}}}}}\n"
     steps, recent, never = Steps(monkeypatch), {"at": "2026-12-01"}, {"at": None}
     runs = {"web2": {"copies": recent, "proof": never}, "web3": {"copies": recent, "proof": recent}}
@@ -211,7 +214,10 @@ def test_the_node_with_the_only_tested_backups_cannot_be_removed(
 
 
 def test_nodes_leave_a_cache_one_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """c4 and c5 leave the cache one at a time, but leave `locks` together, because `locks` cannot have 4 nodes."""
+    """c4 and c5 leave the cache one at a time.
+
+    They leave the coordination service `locks` together, because such a service cannot have four nodes.
+    """
     applied = []
 
     def apply(*_: object, only: tuple[str, ...] = (), **__: object) -> Outcome:

@@ -95,7 +95,10 @@ def host_key_of(folder: Path) -> str | None:
 def test_a_reinstalled_machine_gets_its_new_host_key_at_once(
     tmp_path: Path, turns: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Otherwise, SSH would reject the new key. The command can be repeated although the key is now stored."""
+    """The new host key is written to the topology first, because SSH would otherwise reject the machine.
+
+    Repeating the command still works, although the machine's key then equals the key in the topology.
+    """
     monkeypatch.setattr(contact, "offered_key", lambda _: NEW_KEY)
     assert run_replace(tmp_path, "web1", "-y", text=WITH_KEY).exit_code == 0
     assert host_key_of(tmp_path) == NEW_KEY

@@ -1,4 +1,7 @@
-"""Nodes are changed one at a time. The first failure stops the work. If possible, that node is rolled back."""
+"""Nodes are changed one at a time. The first failure stops the work. If possible, the failed node is rolled back.
+
+A "turn" is the change of one node.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -112,7 +115,7 @@ def test_a_failure_rolls_the_node_back_and_stops_the_upgrade(
 
 
 def test_a_partial_rollback_names_the_packages_that_were_not_downgraded(cluster: Cluster) -> None:
-    """Package mirrors no longer have some of the old versions."""
+    """A rollback is partial if the package mirrors no longer have the old versions of some packages."""
     cluster.broken.add("web1")
     timeline = Timeline()
     with pytest.raises(ClusterError):
@@ -203,7 +206,10 @@ def test_an_interrupted_run_stops_the_whole_command(cluster: Cluster, monkeypatc
 
 
 def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The command is interrupted during the step that puts web1 back into service and drains web2."""
+    """web1 has passed its test, so only web2 has to be repeated after an interruption.
+
+    The interruption happens during the step that puts web1 back into service and drains web2.
+    """
 
     def direct(workspace: Workspace, options: Options) -> None:
         if workspace.topology.nodes["web2"].drained:

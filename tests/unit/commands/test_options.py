@@ -1,6 +1,6 @@
 """The cluster is given as an argument or with -C. If both are given, they must name the same cluster.
 
-The options of a subcommand override the options of its group.
+The options of a subcommand override the same options of its parent command (its Click group).
 """
 
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The reference pages are current, and their examples work."""
+"""The generated reference pages are up to date, and their examples work."""
 
 from pathlib import Path
 

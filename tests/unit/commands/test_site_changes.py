@@ -1,4 +1,7 @@
-"""`cluster site promote` for all services at a site, and `cluster site writes`, which shows saved writes."""
+"""`cluster site promote` for all services at a site, and `cluster site writes`.
+
+`cluster site writes` shows "saved writes": writes that only one site had, and that were exported to a file.
+"""
 
 import json
 from pathlib import Path

@@ -135,7 +135,7 @@ def test_a_machine_gets_all_updates_before_a_new_release(tmp_path: Path, monkeyp
 def test_an_interrupted_release_upgrade_is_completed_first(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The node's files already name the new release, so only a separate record shows the incomplete upgrade."""
+    """web1 already reports the new release. Only its record of an unfinished upgrade shows that work remains."""
     systems = {"web1": NodeUpdates("trixie", [OTHER], upgrading="trixie")}
     monkeypatch.setattr(
         packages,
@@ -151,7 +151,7 @@ def test_an_interrupted_release_upgrade_is_completed_first(
 def test_needed_reboots_are_reported_even_if_another_node_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """After its upgrade, web1 has no updates. A second run would skip web1, and never mention the reboot."""
+    """The failed run must report that web1 needs a reboot. A second run would skip web1, which is up to date."""
 
     def fail(turns: list[NodeChange], *_: object) -> None:
         turns[0].action(Workspace.open(tmp_path))
@@ -174,7 +174,7 @@ def test_an_upgrade_needs_a_confirmation(tmp_path: Path) -> None:
 
 
 def test_the_last_node_is_undrained_after_an_interruption(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The upgrade was interrupted after the last node had passed its test."""
+    """The upgrade was interrupted after its last node passed the test. The next run lets that node serve again."""
     (tmp_path / "topology.yml").write_text(TEXT)
     workspace, directed = Workspace.open(tmp_path), []
     progress.write_progress(workspace, ["lb1"], ["lb1"])

@@ -140,7 +140,7 @@ def test_init_does_not_replace_a_topology(tmp_path: Path) -> None:
 
 
 def test_init_reports_a_directory_that_cannot_be_written(tmp_path: Path) -> None:
-    """The message names the path and the cause, and is not reported as an internal error."""
+    """The message names the path and the cause. The failure is not reported as an internal error."""
     (tmp_path / "file").write_text("")
     result = run("init", tmp_path / "file" / "shop")
     assert result.returncode == 2

@@ -1,4 +1,4 @@
-"""The rendered variables match the declarations of the roles."""
+"""The variables that `cluster` renders for each Ansible role match the role's argument spec."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -76,7 +76,7 @@ def mismatches(path: str, value: Any, option: dict[str, Any]) -> Iterator[str]:
 
 @pytest.mark.parametrize("role", EXISTING_ROLES)
 def test_defaults_match_their_declaration(role: str) -> None:
-    """Ansible validates a role's defaults against the argument spec too, after evaluating the defaults."""
+    """Defaults must match the argument spec, because Ansible validates them too. Jinja defaults are skipped."""
     declared = options(role)
     plain = {
         name: value
@@ -136,7 +136,7 @@ def variables(folder: Path) -> dict[str, Any]:
 
 
 def test_packages_agree_with_the_roles() -> None:
-    """Each service declares packages for `base` to install. These must match the list in the service's role."""
+    """The packages that a service declares, and that the role `base` installs, match the service role's list."""
     seen = {(role.name, variant(role), fixed_packages(role)) for role in roles()}
     assert {name for name, _, declared in seen if declared} > {"galera", "web", "haproxy", "logs"}
     assert [row for row in seen if row[2] and row[2] != packages(row[0], row[1])] == []

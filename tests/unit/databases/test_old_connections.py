@@ -1,4 +1,4 @@
-"""Connections that old haproxy processes keep after a reload."""
+"""Tests for closing the database connections that old haproxy processes still have open after a reload."""
 
 import os
 import subprocess

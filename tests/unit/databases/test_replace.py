@@ -122,7 +122,7 @@ def test_the_first_reachable_spare_replaces_a_dead_node() -> None:
 
 
 def test_a_node_is_replaced_while_writes_wait_for_it() -> None:
-    """The failed node was the only replica that acknowledged writes."""
+    """A failed replica can be replaced even if writes are blocked because no other replica acknowledges them."""
     waiting = reply_of(read_only=False, master=True, clients=1, stalled=3, stalled_seconds=3600)
     assert replace.make_plan(live(waiting, DOWN, DOWN), "db2", None).details == {"spare": "free1"}
     alone = reply_of(read_only=False, master=True, clients=0)
@@ -180,7 +180,7 @@ def test_status_reports_replicas_outside_of_the_topology() -> None:
 
 
 def test_a_primary_with_unknown_replicas_stays_the_primary() -> None:
-    """Unknown replicas do not cause a failover, because a separate step disconnects them."""
+    """Replicas that are not in the topology cause no change of primary. A separate step disconnects them."""
     primary = NodeState(
         running=True, read_only=False, master=True, position="7-1-9", history="7-1-9", strangers=["x"]
     )

@@ -136,7 +136,7 @@ def test_commands_exist(path: Path) -> None:
 
 
 def is_command(call: str) -> bool:
-    """Return whether a text outside of shell blocks is a command rather than a sentence."""
+    """Return whether the text after the word "cluster" is a command. Outside shell blocks, it can be prose."""
     return call.split()[0] in VERBS
 
 

@@ -99,7 +99,7 @@ def test_validate(
 
 
 def test_stages_of_up(inventory: Inventory) -> None:
-    """Stages, titles and wording match those of a real run. The numbers come from the sample."""
+    """The sample of `cluster up` has the stages, titles and wording of a real run. Its numbers are not checked."""
     documented = sample("✓ contact")
     names = planned_stage_names(stages_for(set(inventory.groups())), lab=True, verifying=True)
     assert re.findall(r"^✓ (\w+)", documented, re.MULTILINE) == names
@@ -129,7 +129,7 @@ def final_screen(run: Iterator[Event]) -> str:
 
 
 def test_addresses_after_up(topology: Topology, inventory: Inventory) -> None:
-    """The addresses for clients match the topology."""
+    """The client addresses that the sample shows after `cluster up` match the topology."""
     console = Console(file=io.StringIO())
     show_endpoints(cast("Any", SimpleNamespace(topology=topology, inventory=inventory)), console)
     assert sample("report: ").startswith(cast("io.StringIO", console.file).getvalue())
@@ -174,7 +174,7 @@ def status(
 
 
 def test_status(topology: Topology, inventory: Inventory) -> None:
-    """Nodes, addresses and numbers of services match the topology."""
+    """In the sample of `cluster status`, the nodes, addresses and service counts match the topology."""
     assert status(topology, inventory, "04:58:35") == sample("is healthy").splitlines()
 
 
@@ -209,7 +209,7 @@ def test_verify(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_plan(capsys: pytest.CaptureFixture[str]) -> None:
-    """The plan has the names of the tasks in the role. The diff comes from the sample."""
+    """The sample of `cluster plan` has the real format, and names real tasks. Its diff is not checked."""
     documented = sample("2 changes on 1 node")
     diff = re.findall(r"^ {6}(.*)", documented, re.MULTILINE)
     write, run = "Write the configuration and the default pages", "Run nginx with this configuration"
@@ -229,7 +229,7 @@ def tasks_of(role: str) -> set[str]:
 
 
 def test_all_samples_agree_on_the_number_of_checks() -> None:
-    """All runs on the whole cluster report the same number of checks."""
+    """In the tutorial, all runs on the whole cluster report the same number of checks."""
     (first,) = re.findall(r"verify .* (\d+) passed", sample("✓ contact"))
     assert set(re.findall(r"(?:done in .*, |`)0 changed, (\d+) checks", PAGE)) == {first}
 

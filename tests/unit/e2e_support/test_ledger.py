@@ -1,7 +1,8 @@
 """Tests for how a drill (a failure test) finds out whether a database lost writes.
 
 Writers insert rows and record each outcome in a "ledger". The "verdict" compares these records with the rows in
-the database. The verdict must detect injected faults. The writers must never report an unknown outcome as certain.
+the database. The verdict must detect the lost, extra and altered rows that these tests introduce. If a writer
+cannot know whether an insert was committed, it must record the outcome as unknown.
 """
 
 import threading

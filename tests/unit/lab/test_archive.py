@@ -1,4 +1,4 @@
-"""Archives for the container engine."""
+"""Tests for the tar archives with which files are copied into a lab's containers."""
 
 import io
 import tarfile
@@ -7,7 +7,7 @@ from cluster_cli.lab.archive import tar_archive
 
 
 def test_an_archive_has_files_and_links_but_no_directories() -> None:
-    """An entry for a directory would change the mode of the existing directory on the node."""
+    """Directories are left out, because a directory entry would change the mode of that directory on the node."""
     text = tar_archive({"/var/lib/rules": "drop\n"}, {"/etc/link": "/var/lib/rules"})
     with tarfile.open(fileobj=io.BytesIO(text.encode())) as tar:
         file, link = tar.getmembers()

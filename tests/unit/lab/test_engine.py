@@ -127,7 +127,10 @@ def test_the_error_of_a_failed_inspect_is_its_output(monkeypatch):
 
 
 def test_a_container_without_processes_is_dead(monkeypatch):
-    """After the host is restored from a snapshot, the engine does not know that the processes have exited."""
+    """A container counts as dead if its process is gone, even if the engine still lists it as running.
+
+    This happens after the host has been restored from a snapshot.
+    """
     exited = subprocess.Popen(["true"])
     exited.wait()
     pids = {"live": os.getpid(), "ghost": exited.pid}

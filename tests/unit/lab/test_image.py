@@ -1,4 +1,4 @@
-"""The recipe of the image, the calls that build it, and the errors of a failed build."""
+"""Tests for the container image of lab nodes: its recipe, the commands that build it, and build errors."""
 
 import os
 from dataclasses import replace

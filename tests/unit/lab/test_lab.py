@@ -1,4 +1,4 @@
-"""`up` needs consent before it deletes a node that has ever run. The container engine is faked."""
+"""`cluster up` needs consent to delete a lab node that has run at least once. The container engine is faked."""
 
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network

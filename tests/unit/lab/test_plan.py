@@ -1,4 +1,4 @@
-"""`up` decides what to do with each node from the state and labels of its container."""
+"""`cluster up` uses the state and labels of each lab node's container to decide what to do with the node."""
 
 from ipaddress import IPv4Address, IPv4Network
 

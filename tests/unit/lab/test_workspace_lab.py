@@ -1,4 +1,7 @@
-"""Which image and which share of processor time the nodes of a lab get."""
+"""Tests for which image the nodes of a lab get, and for which nodes get a higher CPU priority.
+
+A node gets the higher priority if it is marked as able to hold a virtual IP.
+"""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Tests for the ssh command line. The real ssh program parses it."""
+"""Tests for the ssh command line that `cluster` builds. The tests let the real ssh program parse it."""
 
 import subprocess
 from pathlib import Path

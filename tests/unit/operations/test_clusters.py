@@ -22,5 +22,5 @@ def test_each_cluster_has_its_topology_and_last_run(tmp_path: Path) -> None:
 
 
 def test_a_machine_without_clusters_has_an_empty_list(tmp_path: Path) -> None:
-    """A machine without a state directory has an empty list."""
+    """If the state directory does not exist, no cluster is listed."""
     assert clusters_document(tmp_path / "none")["clusters"] == []

@@ -1,4 +1,7 @@
-"""`cluster down` restarts the services that predate the cluster only if it removes all nodes."""
+"""Tests for the services that a machine ran before `cluster` set it up.
+
+`cluster down` starts these services again if it removes all nodes, but not if it removes only a single node.
+"""
 
 from collections.abc import Sequence
 from pathlib import Path

@@ -74,7 +74,10 @@ def test_a_node_that_a_service_needs_is_not_changed(node: str, down: str, replac
 
 
 def test_the_primary_of_a_cache_keeps_the_replicas_that_it_needs() -> None:
-    """The replicas are needed even if all Sentinels are on other nodes and are working."""
+    """The primary cannot be changed while one of its two replicas is down, even if all Sentinels are working.
+
+    If the cache has only one replica, the user is told that changing that replica stops the writes.
+    """
     header = "nodes: {s1: {}, s2: {}, s3: {}, c1: {}, c2: {}, c3: {}}\nname: shop\nprovider: podman\n"
     topology = parse(f"{header}caches: {{sessions: {{nodes: [s1, s2, s3], sentinels: [c1, c2, c3]}}}}")
     refuse_needed_node(topology, status_document(topology), "s1", replacing=False)

@@ -16,7 +16,10 @@ CACHES = parse((ROOT / "tests/golden/inventories/caches.yml").read_text())
 
 
 def refusal_message(monkeypatch: pytest.MonkeyPatch, node: str, *, removing: bool, **database: Any) -> str:
-    """Return the error and hint that refuse `node`, or "". `database` sets the state of the database `main`."""
+    """Try to remove or drain `node`. Return the error and its hint, or "" if there is no error.
+
+    The keyword arguments in `database` set the state of the database `main`.
+    """
     document = {"databases": {"main": {"primary": None, "writable": True} | database}, "caches": {}}
     monkeypatch.setattr(nodes_in_use, "gather", lambda *_: document)
     try:

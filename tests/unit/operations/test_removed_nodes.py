@@ -21,14 +21,14 @@ WORKSPACE = cast("Any", SimpleNamespace())
 def test_nothing_is_removed_without_consent(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], agreed: bool, removed: list[str]
 ) -> None:
-    """A run without a terminal removes nodes only with --remove-nodes. Without the flag, the run suggests it."""
+    """A run without a terminal removes nodes only with --remove-nodes. Otherwise, it suggests that option."""
     monkeypatch.setattr(asking, "removed_nodes", lambda _: ["web3"])
     assert asking.nodes_to_remove(WORKSPACE, Path("shop"), agreed=agreed, may_ask=True) == removed
     assert ("cluster up shop --remove-nodes" in capsys.readouterr().err) is not agreed
 
 
 def test_nodes_are_not_removed_while_the_database_is_not_writable() -> None:
-    """A node is kept while the remaining nodes of its database accept no writes."""
+    """A node is not removed if the remaining nodes of its database do not accept writes."""
     refuse_data_loss(["db3"], {"main": {"writable": True}})
     with pytest.raises(ClusterError, match="db3: not removed"):
         refuse_data_loss(["db3"], {"main": {"writable": False}})
@@ -50,7 +50,10 @@ TESTED, UNTESTED = ({"copies": {"at": "2026-12-01"}, "proof": {"at": at}} for at
 def test_the_only_tested_backups_are_not_removed(
     monkeypatch: pytest.MonkeyPatch, answer: ProcessResult, other: Any, refused: bool
 ) -> None:
-    """In the topology, bak2 has replaced bak1. The backups of bak2 might not have been tested yet."""
+    """The backup node bak2 has replaced bak1 in the topology.
+
+    bak1 is removed only if bak2's backups have passed a restore test, or if bak1 is known to have no backups.
+    """
     removed: list[str] = []
     lab = SimpleNamespace(exec=lambda *_: answer, remove=lambda names, _: removed.extend(names))
     document = {"databases": {}, "backups": {"main": {"bak2": other}}, "nodes": {"bak2": {"reachable": True}}}

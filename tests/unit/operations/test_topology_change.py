@@ -38,7 +38,10 @@ def remove_node(folder: Path, text: str, node: str) -> TopologyChange:
 
 
 def test_nodes_of_a_lab_keep_their_automatic_addresses(tmp_path: Path) -> None:
-    """The addresses are written to the file, so that the next node does not get the removed node's address."""
+    """When a node is removed, the automatic addresses of the nodes after it are written to the file.
+
+    Otherwise these addresses would shift, and the next node in the file would get the removed node's address.
+    """
     changed = remove_node(tmp_path, LAB, "a")
     assert changed.diff.splitlines()[2:] == [
         "@@ -5,3 +5,2 @@",

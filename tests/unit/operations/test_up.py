@@ -24,7 +24,10 @@ def failed_stage(stage: str) -> ConvergeResult:
 
 
 def test_non_blocking_stages_are_last() -> None:
-    """Ansible skips a node after a failure, so any stage after a failed stage would not run on that node."""
+    """The non-blocking stages come after all other stages.
+
+    After a failure on a node, Ansible skips that node. So an earlier non-blocking stage would block later stages.
+    """
     names = [stage.name for stage in STAGES]
     assert set(names[-len(STAGES_THAT_MAY_FAIL) :]) == STAGES_THAT_MAY_FAIL
 

@@ -183,9 +183,11 @@ def allowed_services(text: str, node: str) -> set[str]:
 
 
 def test_a_node_may_keep_a_service_unless_it_was_removed_from_its_section() -> None:
-    """Old services keep running after a section is removed or an engine changes.
+    """`base_units` lists the services that a node is allowed to keep running.
 
-    Without this rule, such an edit would stop the old service on all nodes.
+    A node loses a service if the topology has a section for that service, but the section does not list the node.
+    If the whole section is removed, or if its `engine` is changed, the old service stays allowed. Otherwise, such
+    an edit would stop the old service on all nodes.
     """
     web = "web: {shop: {nodes: [web1]}}\n"
     assert allowed_services(LAB + NODES + EDGE + web, "lb1") == {"keepalived", "haproxy", "nginx"}

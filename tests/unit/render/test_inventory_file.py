@@ -28,7 +28,11 @@ def read(path: Path) -> InventoryManager:
 
 @pytest.mark.parametrize("source", ["inventory.json", "topology.yml"])
 def test_roles_get_the_variables_that_were_rendered(tmp_path: Path, source: str) -> None:
-    """The test covers long lists, which the inventory stores only once. Such a list can be part of a variable."""
+    """Ansible resolves each variable to the value that was rendered.
+
+    The topology is large, so that some variables contain long lists. The inventory stores such a list only once,
+    and the variables refer to it.
+    """
     (tmp_path / "topology.yml").write_text(fleet(120, step=3))
     inventory = Workspace.open(tmp_path).render()
     (tmp_path / "inventory.json").write_text(format_inventory(inventory))
@@ -46,7 +50,10 @@ def test_roles_get_the_variables_that_were_rendered(tmp_path: Path, source: str)
 
 
 def test_common_values_are_stored_once() -> None:
-    """Hosts share a scalar if its value and type are equal, but a list or map only if it is the same object."""
+    """A variable that is the same on all hosts is stored once, in the group `all`.
+
+    Scalars count as the same if they have the same value and type. Lists and maps must be the same Python object.
+    """
     shared = ["a"]
     first_vars = {"zone": "UTC", "one": 1, "same": shared, "equal": ["b"], "none": None}
     hosts = [

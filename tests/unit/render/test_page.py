@@ -90,6 +90,9 @@ def test_labels_in_a_summary_become_template_actions() -> None:
 
 
 def test_every_kind_of_problem_has_a_test_case() -> None:
-    """Each problem has a test case in `health_cases`, or shares the case of an alert with the same expression."""
+    """Each kind of problem that the status page can show has an end-to-end test case.
+
+    The case is in `health_cases`. If an alert has the same expression, the case in `alert_cases` serves for both.
+    """
     cases = {name for name, _, _ in health_cases.CASES} | {case.alert for case in alert_cases.CASES}
     assert {problem.name for problem in all_problem_rules(cluster_of(TOPOLOGY))} - cases == {"alert"}

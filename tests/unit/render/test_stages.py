@@ -32,7 +32,7 @@ def test_only_stages_with_nodes_are_run() -> None:
 
 
 def test_a_stage_that_no_node_needs_is_refused() -> None:
-    """If the topology has no `time:`, `--only ntp` fails before it connects, and lists the available stages."""
+    """If the topology has no `time:`, `--only ntp` is a usage error, and the hint lists the valid stages."""
     with pytest.raises(ClusterError) as raised:
         selected_stages({"base", "web"}, ("ntp",))
     assert raised.value.code == Exit.USAGE

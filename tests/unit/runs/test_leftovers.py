@@ -14,7 +14,7 @@ import pytest
 from cluster_cli.runs import lock, supervise
 from cluster_cli.runs.leftovers import RUN_FOLDER_VARIABLE, SupervisedCommand, environment_of
 
-# Workers that have their own sessions, like those of Ansible. One of them is an orphan.
+# This command starts workers that run in separate sessions, as Ansible's workers do. One worker is an orphan.
 WORKERS = "setsid sh -c 'sleep 300 & exec sleep 300' & sh -c 'setsid sleep 300 &' ; echo ready; exec sleep 300"
 PARENT = """
 import subprocess, sys
@@ -75,7 +75,7 @@ def test_no_process_remains_after_sigterm(begun: ProcessTree) -> None:
 
 
 def test_the_next_run_ends_remaining_processes(begun: ProcessTree, tmp_path: Path) -> None:
-    """If the supervisor was killed, too, the next holder of the lock kills the remaining processes."""
+    """If both `cluster` and the supervisor were killed, the next run that takes the lock kills the workers."""
     os.kill(int(begun.pid_file.read_text()), signal.SIGKILL)
     os.kill(begun.parent.pid, signal.SIGKILL)
     begun.parent.wait()

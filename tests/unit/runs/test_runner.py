@@ -1,4 +1,4 @@
-"""The output of Ansible is stored without secrets. The output is written to disk only for debugging."""
+"""Secrets are removed from Ansible's output. That output is written to disk only in debug mode."""
 
 from pathlib import Path
 

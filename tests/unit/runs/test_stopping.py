@@ -18,7 +18,7 @@ SECONDS = 1000
 
 @pytest.fixture
 def fitted(tmp_path: Path) -> Iterator[tuple[brake.StopController, list[str]]]:
-    """Return a handler for the signals of this process, and its messages."""
+    """Yield a handler for the signals of this process, and the list in which its messages are collected."""
     messages: list[str] = []
 
     def emit(event: Event) -> None:
@@ -47,7 +47,10 @@ def test_the_first_ctrl_c_stops_after_the_task_and_the_second_stops_at_once(
 def test_other_signals_give_the_task_a_time_limit(
     fitted: tuple[brake.StopController, list[str]], number: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Nobody sends SIGTERM or SIGHUP a second time, so the task gets a time limit."""
+    """After SIGTERM or SIGHUP, the running task gets a time limit.
+
+    Unlike with Ctrl-C, no user is present who could send a second signal to stop the task at once.
+    """
     handler, _ = fitted
     os.kill(os.getpid(), number)
     assert not handler.must_stop_now
@@ -57,7 +60,7 @@ def test_other_signals_give_the_task_a_time_limit(
 
 
 def test_sigterm_outside_ansible_interrupts_as_ctrl_c_does() -> None:
-    """SIGTERM raises KeyboardInterrupt, so that the lock holder can clean up. SIGHUP stays ignored under nohup."""
+    """SIGTERM raises KeyboardInterrupt, so that the run can clean up. Under nohup, SIGHUP is still ignored."""
     before = signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         with interrupt_on_signals():

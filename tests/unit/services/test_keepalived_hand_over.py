@@ -12,8 +12,8 @@ INSTANCES = [
     {"name": f"vip{i}", "router_id": i, "priority": 100, "virtual_address": f"10.0.0.{i}/24", "peers": []}
     for i in (1, 2)
 ]
-# The node holds the first address while its priority file contains 200.
-# One connection is open at the first check, and closed at the second.
+# The fake `ip` reports that the node holds the first address as long as the file priority-vip1 contains 200.
+# The fake `ss` reports one open connection at its first call, and none afterwards.
 PROGRAMS = {
     "ip": 'case "$*" in *.1) grep -x 200 priority-vip1 || echo "moved with $(cat priority-vip1)" >>log;; esac',
     "ss": 'echo "open with $(cat priority-vip1)" >>log; [ -e seen ] || { touch seen; echo ESTAB; }',

@@ -1,4 +1,4 @@
-"""A cluster is reported if its time servers have no external time source."""
+"""The user gets a warning if the cluster's time servers have no external time source."""
 
 import pytest
 

@@ -1,4 +1,8 @@
-"""Random input gives a topology or an error with its position. Every valid topology gives a valid inventory."""
+"""Property-based tests for parsing and rendering topologies.
+
+Random input is either parsed, or rejected with an error that has a line and a column. Every valid topology gives
+a valid inventory.
+"""
 
 import copy
 import json

@@ -1,4 +1,4 @@
-"""The templates of `cluster init` are valid, and `full` has every field."""
+"""The templates of `cluster init` are valid, and the template `full` has every field."""
 
 from pathlib import Path
 
@@ -45,7 +45,7 @@ EXAMPLES = sorted((ROOT / "inventories").glob("*/topology.yml"))
     "example", [*templates.template_names(), *EXAMPLES], ids=lambda each: getattr(each, "parent", each)
 )
 def test_nothing_outside_the_cluster_is_contacted(example: str | Path) -> None:
-    """Public servers and placeholders such as example.com are only in comments."""
+    """Templates and examples name public time servers, and placeholders like example.com, only in comments."""
     parsed = load(example) if isinstance(example, Path) else parse(templates.render_template(example, "shop"))
     assert not (parsed.time and parsed.time.upstream)
     assert "example." not in parsed.model_dump_json()

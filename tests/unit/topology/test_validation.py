@@ -1,4 +1,4 @@
-"""Each invalid part is reported once, without follow-on errors."""
+"""Each invalid part of a topology is reported once, without follow-on errors."""
 
 import json
 from collections.abc import Iterator

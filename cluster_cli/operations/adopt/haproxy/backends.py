@@ -147,7 +147,7 @@ def health_check(section: Section, servers: list[Server], status: int | None) ->
     """Return the topology's health check, and the haproxy lines to copy if the topology cannot express the check.
 
     Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology expects exactly one.
-    So if `http-check expect` is missing, the topology expects `status`, the status of the last health check.
+    In that case, the topology gets `status`: the HTTP status that the backend returned in its last health check.
     """
     request, rules = section.pop_last("option", "httpchk"), section.pop_all("http-check")
     timeout_line = section.pop_last("timeout", "check")

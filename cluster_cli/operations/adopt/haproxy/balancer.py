@@ -151,8 +151,8 @@ def unconverted_lines(
 ) -> list[ReviewNote]:
     """Return notes for the lines that would otherwise be lost unnoticed.
 
-    These lines are not in the topology, do not match a setting that the cluster applies anyway, and are not in
-    `notes` (the lines that the user must review).
+    A line would be lost if three conditions hold: it is not in the topology, it does not match a setting that
+    `cluster` applies anyway, and none of the existing review notes (`notes`) mentions it.
     """
     lines = [line for section in sections for line in section.lines if not is_covered(line)]
     return unaccounted_lines(

@@ -10,7 +10,7 @@ from cluster_cli.operations.adopt.haproxy.sections import Section
 from cluster_cli.operations.adopt.listening import WILDCARD_ADDRESSES
 from cluster_cli.operations.adopt.source import CopyError, ReviewNote, Sourced, SourceLine
 
-# These parameters need not be copied, because the cluster sets the same or a stricter value.
+# These parameters need not be copied, because `cluster` sets the same or a stricter value.
 COVERED_FLAGS = ("ssl", "accept-proxy", "v4v6", "v6only", "no-sslv3", "no-tlsv10", "no-tlsv11", "no-tls-tickets")
 COVERED_VALUES = {"alpn": ("h2,http/1.1", "http/1.1,h2", "h2"), "ssl-min-ver": ("TLSv1.0", "TLSv1.1", "TLSv1.2")}
 

@@ -17,7 +17,7 @@ from cluster_cli.operations.adopt.source import ReviewNote, Sourced, SourceLine
 def copy_sections(
     sections: Iterable[Section], names: Mapping[str, str], used: Collection[SourceLine], notes: list[ReviewNote]
 ) -> Iterator[Sourced]:
-    """Yield the text of each section. A section with passwords is not copied; it gets review notes instead.
+    """Yield the text of each section. A section with passwords is skipped, and reported to the user in `notes`.
 
     Each proxy section is preceded by a copy of the `defaults` section that applies to it.
 

@@ -1,7 +1,7 @@
-"""Find the lines of haproxy's configuration that are covered, and those that the user must review.
+"""Find the lines of haproxy's configuration that need not be copied, and those that the user must review.
 
-A line is "covered" if the cluster applies the same setting anyway, so the line need not be copied. The whole line
-must match: `option forwardfor` is covered, but `option forwardfor except 10.0.0.9` is not.
+A line need not be copied if `cluster` applies the same setting anyway. Such a line is called "covered". The whole
+line must match: `option forwardfor` is covered, but `option forwardfor except 10.0.0.9` is not.
 """
 
 from collections.abc import Iterable
@@ -49,11 +49,12 @@ MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it b
 
 
 def is_covered(line: Line) -> bool:
-    """Return whether the cluster applies the same setting anyway."""
+    """Return whether `cluster` applies the same setting anyway."""
     text = " ".join(line.words)
     if line.words[0] == "errorfile":
         return line.words[-1].startswith(PACKAGED_ERROR_PAGES)
-    # A longer cipher list, such as the haproxy package's default, is covered if it includes those in CIPHERS.
+    # A cipher list is covered if it includes all ciphers in CIPHERS. It may have more, as the default list of the
+    # haproxy package does.
     if line.words[0] in CIPHERS:
         return all(name in line.words[1].split(":") for name in CIPHERS[line.words[0]])
     if line.words[0] == "ssl-default-bind-options":

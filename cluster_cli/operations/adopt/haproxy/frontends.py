@@ -21,7 +21,8 @@ from cluster_cli.operations.adopt.names import replace_names
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, Sourced
 
 HTTPS_PORT = 443
-# These rules can act on a request before the redirect to HTTPS, so a section with them gets no `redirect` field.
+# These rules can act on a request before it is redirected to HTTPS. If a section has such a rule, its redirect is
+# therefore copied to `config` with the other lines, instead of becoming the topology field `redirect`.
 EARLY_RULES = ("http-request", "redirect", "tcp-request", "use_backend")
 # These conditions match every request without TLS.
 PLAIN_HTTP_CONDITIONS = ((), ("if", "!{", "ssl_fc", "}"), ("unless", "{", "ssl_fc", "}"))

@@ -24,7 +24,10 @@ def is_statistics(section: Section) -> bool:
 
 
 def client_timeout(sections: Iterable[Section]) -> dict[str, Sourced]:
-    """Return the longest `timeout client` of the sections in mode http, with all lines that set this value."""
+    """Return the field `client_timeout`, with the longest `timeout client` of the sections in mode http.
+
+    The field records all lines that set this value as its sources.
+    """
     timeouts = [
         line
         for section in sections
@@ -41,7 +44,10 @@ def client_timeout(sections: Iterable[Section]) -> dict[str, Sourced]:
 
 
 def is_http(section: Section) -> bool:
-    """Return whether a section is not in mode tcp. Sections in mode tcp usually have longer timeouts."""
+    """Return whether a section is not in mode tcp.
+
+    `client_timeout` ignores sections in mode tcp, because they usually have longer timeouts.
+    """
     mode = section.copy().pop_last("mode")
     return mode is None or mode.words[1] != "tcp"
 
@@ -51,8 +57,8 @@ def convert_global(
 ) -> tuple[dict[str, Sourced], list[Sourced]]:
     """Convert the `global` sections. Return the topology fields, and text blocks with the lines to copy.
 
-    `copy_tls_defaults` is true if TLS is used only in sections that are copied to `config`. In that case the
-    cluster sets no TLS defaults, so the `ssl-default-*` lines are copied too.
+    `copy_tls_defaults` is true if TLS is used only in sections that are copied to `config`. In that case
+    `cluster` sets no TLS defaults, so the `ssl-default-*` lines are copied too.
     """
     fields, blocks = {}, []
     for section in (original.copy() for original in sections if original.kind == "global"):
@@ -67,7 +73,10 @@ def convert_global(
 
 
 def convert_statistics(sections: Sequence[Section], notes: list[ReviewNote]) -> dict[str, Any]:
-    """Return the port of the statistics page. Add review notes, without passwords, for its other settings."""
+    """Return the port of the statistics page. Add review notes for the page's other settings.
+
+    The notes never quote a password.
+    """
     fields = {}
     covered = ("mode", "bind"), ("stats", "enable", "hide-version", "refresh", "show-legends", "show-node")
     for section in sections:

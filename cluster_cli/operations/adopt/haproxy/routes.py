@@ -14,8 +14,8 @@ HOST_NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?")
 def extract_routes(section: Section, names: Mapping[str, str]) -> list[dict[str, Any]]:
     """Return the routes of a frontend, and remove their lines from the section.
 
-    haproxy applies the first matching `use_backend` rule, but a topology applies the most specific route. So
-    a mix of rules and routes is avoided: either all rules become routes, or all remain configuration lines.
+    Either all `use_backend` rules become routes, or all remain configuration lines. A mix could change where a
+    request goes, because haproxy applies the first matching rule, but a topology applies the most specific route.
     """
     rules = [line for line in section.lines if line.words[0] == "use_backend"]
     acls = {line.words[1]: acl_hosts(line) for line in section.lines if line.words[0] == "acl"}

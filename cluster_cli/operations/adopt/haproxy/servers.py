@@ -9,7 +9,8 @@ from cluster_cli.operations.adopt.names import unique_names
 from cluster_cli.operations.adopt.source import Sourced
 from cluster_cli.topology.fields import duration_text, is_address, milliseconds
 
-SETTINGS = ("inter", "fall", "rise", "weight", "port")  # have topology fields, and are followed by a value
+# These parameters of a `server` line are followed by a value, and have a topology field.
+SETTINGS = ("inter", "fall", "rise", "weight", "port")
 FLAGS = ("check", "no-check", "backup")
 # These parameters are also followed by a value, but have no topology field.
 OTHER_SETTINGS = frozenset({"cookie", "id", "track", "sni", "alpn", "source", "maxconn", "minconn"})
@@ -121,7 +122,7 @@ def check_timing(servers: Iterable[Server], timeout_line: Line | None) -> dict[s
 def convert_duration(text: str) -> str:
     """Convert a haproxy time value to the topology's duration format.
 
-    A value without a unit means milliseconds. The value 0 means no limit, so it becomes the longest duration.
+    A value without a unit means milliseconds. The value 0 means no limit, so it becomes MAX_DURATION.
     """
     if milliseconds(text):
         return text

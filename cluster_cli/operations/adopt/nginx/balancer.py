@@ -28,7 +28,7 @@ HTTPS_PORT = 443
 
 
 def nginx_balancer(files: Mapping[str, str], addresses: Addresses) -> Balancer | None:
-    """Convert nginx's configuration to a load balancer. Return None if it forwards nothing to other machines.
+    """Convert nginx's configuration to a load balancer. Return None if nginx forwards nothing to other machines.
 
     `server` blocks that do more than forward requests are copied unchanged to `config`.
     """
@@ -70,7 +70,7 @@ def unconverted_notes(
     """Return review notes for the directives that would otherwise be lost silently.
 
     A directive would be lost if three conditions hold: it is not in the topology, it does not match a setting that
-    the cluster applies anyway, and no existing review note mentions the directive or its `server` block.
+    `cluster` applies anyway, and no existing review note mentions the directive or its `server` block.
     """
     noted = {note.source for note in notes}
     noted_blocks = [block for block in walk_directives(main) if block.name == "server" and block.source in noted]

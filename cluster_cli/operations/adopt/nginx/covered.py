@@ -1,7 +1,7 @@
-"""Find the nginx directives that are covered, and those that may contain a secret.
+"""Find the nginx directives that need not be copied to the topology, and those that may contain a secret.
 
-A directive is "covered" if it need not be copied. This is the case if the cluster sets the same or a stricter
-value anyway, or if the directive has no effect in the cluster.
+A directive that need not be copied is called "covered". A directive is covered if `cluster` sets the same or a
+stricter value anyway, or if the directive would have no effect in the configuration that `cluster` generates.
 """
 
 from collections.abc import Iterable, Iterator
@@ -10,7 +10,7 @@ from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import ReviewNote
 
 CONTAINERS = ("http", "server", "location", "upstream", "events", "stream")
-# The cluster sets these directives itself, so their existing values are ignored.
+# `cluster` sets these directives itself, so their existing values are ignored.
 SET_BY_CLUSTER = frozenset(
     [
         *("pid", "worker_processes", "worker_rlimit_nofile", "multi_accept", "use", "server_tokens", "sendfile"),
@@ -54,10 +54,10 @@ MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it b
 
 
 def is_covered(line: Directive) -> bool:
-    """Return whether the cluster makes the same setting anyway."""
+    """Return whether `cluster` applies the same setting anyway."""
     if line.name in LOGS:
         return line.args[0] == LOGS[line.name]
-    if line.name == "ssl_ciphers":  # covered if the list is generic or includes the cluster's ciphers
+    if line.name == "ssl_ciphers":  # covered if the list is generic or has a cipher that `cluster` uses
         return any(word in line.args[0] for word in ("HIGH", "DEFAULT", "ECDHE-RSA-AES256-GCM-SHA384"))
     if line.name == "ssl_protocols":
         return "TLSv1.2" in line.args

@@ -95,7 +95,7 @@ def listen_fields(rows: Sequence[SiteOnPort], addresses: Addresses, notes: list[
 
 
 def frontend_config(sites: Sequence[Directive], notes: list[ReviewNote]) -> dict[str, Sourced]:
-    """Return the frontend's `config` field, with the directives that have no field of their own.
+    """Return the frontend's `config` field, with the directives for which the topology has no dedicated field.
 
     Raises CopyError if these directives differ between the `server` blocks, or if a block responds with `return`.
     """

@@ -23,17 +23,17 @@ UNITS = {  # see nginx's documentation, "Configuration file measurement units"
     **{"ms": 1, "": 1000, "s": 1000, "m": 60_000, "h": 3_600_000},
     **{"d": DAY_MS, "w": 7 * DAY_MS, "M": 30 * DAY_MS, "y": 365 * DAY_MS},
 }
-# The cluster sets these headers itself, so a backend cannot set them to other values.
+# `cluster` sets these headers itself, so a backend cannot set them to other values.
 RESERVED_HEADERS = ("host", "x-forwarded-for", "x-forwarded-proto", "upgrade", "connection")
-SET_PER_BACKEND = frozenset(  # not copied: the cluster sets them for each backend, and nginx rejects duplicates
+SET_PER_BACKEND = frozenset(  # not copied: `cluster` sets them for each backend, and nginx rejects duplicates
     [
         *("proxy_send_timeout", "proxy_socket_keepalive", "proxy_next_upstream", "proxy_next_upstream_tries"),
         "proxy_next_upstream_timeout",
     ]
 )
 SET_PER_BACKEND_ADVICE = "the cluster sets this directive; see the backend's `server_timeout` and `retries`"
-# These directives are moved from the `server` block to the backends. Otherwise nginx would ignore them, because
-# they would be overridden by directives of the same name in the locations that the cluster generates.
+# These directives are moved from the `server` block to the backends. In the `server` block they would have no
+# effect, because the locations that `cluster` generates override them with directives of the same name.
 MOVED_TO_BACKEND = ("add_header", "error_page")
 
 
@@ -45,7 +45,7 @@ def moves_to_backend(line: Directive) -> bool:
 def location_settings(
     location: Directive, inherited: Sequence[Directive], mode: str, notes: list[ReviewNote]
 ) -> dict[str, Any]:
-    """Return a location's timeout fields, and a `config` field with the directives that have no field."""
+    """Return a location's timeout fields, and a `config` field with the directives that fit no other field."""
     fields = STREAM_TIMEOUTS if mode == "tcp" else TIMEOUTS
     lines = list(effective_directives(location, inherited))
     timeouts = {
@@ -75,7 +75,7 @@ def location_settings(
 
 
 def effective_directives(location: Directive, inherited: Sequence[Directive]) -> Iterator[Directive]:
-    """Yield the directives that apply to a location: its own, and inherited ones that it does not override."""
+    """Yield a location's own directives, and the inherited directives that the location does not override."""
     names = {line.name for line in location.block or ()}
     yield from (line for line in inherited if line.name not in names)
     yield from location.block or ()

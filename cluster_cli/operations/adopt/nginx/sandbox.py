@@ -1,7 +1,7 @@
 """Find the directives in the new topology that make nginx write outside its systemd sandbox.
 
-Such a directive works at first, but fails after a restart. The reason: `cluster` only reloads nginx when it takes
-the service over, and the sandbox (roles/nginx/templates/sandbox.conf.j2) applies only from nginx's next start.
+Such a directive works at first, but fails after nginx restarts. When `cluster` takes nginx over, it reloads nginx
+without restarting it. The sandbox (roles/nginx/templates/sandbox.conf.j2) takes effect only at the next start.
 """
 
 import posixpath

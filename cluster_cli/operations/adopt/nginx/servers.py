@@ -7,9 +7,9 @@ from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote
 
-# These directives are moved from the `http` block into each `server` block, for one of two reasons. Some are
-# already set in the `http` block that the cluster generates. The others must not apply to the `server` blocks that
-# the cluster generates.
+# These directives are moved from the `http` block into each existing `server` block, because they cannot be copied
+# to the `http` block that `cluster` generates. Some of them are already set in that block. The others would also
+# affect the `server` blocks that `cluster` generates, which they must not.
 INHERITED = frozenset(
     [
         *("client_max_body_size", "client_body_timeout", "client_header_timeout", "send_timeout", "add_header"),

@@ -130,7 +130,7 @@ def list_schemas(directory: Path) -> "dict[str, object]":
         files = [path for path in folder.iterdir() if path.name != "db.opt"]
         if (
             files or folder.name != EXAMPLE_SCHEMA
-        ):  # a schema that has no tables can still have procedures and events
+        ):  # report other schemas even without tables, because they can still have procedures and events
             schemas[decode_name(folder.name)] = directory_size(folder)
             non_innodb += [f"{folder.name}.{path.stem}" for path in files if path.suffix in NON_INNODB_SUFFIXES]
     return {"schemas": schemas, "local": sorted(map(decode_name, non_innodb))}

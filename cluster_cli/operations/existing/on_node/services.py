@@ -5,7 +5,7 @@ The output has these keys:
 sockets    The ports that are open to other machines, each with its program and systemd unit.
 configs    The configuration files that a user wrote or changed, by service.
 sites      The enabled sites of web servers, by service.
-units      The known services that are running or start at boot. The value is true if the service is running.
+units      The known services that are running or that start at boot. Each maps to whether it is running now.
 firewalls  The nftables tables that drop incoming connections.
 passwords  The users who can log in over SSH with a password and have no key.
 filtered   Whether the cluster's firewall is active.
@@ -111,7 +111,7 @@ def unit_of_process(pid: str) -> str:
 
 
 def custom_sites(service: str, packages: Packages) -> list[str]:
-    """Return the enabled sites that a user wrote. Include a package's default site if it has custom pages."""
+    """Return the enabled web sites that a user wrote. A package's default site counts if its pages are custom."""
     folder = Path(CONFIGS[service]).parent
     paths = sorted(str(path) for pattern in SITES[service] for path in folder.glob(pattern) if path.is_file())
     custom = [path for path in paths if not packages.is_original(path)]

@@ -1,4 +1,4 @@
-"""Define the dashboard that applies to all databases, whatever their engine and mode."""
+"""Define the dashboard that applies to all databases, regardless of their engine and mode."""
 
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Query, Row, query
 

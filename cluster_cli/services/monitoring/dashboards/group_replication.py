@@ -3,7 +3,7 @@
 from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Row, query
 
 SELECTOR = '{database=~"$database"}'
-# Galera nodes report the same metrics. Append this clause to a query to leave those nodes out.
+# Galera nodes report the same metrics as Group Replication nodes. Append this clause to exclude the Galera nodes.
 WITHOUT_GALERA = " unless on (instance) mysql_global_status_wsrep_cluster_size"
 LEGEND = "{{database}} {{instance}}"
 

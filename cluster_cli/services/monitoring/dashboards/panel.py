@@ -47,11 +47,13 @@ class Panel:
         width: The width in Grafana's columns.
         height: The height in Grafana's rows.
         value_texts: Texts to show instead of certain values.
-        limits: The warning and critical thresholds. If the critical threshold is lower, low values are bad.
+        limits: The warning and critical thresholds. If the critical threshold is below the warning threshold, low
+            values are bad. Otherwise, high values are bad.
         scale_max: The upper end of the scale, or None to let Grafana choose it.
         stacked: Whether the series of a graph are stacked.
         required_part: The optional feature that a cluster must have for the panel's metrics to exist.
-        empty_reason: Why the panel can be empty in a healthy cluster. Without a reason, the panel must have data.
+        empty_reason: Why the panel can be empty in a healthy cluster. If no reason is given, the panel is expected
+            to have data.
     """
 
     title: str

@@ -10,7 +10,10 @@ from cluster_node.backup.streams import HashingReader
 
 
 class FakeRepository:
-    """An in-memory repository. Retention keeps the ids in `kept_snapshots`; None keeps all snapshots."""
+    """An in-memory repository.
+
+    `kept_snapshots` has the IDs of the snapshots that the retention policy keeps. If it is None, all are kept.
+    """
 
     def __init__(self) -> None:
         self.rows: list[dict[str, Any]] = []

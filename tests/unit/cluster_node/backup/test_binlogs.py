@@ -24,7 +24,10 @@ def check(after: str, **nodes: dict[str, object]) -> None:
 
 
 def test_the_wrong_domain_is_an_error_but_starts_no_full_copy() -> None:
-    """A full backup ("copy") would be recorded with an outdated position: the one at which the group crashed."""
+    """A wrong GTID domain raises an error, but not a GapError, which would start a full backup ("copy").
+
+    Such a backup would be recorded with an outdated position: the position at which the Galera group crashed.
+    """
     with pytest.raises(RefusedError, match="wrong GTID domain on db2") as caught:
         check("7-11-50", db1=node_state("7-11-50"), db2=node_state("7-11-50", wrong_domain=True))
     assert not isinstance(caught.value, GapError)
@@ -36,7 +39,10 @@ def test_a_jump_in_the_sequence_numbers_is_a_gap() -> None:
 
 
 def test_higher_sequence_numbers_of_another_server_id_are_not_a_gap() -> None:
-    """If such numbers counted as a gap, every download would start a full backup."""
+    """Much higher sequence numbers are not a gap if they belong to a different server ID.
+
+    If such numbers counted as a gap, every download of binary logs would start a full backup.
+    """
     other = node_state(f"7-12-{4 * GAP + 9}", history=f"7-11-{2 * GAP},7-12-{4 * GAP + 9}")
     assert check(f"7-11-{2 * GAP + 5}", db1=node_state(f"7-11-{2 * GAP + 9}"), db2=other) is None
 

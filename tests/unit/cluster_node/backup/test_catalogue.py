@@ -132,7 +132,10 @@ def test_binlogs_are_kept_for_the_restore_period() -> None:
 
 
 def test_next_fetch_continues_after_weeks_without_writes() -> None:
-    """The fetch must not restart at an old backup's position, because the nodes have purged binlogs that old."""
+    """After weeks without writes, deleting expired backups does not move the start of the next fetch back.
+
+    A fetch from an old backup's position would fail, because the nodes have already purged those binary logs.
+    """
     idle_copies = [replace(FULL, id=f"f{at}", at=float(at), position="1-1-350") for at in (400, 500, 600)]
     expired = expired_backups([*ALL, *idle_copies], "main", {"f1", "f600"}, since=550.0)
     kept = [backup for backup in [*ALL, *idle_copies] if backup not in expired]
@@ -149,7 +152,10 @@ def test_other_databases_are_not_affected() -> None:
 
 
 def test_first_copy_of_the_restore_period_is_kept() -> None:
-    """The retention policy keeps only a day's last copy, but a restore to an earlier moment needs the first."""
+    """The copy that is needed to restore the start of the restore period does not expire.
+
+    The retention policy alone would keep only the last copy of a day, which cannot restore an earlier moment.
+    """
     later = replace(FULL, id="f2", at=400.0, position="1-2-400")
     expired = expired_backups([*ALL, later], "main", {"f2"}, since=150.0)
     assert expired == []
@@ -171,7 +177,11 @@ BOTH_HISTORIES = [*ALL, RESTORE_MARK, NEW_FULL, *NEW_LOGS]
 
 
 def test_binlogs_belong_to_one_history() -> None:
-    """A restore starts a new history, in which the same sequence numbers belong to different transactions."""
+    """Binary logs from before a restore are never mixed with those from after the restore.
+
+    A restore starts a new "history" of backups, in which the same sequence numbers belong to different
+    transactions.
+    """
     assert ids(binlogs_after(BOTH_HISTORIES, "main", "1-1-100", history="")) == [
         "b150",
         "b200",

@@ -1,4 +1,7 @@
-"""Backups of MySQL: positions are GTID sets, and the position of a full backup ("copy") is not exact."""
+"""Backups of MySQL, whose positions are GTID sets.
+
+The exact position of a full backup ("copy") is unknown. It lies between the backup's start and end positions.
+"""
 
 from dataclasses import replace
 

@@ -20,7 +20,10 @@ def test_mariadb_logs_are_read_from_a_position() -> None:
 
 
 def test_mysql_transactions_are_selected_by_gtid() -> None:
-    """Group members commit in different orders, so an unwanted transaction can precede a needed one in the log."""
+    """The replay selects MySQL transactions by their GTIDs, instead of stopping at a position in the log.
+
+    Group members commit in different orders, so an unwanted transaction can precede a needed one in the log.
+    """
     args = MYSQL.replay_command(f"{A}:1-5", "", 0, f"{A}:1-8", "", last=False)
     assert args[2:] == [f"--exclude-gtids={A}:1-5", f"--include-gtids={A}:1-8"]
     stop = "2026-11-28 09:00:00"
@@ -42,7 +45,10 @@ def test_mysql_server_reports_the_position_of_a_copy() -> None:
 def test_new_restic_waits_for_its_lock_to_change_tags(
     monkeypatch: pytest.MonkeyPatch, version: str, expected: list[list[str]]
 ) -> None:
-    """restic must wait, because a running backup holds the repository's lock."""
+    """A new restic waits for the repository's lock before it changes tags. An old restic skips the lock.
+
+    The lock can be unavailable, because a running backup holds it.
+    """
     commands: list[tuple[str, ...]] = []
     monkeypatch.setattr(repository.Repository, "run", lambda _, *args: commands.append(args) or version)
     repo = repository.Repository({"store": "s", "key": "k", "compression": "auto"})
@@ -61,7 +67,10 @@ def test_new_restic_waits_for_its_lock_to_change_tags(
 def test_nothing_is_fetched_for_a_database_that_waits_for_its_restore(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """The running database is empty, so its binary logs do not continue the earlier backups."""
+    """No binary logs are downloaded from a database that still has to be restored.
+
+    Such a database is empty, so its binary logs do not continue the earlier backups.
+    """
     fetched: list[str] = []
     backups = [Backup("b", "main", "full", 1.0, "db1", position="7-1-4")]
     repo = SimpleNamespace(snapshots=lambda: (backups, []))

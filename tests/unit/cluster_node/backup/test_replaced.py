@@ -79,7 +79,10 @@ def test_lost_data_can_be_restored_after_the_next_copy(
 
 
 def test_copy_of_a_new_database_in_the_earlier_history_is_skipped(repository: FakeRepository) -> None:
-    """Earlier versions of the backup program wrote such copies."""
+    """A restore of the lost database ignores a copy of the new database, even if both are in the same history.
+
+    Earlier versions of the backup program stored the new database's copies without starting a new history.
+    """
     add_lost_backups(repository)
     backups, _ = repository.snapshots()
     backups.append(Backup("f2", "main", "full", time.time(), "db1", position="1-11-20"))
@@ -103,7 +106,11 @@ def test_plan_counts_changes_after_a_selected_backup(
 def test_fetch_from_a_new_database_reports_the_end_of_the_earlier_data(
     position: str, new: bool, repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """In the second case, a failover lost two transactions. That is only a gap, not a new database."""
+    """If the database is new, the error of a binary log download says how to restore the lost database.
+
+    In the second test case, a failover lost two transactions. That is only a gap in the binary logs, not a new
+    database, so the error has no such hint.
+    """
     rows = [
         Backup("f", "main", "full", 1.0, "db1", engine="mysql", position=f"{GROUP}:1-50"),
         Backup("b", "main", "binlogs", 2.0, "db1", start=f"{GROUP}:1-50", position=f"{GROUP}:1-90"),
@@ -121,7 +128,10 @@ def test_fetch_from_a_new_database_reports_the_end_of_the_earlier_data(
 def test_latest_state_is_ambiguous_after_a_replacement(
     repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Until the lost database's backups expire, "the latest state" can mean the lost or the new database."""
+    """A restore without a target position is refused until the lost database's backups expire.
+
+    Until then, "the latest state" could mean that of the lost database or that of the new database.
+    """
     add_lost_backups(repository)
     fake_source(monkeypatch, "1-11-20")
     monkeypatch.setattr(restore, "fetch_needed_binlogs", lambda *_: None)

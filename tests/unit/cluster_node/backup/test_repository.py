@@ -8,7 +8,10 @@ from cluster_node.backup.repository import Repository
 
 
 def test_any_number_of_snapshots_can_be_deleted(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A command line is limited to 2 MB, and each id takes 65 bytes."""
+    """The IDs of many snapshots are split over several restic commands.
+
+    A command line is limited to 2 MB, and each ID takes 65 bytes.
+    """
     commands: list[tuple[str, ...]] = []
     monkeypatch.setattr(Repository, "run", lambda _, *args: commands.append(args))
     snapshots = [f"{number:064x}" for number in range(50_000)]

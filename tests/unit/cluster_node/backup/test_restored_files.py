@@ -1,4 +1,4 @@
-"""Restored files that cannot be deleted are reported, because they fill the disk."""
+"""Restored files that cannot be deleted are reported, because they would otherwise fill the disk unnoticed."""
 
 import errno
 import shutil

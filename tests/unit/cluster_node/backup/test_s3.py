@@ -195,7 +195,10 @@ def test_the_bucket_can_be_part_of_the_host_name(store: tuple[s3.Bucket, type[Fa
 
 
 def test_signature_depends_on_time_body_and_region() -> None:
-    """molecule/backup checks that a real store accepts the signature."""
+    """The signed headers cover the time, the body and the region, and do not reveal the secret key.
+
+    The scenario molecule/backup checks that a real store accepts the signature.
+    """
     headers = signed_headers("PUT", "store:9000", "/b/probe", b"x", KEYS, "eu-central-1", 1_369_353_600)
     assert headers["x-amz-date"] == "20130524T000000Z"
     assert headers["x-amz-content-sha256"] == hashlib.sha256(b"x").hexdigest()

@@ -30,7 +30,10 @@ def test_the_last_transaction_with_a_seqno_is_found() -> None:
 
 
 def test_the_xid_encodes_the_group_the_seqno_and_the_gtid() -> None:
-    """After this transaction, a MariaDB 10.11 server printed `Recovered position: e17933a0-...:18`."""
+    """The XID has the format from which MariaDB recovers its Galera position.
+
+    After a transaction with the expected XID, a real MariaDB 10.11 printed `Recovered position: e17933a0-...:18`.
+    """
     assert galera.format_xid(GROUP, 18, "166240495-173650443-15") == (
         "X'5753524550586966e17933a0eb6111f188daabb6e70128161200000000000000efa0e8090bb2590a0f00000000000000','',1"
     )
@@ -48,8 +51,8 @@ def logs(*positions: str) -> list[Backup]:
     ("numbered", "expected"),
     [
         ({"b1": ("9-7-20", 31)}, (2, {"gtid": "9-7-20", "seqno": 31})),
-        ({"b0": ("9-7-9", 12)}, (1, {"gtid": "9-7-9", "seqno": 12})),  # the last fetch has only DDL
-        ({"b0": ("9-7-5", 12)}, (0, {"gtid": "9-7-5", "seqno": 0})),  # the copy contains the transaction
+        ({"b0": ("9-7-9", 12)}, (1, {"gtid": "9-7-9", "seqno": 12})),  # the last binlog backup has only DDL
+        ({"b0": ("9-7-5", 12)}, (0, {"gtid": "9-7-5", "seqno": 0})),  # already in the full backup
         ({}, (0, {"gtid": "9-7-5", "seqno": 0})),
     ],
 )
@@ -76,7 +79,11 @@ def test_replicas_can_use_every_position() -> None:
 def test_position_is_stored_and_checked(
     monkeypatch: pytest.MonkeyPatch, wanted: int, found: int, statements: int
 ) -> None:
-    """The backup is at position 12. The cases: binary logs up to 31, no binary logs, and a failure to store 31."""
+    """The Galera position is stored in the restored data, and is then read back as a check.
+
+    The backup is at position 12. In the first case, binary logs advance it to 31. In the second case, there are no
+    binary logs, so nothing is stored. In the third case, storing 31 has no effect, which is an error.
+    """
     executed: list[str] = []
     positions = iter([(GROUP, 12), (GROUP, found)])
     monkeypatch.setattr(galera, "read_position", lambda _: next(positions))
@@ -97,7 +104,10 @@ def test_position_is_stored_and_checked(
 
 @pytest.mark.parametrize("mode", ["replication", "group_replication"])
 def test_mysql_server_reports_its_exact_position(monkeypatch: pytest.MonkeyPatch, mode: str) -> None:
-    """If a node's position included transactions that the node lacks, the node would never receive them."""
+    """With MySQL, the position that the restored server reports replaces the expected position.
+
+    If a node's position included transactions that the node lacks, the node would never receive them.
+    """
     monkeypatch.setattr(MySQL, "position", lambda *_: f"{OTHER}:1-3,{GROUP}:1-17")
     position = {"gtid": f"{GROUP}:1-20", "seqno": 0}
     database = {"engine": "mysql", "mode": mode}

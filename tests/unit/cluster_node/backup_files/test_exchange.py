@@ -119,7 +119,10 @@ def test_database_in_use_is_not_replaced(tmp_path: Path) -> None:
 def test_a_snapshot_is_converted_to_the_files_of_its_service(
     paths: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The service's snapshot program creates new files from the unpacked snapshot before the service stops."""
+    """The service's snapshot program converts the unpacked snapshot to data files in the step `receive`.
+
+    That step comes before the service is stopped, and leaves the live files unchanged.
+    """
     monkeypatch.setattr(exchange, "UNPACK_COMMAND", ["true"])
     monkeypatch.setattr(exchange, "snapshot_programs", lambda: {"sessions": "redis.snapshots"})
 

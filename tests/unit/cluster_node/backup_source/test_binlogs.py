@@ -21,7 +21,7 @@ LOGS = {
     "b4": ("9-9-1,1-1-99", []),
 }
 LAST_LOGS = {name: LOGS[name] for name in ("b3", "b4")}
-COPIED_NODE_LOGS = {"b1": ("", ["1-1-60"]), "b2": ("1-1-80", [])}  # b1 has no start position, yet begins at 60
+COPIED_NODE_LOGS = {"b1": ("", ["1-1-60"]), "b2": ("1-1-80", [])}  # b1 has no start position, but begins at 60
 MYSQL_LOGS = {"b1": "", "b2": f"{A}:1-50", "b3": f"{A}:1-80", "b4": f"{A}:1-90:92"}
 
 
@@ -63,7 +63,10 @@ def test_the_log_is_not_closed_without_changes(monkeypatch: pytest.MonkeyPatch) 
 def test_no_log_is_closed_while_commits_wait_for_a_replica(
     monkeypatch: pytest.MonkeyPatch, engine: str, name: str, clients: str, status: str, waits: bool
 ) -> None:
-    """Closing the log would also wait for a replica, and would block new replicas meanwhile."""
+    """If commits are waiting for a replica's acknowledgement, the request is refused and the log stays open.
+
+    Closing the log would have to wait for a replica too, and would block new replicas meanwhile.
+    """
     mysql = MySQL(f"{A}:1-9", "", {"b1": "", "b2": ""})
     server = use_server(monkeypatch, MariaDB("1-1-99", LOGS) if engine == "mariadb" else mysql)
     server.status = {f"Rpl_semi_sync_{name}_clients": clients, f"Rpl_semi_sync_{name}_status": status}
@@ -146,7 +149,10 @@ def test_stream_is_a_tar(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Non
 
 
 def test_a_copied_node_of_a_second_site_does_not_hide_its_missing_logs(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The node's first log claims to begin after transaction 210, but its data was copied at transaction 411."""
+    """A node that got its data from another site reports that it lacks the logs from before that transfer.
+
+    The node's first log claims to begin after transaction 210, but the node's data was copied at transaction 411.
+    """
     logs = {"b1": ("1-2-210", []), "b2": ("1-2-210", ["1-1-412"]), "b3": ("1-1-412", [])}
     server = use_server(monkeypatch, MariaDB("1-1-412", logs))
     server.from_other_site = "1-1-412"

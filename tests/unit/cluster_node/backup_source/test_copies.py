@@ -14,7 +14,10 @@ from cluster_node.backup_source.table_digests import digest_query
 
 
 def test_failed_start_does_not_block_the_next_copy(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """The data files are missing while a restore replaces them."""
+    """After a copy has failed to start, the next copy can start.
+
+    Here the start fails because the data files are missing, as they are while a restore replaces them.
+    """
     monkeypatch.setattr(copies, "RUN", str(tmp_path))
     monkeypatch.setattr(mariadb, "BACKUP_COMMAND", ["true"])
     engine = ENGINES["mariadb"]
@@ -32,7 +35,10 @@ def test_failed_start_does_not_block_the_next_copy(monkeypatch: pytest.MonkeyPat
 
 
 def test_missing_data_files_at_the_end_are_reported(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """The stream has already started, so the reason can only be reported in the result of the copy."""
+    """If the data files disappear during a copy, the stored result of the copy reports that.
+
+    The error cannot be sent as the response, because the stream has already started.
+    """
     monkeypatch.setattr(copies, "RUN", str(tmp_path))
     monkeypatch.setattr(mariadb, "BACKUP_COMMAND", ["true"])
     monkeypatch.setattr(copies, "data_files_id", lambda: "x")
@@ -48,7 +54,10 @@ def test_missing_data_files_at_the_end_are_reported(monkeypatch: pytest.MonkeyPa
 def test_leftovers_of_a_killed_copy_are_removed(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, exists: bool
 ) -> None:
-    """The server continues to copy until its connection is killed."""
+    """The cleanup removes the files of a killed copy, and kills the MySQL connection that was making the copy.
+
+    Otherwise the server would continue to write the copy.
+    """
     folder = tmp_path / "copy"
     monkeypatch.setattr(mysql_clone, "CLONE_DIR", str(folder))
     if exists:
@@ -91,7 +100,7 @@ def test_leftovers_are_removed_when_the_server_is_back(monkeypatch: pytest.Monke
 
 @pytest.mark.parametrize("prefix", ["xtrabackup_", "mariadb_backup_"], ids=["10.11", "11.8"])
 def test_a_mariadb_copy_has_lsn_and_position(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, prefix: str) -> None:
-    """Releases of mariabackup use different names for the same files."""
+    """A copy's LSN and position are read from mariabackup's files, whose names differ between releases."""
     (tmp_path / f"{prefix}checkpoints").write_text("from_lsn = 0\nto_lsn = 45552\n")
     (tmp_path / f"{prefix}info").write_text("binlog_pos = filename 'binlog.000002', position '342'\n")
     server = SimpleNamespace(value=lambda *args: args[-1])
@@ -102,7 +111,10 @@ def test_a_mariadb_copy_has_lsn_and_position(monkeypatch: pytest.MonkeyPatch, tm
 
 @pytest.mark.parametrize(("engine", "function"), [("mariadb", "MD5({})"), ("mysql", "SHA2({}, 256)")])
 def test_the_digest_of_a_table_hashes_each_value_separately(engine: str, function: str) -> None:
-    """Values are not converted with HEX first, because HEX would round numbers and double the size of texts."""
+    """The query hashes each value of a row directly, and then hashes the joined results.
+
+    Values are not converted with HEX first, because HEX would round numbers and double the size of texts.
+    """
     sql = digest_query(ENGINES[engine], "shop", "or`ders", [("price", "decimal"), ("weight", "float")])
     price, weight = function.format("`price`"), function.format("`weight` + 0e0")
     row = function.format(f"CONCAT_WS('/', COALESCE({price}, 'NULL'), COALESCE({weight}, 'NULL'))")

@@ -47,7 +47,10 @@ def test_copy_is_aborted_before_the_disk_is_full(monkeypatch: pytest.MonkeyPatch
 def test_client_gets_data_while_the_copy_is_made(
     monkeypatch: pytest.MonkeyPatch, capfdbinary: pytest.CaptureFixture[bytes]
 ) -> None:
-    """To keep the connection alive, empty tar entries are sent. The tar's last file overwrites these entries."""
+    """While MySQL makes the clone, the client receives empty tar entries, which keep the connection alive.
+
+    The entries have the same name as the archive's last file, so that file overwrites them during unpacking.
+    """
     monkeypatch.setattr(mysql_clone, "KEEPALIVE_SECONDS", 0.0)
     monkeypatch.setattr(mysql_clone.sys, "stdout", open(1, "w", closefd=False))  # noqa: SIM115
     worker = Thread(target=Event().wait, args=(0.7,))

@@ -1,4 +1,4 @@
-"""Mount points are recognised in a real mount namespace (0.3 s)."""
+"""Mount points are recognised. The test uses a real mount namespace, and takes 0.3 s."""
 
 import subprocess
 import sys

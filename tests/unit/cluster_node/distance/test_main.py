@@ -23,7 +23,7 @@ def test_overdue_packets_are_released_with_one_verdict() -> None:
 
 
 class Simulation:
-    """A clock, and a queue at which packets arrive at given times. Raises EOFError once all packets have left."""
+    """A clock, and a queue at which packets arrive at given times. Raises EOFError after the last packet."""
 
     def __init__(self, arrivals: list[float]) -> None:
         self.arrivals, self.now, self.seen = arrivals, 0.0, 0

@@ -29,5 +29,8 @@ def test_the_id_is_found_after_other_attributes() -> None:
 
 
 def test_an_error_message_has_no_packet_id() -> None:
-    """The kernel replies to a verdict with ENOENT if it has dropped the packets in the meantime."""
+    """An error message from the kernel is not mistaken for a packet.
+
+    The kernel sends the error ENOENT if it is told to accept packets that it has already dropped.
+    """
     assert packet_id(bytes.fromhex("14000000 0200 0000 00000000 00000000 feffffff")) is None

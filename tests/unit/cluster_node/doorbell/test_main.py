@@ -23,11 +23,11 @@ def is_accepted(mode: str, path: str, state: dict[str, str], max_lag: float) -> 
     ("change", "write", "read"),
     [
         ({}, True, True),
-        ({"read_only": "1"}, False, True),  # fenced
+        ({"read_only": "1"}, False, True),  # fenced: its writes are blocked
         ({"free_bytes": "1000000"}, False, True),  # its disk is almost full
         ({"leaving": "1"}, False, True),  # a switchover to another node has started
         ({"wsrep_local_recv_queue": "101"}, True, False),  # far behind
-        ({"wsrep_local_state": "2"}, True, False),  # sends a copy to another node
+        ({"wsrep_local_state": "2"}, True, False),  # sends its data to a joining node
         ({"wsrep_local_state": "1"}, False, False),  # is joining the group
         ({"wsrep_cluster_status": "non-Primary"}, False, False),  # in the minority
         ({"wsrep_ready": "OFF"}, False, False),
@@ -111,7 +111,7 @@ MEMBER = {
     [
         ({}, True, True),
         ({"member_role": "SECONDARY", "super_read_only": "1"}, False, True),
-        ({"super_read_only": "1"}, False, True),  # fenced, or elected and not ready
+        ({"super_read_only": "1"}, False, True),  # fenced, or just elected as the primary and not ready yet
         ({"unreachable": "1"}, True, True),
         ({"unreachable": "2"}, False, False),  # in the minority, but still ONLINE
         ({"members": "2", "unreachable": "1"}, False, False),

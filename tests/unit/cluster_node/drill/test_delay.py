@@ -1,4 +1,4 @@
-"""Without netem, a thread delays the packets."""
+"""If the kernel's netem is not available, a thread delays the packets instead."""
 
 import socket
 import threading

@@ -1,6 +1,7 @@
 """The fault "lost disk" hides the data under a file system in memory (tmpfs).
 
-The fault begins only if a copy of the data fits into memory. When it ends, only the tmpfs is unmounted.
+The fault begins only if a copy of the data fits into memory. When the fault ends, only the tmpfs is
+unmounted, never the real data disk.
 """
 
 import pytest

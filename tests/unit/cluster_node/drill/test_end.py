@@ -86,7 +86,11 @@ def test_a_mount_point_counts_as_replaced() -> None:
 
 
 def test_the_true_time_is_stored_before_the_clock_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Without the stored time, nothing would restart time synchronisation after a failure."""
+    """The true time is stored before time synchronisation is stopped.
+
+    Ending the fault restarts time synchronisation only if the stored time exists. If the time were stored later, a
+    failure in between would leave time synchronisation stopped.
+    """
     stored = tmp_path / "true-time"
     monkeypatch.setattr(machine, "BOOT_TIME_FILE", str(stored))
     monkeypatch.setattr(machine, "refuse_container", lambda: None)
@@ -98,7 +102,10 @@ def test_the_true_time_is_stored_before_the_clock_changes(tmp_path: Path, monkey
 
 
 def test_a_new_fault_is_refused_if_the_previous_one_failed_to_end(folder: Path, tmp_path: Path) -> None:
-    """The program that starts a fault runs here with other paths, and without systemd."""
+    """A new fault is refused while the request file of an earlier fault still exists.
+
+    The test runs the real program that starts a fault, but with temporary paths and fake systemd commands.
+    """
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "systemctl").write_text("#!/bin/sh\nexit 3\n")  # no fault is active

@@ -27,7 +27,10 @@ def test_either_check_is_enough_to_detect_a_container(monkeypatch: pytest.Monkey
 
 @pytest.mark.parametrize("fault", [machine.cut_power, machine.shift_clock])
 def test_nothing_is_changed_before_the_check(monkeypatch: pytest.MonkeyPatch, fault: object) -> None:
-    """The functions that would change the machine are replaced with fakes that record each call."""
+    """In a container, the fault is refused before it changes any file, unit or clock.
+
+    The functions that would change the machine are replaced with fakes that record each call.
+    """
     changed: list[str] = []
     monkeypatch.setattr(machine, "open", lambda *_, **__: changed.append("file"), raising=False)
     monkeypatch.setattr(machine, "systemctl", lambda *_: changed.append("unit"))

@@ -58,7 +58,10 @@ def run_on(node: str, monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 def test_the_leader_is_last_and_transfers_its_leadership(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A member is full, so old values are removed first, and the alarm is cleared last."""
+    """The followers are defragmented first. The leader then hands over its leadership and is defragmented.
+
+    One member has the alarm NOSPACE, so old values are removed at the start, and the alarm is cleared at the end.
+    """
     expected = ["n1 kv/compaction", "n2 defragment", "n3 defragment", "n1 transfer-leadership", "n1 defragment"]
     assert run_on("n1", monkeypatch) == expected
     assert LOG[-2:] == ["n1 alarm", "n1 alarm"]

@@ -76,7 +76,10 @@ def test_a_node_that_lost_its_data_leaves(cluster: Cluster) -> None:
 
 
 def test_a_member_that_is_down_is_removed_first(cluster: Cluster) -> None:
-    """etcd refuses to remove a working member while another one is down."""
+    """If etcd refuses to remove one former member, another former member is removed first.
+
+    etcd refuses to remove a working member while another member is down.
+    """
     cluster.members.append(entry(5))
     cluster.refused = {"n1": 1}
     assert membership.remove_former_members() == {"removed": ["n5", "n1"]}

@@ -1,6 +1,6 @@
 """A Galera node that fails to catch up after a crash is restarted without its data.
 
-This happens only if the old data can be moved aside. In all other cases, the node is not restarted.
+The old data is moved aside, not deleted. If the data cannot be moved, the node is not restarted.
 """
 
 import shutil

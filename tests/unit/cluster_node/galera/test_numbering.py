@@ -1,4 +1,4 @@
-"""A node returns to the GTID domain and server id of its group, and never reuses a sequence number."""
+"""A Galera node switches back to its group's GTID domain and server id, and never reuses a sequence number."""
 
 import pytest
 
@@ -9,10 +9,10 @@ from cluster_node.mariadb.gtid import GAP
 
 
 class Server:
-    """A server in the group with domain 7.
+    """A fake server in a Galera group whose GTID domain is 7.
 
-    A "jump" is a transaction that skips a range of sequence numbers. The query for the last jump returns the
-    values in `jumps`, one per call. A new jump succeeds only after all these values have been read.
+    A "jump" is a transaction that skips a range of sequence numbers. Each query for the last jump returns the next
+    value in `jumps`. While `jumps` still has values, writing a new jump fails, as if another node had been faster.
     """
 
     def __init__(self, in_use: str, *jumps: str, mode: int = 1, ready: str = "ON", obeys: bool = True) -> None:
@@ -119,6 +119,9 @@ def test_a_write_with_the_wrong_id_causes_a_jump(correct) -> None:
 
 
 def test_the_numbers_of_lost_writes_are_not_used_again(correct) -> None:
-    """Joining nodes use the server id of their last GTID. So a new jump uses that id, not an earlier jump's id."""
+    """The new jump uses the server id of the last GTID (11), not that of the earlier jump (13).
+
+    This is necessary because nodes that join the group also use the server id of their last GTID.
+    """
     server = correct(Server("7-11-5000", "1\t13\t40\n"), "--first", "--gap")
     assert server.rows == [f"(2, 11, {5000 + 2 * GAP})"]

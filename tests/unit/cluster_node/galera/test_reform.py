@@ -1,4 +1,7 @@
-"""A Galera node with an outdated view (member list) pauses its server, so that the others can form the group."""
+"""After all Galera nodes crashed, a node with an outdated view (member list) pauses its server.
+
+The other nodes cannot form the group again while that node is connected, and the pause disconnects it.
+"""
 
 import signal
 

@@ -1,4 +1,7 @@
-"""If a node crashed while it was its group's only member, it does not start while another node's server runs."""
+"""A Galera server does not start if it would form a second group.
+
+That would happen if the node crashed as the only member of its group, and another node's server is running now.
+"""
 
 import socket
 from contextlib import ExitStack

@@ -9,7 +9,7 @@ from cluster_node.galera import state
 
 
 def test_a_server_that_refuses_the_client_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Otherwise the server would be considered outside its group, and would be stopped."""
+    """If the refusal were ignored, the server would seem to be outside its group, and would be stopped."""
     refusal = "ERROR 2026 (HY000): TLS/SSL error: unable to get local issuer certificate"
     monkeypatch.setattr(state, "run", lambda *args: subprocess.CompletedProcess(args, 1, "", refusal))
     with pytest.raises(SystemExit, match="unable to get local issuer certificate"):
@@ -46,6 +46,9 @@ def test_an_unknown_position_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_pa
 
 
 def test_an_interrupted_copy_counts_as_the_oldest_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """A server cannot read a partial copy of the data. The other nodes must still be able to start the group."""
+    """The server cannot read its position from partially copied data, so the position counts as -1.
+
+    An error would be wrong here, because it would keep the other nodes from starting the group.
+    """
     (tmp_path / "sst_in_progress").touch()
     assert position(monkeypatch, tmp_path, f"uuid: {GROUP}\nseqno: -1\n", "[ERROR] Aborting") == (GROUP, -1)

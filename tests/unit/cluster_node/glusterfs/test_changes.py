@@ -1,4 +1,7 @@
-"""The commands that make the pool's volumes match the settings."""
+"""The commands that make the volumes of a GlusterFS pool match the settings.
+
+Each share is one volume. A brick (called a "copy" in the test names) is one node's replica of a volume.
+"""
 
 import pytest
 
@@ -55,7 +58,11 @@ def test_one_copy_moves_at_a_time() -> None:
 
 
 def test_a_node_is_allowed_to_connect_before_it_gets_a_copy() -> None:
-    """To move a brick, GlusterFS mounts the share on the new node. Without access, the move stops half-way."""
+    """The volume's options, which list the allowed nodes, are set before the brick is moved.
+
+    To move a brick, GlusterFS mounts the share on the new node. If the new node were not yet allowed to connect,
+    the move would stop half-way.
+    """
     planned = commands(share(A, B, D), Volume(True, share(A, B, C).bricks, {}))
     assert [text.split()[1] for text in planned] == ["set", "replace-brick"]
 

@@ -25,7 +25,10 @@ def test_no_copy_is_created_on_an_unmounted_disk(monkeypatch: pytest.MonkeyPatch
 def test_a_node_does_not_use_the_old_files_of_its_former_copy(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, nodes: tuple[str, ...], *, kept: bool
 ) -> None:
-    """Node b reports that the nodes in `nodes` have a brick. The test runs as node a."""
+    """Node a keeps using its brick directory only if the volume still has a brick on node a.
+
+    The test runs as node a, which asks node b. `nodes` are the nodes that have a brick according to node b.
+    """
     share = Share("uploads", f"{tmp_path}/uploads", ["a", "b"], False, {})
     Path(share.brick).mkdir(parents=True)
     monkeypatch.setattr(disks, "mount_points", list)
@@ -45,7 +48,10 @@ def test_a_node_does_not_use_the_old_files_of_its_former_copy(
 def test_an_empty_brick_that_is_not_running_counts_as_lost(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, *, known: bool, up: bool, lost: bool
 ) -> None:
-    """Moving a brick to this node failed half-way. `known` is whether the brick belongs to the share."""
+    """The brick is empty because moving it to this node failed half-way.
+
+    `known` is whether the brick already belongs to the share's volume, and `up` is whether the brick is running.
+    """
     share = Share("uploads", str(tmp_path), ["a", "b"], False, {})
     Path(share.brick, ".glusterfs").mkdir(parents=True)
     monkeypatch.setattr(disks, "has_data", lambda _: known)

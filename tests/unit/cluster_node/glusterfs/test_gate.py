@@ -1,4 +1,7 @@
-"""A flag controls whether a brick is open (accepts writes) or closed (read-only)."""
+"""A flag file controls whether a GlusterFS brick is open (accepts writes) or closed (read-only).
+
+A "lease" is a time limit after which the flag file expires.
+"""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A replaced machine rejoins the pool."""
+"""A new machine that replaces a node rejoins the GlusterFS storage pool under the node's former ID."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""A MySQL server rejoins its group, and leaves the group if its commits wait for each other."""
+"""A MySQL server rejoins its group by itself. If its commits are stuck, it leaves the group to join it again."""
 
 import time
 from typing import Any
@@ -16,7 +16,7 @@ STUCK = ({"Id": 7, "Time": 12, "State": WAITING},)
 
 
 class Server:
-    """A server with these members and variables. `executed` records the statements that change something."""
+    """A fake server that sees the members in `group`. `executed` records the statements that change something."""
 
     def __init__(
         self, group: Any, *, starting: int = 0, offline: int = 0, account: Any = ACCOUNT, sessions: Any = ()

@@ -21,12 +21,12 @@ def test_replaced_files_are_found_in_the_memory_map(path: str, is_replaced: bool
 @pytest.mark.parametrize(
     ("unit", "restarts"),
     [
-        ("ifup@eth0.service", False),  # it runs the DHCP client, so the interface would go down
+        ("ifup@eth0.service", False),  # it runs the DHCP client, so a restart would take the interface down
         ("networking.service", False),
         ("systemd-networkd.service", False),
         ("NetworkManager.service", False),
         ("wg-quick@wg0.service", False),
-        ("docker.service", False),  # containers that have no restart policy would stay stopped
+        ("docker.service", False),  # after a restart, containers without a restart policy would stay stopped
         ("containerd.service", False),
         ("dbus.service", False),
         ("nginx.service", True),

@@ -14,7 +14,10 @@ from cluster_node.logs import reader
 
 @pytest.fixture
 def stored(tmp_path: Path) -> dict[str, Path]:
-    """Return log directories with four files: current (with a duplicate line), rotated, compressed, security."""
+    """Return log directories with four files.
+
+    They are a current log (with a duplicate line), a rotated log, a compressed log and a security log.
+    """
     folders = {"logs": tmp_path / "logs", "security": tmp_path / "security"}
     (folders["logs"] / "web1").mkdir(parents=True)
     folders["security"].mkdir()

@@ -70,9 +70,10 @@ def test_rsyslog_is_stopped_while_free_space_is_low(monkeypatch: pytest.MonkeyPa
 def test_rsyslog_does_not_run_with_an_expired_certificate(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, seconds: int | None, accepted: bool
 ) -> None:
-    """An expired certificate would make the senders discard their queues.
+    """rsyslog is not started if its certificate has expired or is about to expire.
 
-    If the certificate is unreadable (`seconds` is None), rsyslog is still started.
+    Senders discard their queued logs if the receiver presents an expired certificate. `seconds` is the time until
+    the certificate expires. If the certificate is unreadable (`seconds` is None), rsyslog is still started.
     """
     config, path = tmp_path / "receiver.conf", tmp_path / "my cert.pem"
     config.write_text(f'input(type="imrelp" tls.myCert="{path}")')

@@ -1,4 +1,7 @@
-"""After a full disk, a log sender reads the journal again, starting before the last records that it queued."""
+"""A full disk can make a log sender lose its position in the journal.
+
+The sender then reads the journal again, starting shortly before the last records that it queued.
+"""
 
 import os
 from types import SimpleNamespace

@@ -65,7 +65,7 @@ def test_the_id_of_a_record_depends_on_its_content_only() -> None:
 
 
 class Folder:
-    """The directory of a receiver, with one stream."""
+    """The log directory of a receiver, with one stream (a log file together with its rotated files)."""
 
     name = "logs/web1/nginx"
 

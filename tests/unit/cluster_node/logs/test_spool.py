@@ -59,7 +59,11 @@ def test_data_after_the_write_position_is_removed(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("sent", "again"), [(0, 0), (1, 1), (30, 8)])
 def test_the_last_sent_records_are_sent_again(tmp_path: Path, sent: int, again: int) -> None:
-    """The text of each record looks like several records. The stored length shows that it is only one record."""
+    """The repair moves the read position back by up to eight records, so that these are sent again.
+
+    The text of each record imitates a record boundary. The repair must use the stored length instead of the text
+    to find where a record ends.
+    """
     rows = [record(b"%d\n>End\n.\n" % number + record(b"forged")) for number in range(40)]
     offset = len(b"".join(rows[:sent]))
     index = write_queue(

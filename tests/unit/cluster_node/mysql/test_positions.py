@@ -112,7 +112,7 @@ def test_missing_transactions_are_listed_by_their_source() -> None:
 
 @given(LOGS, st.integers(1, 12))
 def test_the_history_up_to_a_position_is_complete(log: list[int], count: int) -> None:
-    """The history is complete up to the position, even for servers that have stopped writing."""
+    """The result ends at the position, and includes each server that wrote before the position but not after."""
     prefix = log[:count]
     earlier = gtid.history_until(history(log), position(prefix))
     assert ",".join(earlier[-1:]) == position(prefix)
@@ -169,7 +169,7 @@ def test_positions_are_merged() -> None:
 
 
 def test_local_transactions_of_a_node_are_left_out() -> None:
-    """MySQL has no GTID domains, so all its transactions count as replicated."""
+    """For MariaDB, only the replicated GTID domain is kept. MySQL has no domains, so all its GTIDs are kept."""
     assert positions.in_domain("7-7-1,1-1-5, 1-2-6", 1) == "1-1-5,1-2-6"
     assert gtid.outside_domain("7-7-1,1-1-5, 1-2-6", 1) == "7-7-1"
     assert positions.in_domain(f"{FIRST.upper()}:1-3,\n {SECOND}:4", 7) == f"{FIRST}:1-3,{SECOND}:4"

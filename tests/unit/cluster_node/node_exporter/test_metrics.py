@@ -78,7 +78,7 @@ def test_invalid_run_records_produce_no_metrics(tmp_path: Path) -> None:
 
 
 class Site(http.server.BaseHTTPRequestHandler):
-    """A site that responds with 204 for its own host name, and with 404 for other names."""
+    """A website that responds with 204 for its own host name, and with 404 for other names."""
 
     def do_GET(self) -> None:
         self.send_response(204 if self.headers["Host"] == "shop.example.com" else 404)
@@ -197,7 +197,7 @@ def test_metrics_are_grouped_by_name() -> None:
 
 
 def metrics_of_files(record: Path, files: dict[Path, bytes], digests: dict[Path, bytes]) -> list[Row]:
-    """Write `files` and return their metrics. `digests` has the contents that the last run wrote."""
+    """Write `files` and return their metrics. `digests` has the contents that `cluster` last wrote to them."""
     for path, content in files.items():
         path.write_bytes(content)
     recorded = {str(path): hashlib.sha256(content).hexdigest() for path, content in digests.items()}

@@ -112,7 +112,10 @@ MANAGED_FILES = {
     ],
 )  # fmt: skip
 def test_unneeded_units_are_found(monkeypatch: pytest.MonkeyPatch, wanted: list[str], ended: list[str]) -> None:
-    """The result omits needed units, units that cluster has not set up (nginx), and database servers."""
+    """A running unit is unneeded if `cluster` set it up and it is not in `wanted`.
+
+    Units that `cluster` has not set up (nginx) are never reported, and neither is the database server `mariadb`.
+    """
     running = {
         *ended,
         "haproxy",

@@ -20,7 +20,7 @@ OLD, NEW = b"REDIS0012" + DATA + b"checksum", b"REDIS0011" + DATA + bytes(8)
 def test_all_snapshots_get_an_rdb_version_that_valkey_supports(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The append-only file begins with a snapshot, so it must be converted too."""
+    """Both dump.rdb and the snapshot with which the append-only file begins are converted."""
     monkeypatch.setattr(conversion.pwd, "getpwnam", lambda _: pwd.getpwuid(os.getuid()))
     state = tmp_path / "sessions"
     paths = [state / "dump.rdb", state / "appendonlydir/appendonly.aof.1.base.rdb"]

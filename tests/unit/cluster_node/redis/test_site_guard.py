@@ -1,6 +1,7 @@
 """The site guard is a program that lets only one site of a cache accept writes.
 
-A primary accepts writes only while it has a "lease", which means that the Sentinels have recently confirmed it.
+A primary accepts writes only while it has a "lease", that is, while the Sentinels have recently confirmed that
+this server is the primary.
 """
 
 from types import SimpleNamespace

@@ -1,4 +1,7 @@
-"""A promotion races with the failover that the Sentinels start on their own."""
+"""Promoting a replica succeeds even if the requested failover is refused, provided the replica becomes primary.
+
+This can happen because the Sentinels may start a failover on their own at the same time.
+"""
 
 from types import SimpleNamespace
 

@@ -15,7 +15,7 @@ ACCOUNT = pwd.getpwuid(os.getuid()).pw_name
 
 
 class FakeServer:
-    """A server with these values of one type. Keys with the letter x expire in ten seconds."""
+    """A server whose `values` all have the type `kind`. Keys that contain the letter x expire in ten seconds."""
 
     def __init__(self, kind: str, values: dict[str, Any]) -> None:
         self.kind, self.values = kind, values

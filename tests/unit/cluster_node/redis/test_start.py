@@ -56,7 +56,7 @@ def test_a_primary_does_not_start_without_a_majority(monkeypatch: pytest.MonkeyP
 
 
 def test_a_server_starts_even_if_no_sentinel_responds(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """All nodes are new, or all of them start at the same time."""
+    """No Sentinel responds if all nodes are new, or if all nodes start at the same time."""
     assert config_after_start(monkeypatch, tmp_path, [""], synced=False) == "appendonly yes\n"
 
 

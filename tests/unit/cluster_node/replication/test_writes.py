@@ -26,7 +26,10 @@ class BusyServer(Server):
 def test_writes_continue_if_they_cannot_be_stopped(
     node: Node, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, is_fenced: bool
 ) -> None:
-    """Writes do not continue on a fenced database, because it must stay read-only."""
+    """If the server does not become read-only in time, `read_only` is switched off again.
+
+    The exception is a fenced database (one that was deliberately made read-only), which must stay read-only.
+    """
     server = node(BusyServer())
     monkeypatch.setattr(type(writes.engine()), "fence", str(tmp_path / "fenced.cnf"))
     if is_fenced:

@@ -36,7 +36,10 @@ def node(monkeypatch: pytest.MonkeyPatch) -> Node:
 
 
 def test_a_dead_mount_is_replaced_without_stopping_its_unit(node: Node) -> None:
-    """`systemctl stop` would also stop services with RequiresMountsFor. It also fails if the share is in use."""
+    """The dead mount is removed with `umount --lazy` instead of `systemctl stop`.
+
+    `systemctl stop` would also stop the services with RequiresMountsFor, and would fail if the share is in use.
+    """
     main.mount(PATH, UNIT, set())
     assert node.commands == [
         f"systemd-run --quiet --collect --service-type=oneshot umount --lazy {PATH}",

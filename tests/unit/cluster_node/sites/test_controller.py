@@ -1,4 +1,7 @@
-"""The controllers of two sites and a witness, on simulated servers and a simulated network.
+"""The controllers of a database with two sites, on simulated servers and a simulated network.
+
+The "witness" is a node at a third site that holds no data. The "lease" is how long a site continues to accept
+writes after it has lost contact with both the witness and the other site.
 
 The randomised test cuts links, restarts sites and switches the active site. It checks after every step that at
 most one site accepts writes, and at the end that both sites have the same data.
@@ -44,7 +47,7 @@ class Group:
 
 @dataclass
 class Node:
-    """A node, which also stands in for its server and for its view of the other nodes."""
+    """A node. The same object also fakes the node's database server and its view of the other nodes."""
 
     world: "Simulation"
     name: str
@@ -68,7 +71,10 @@ class Node:
 
 
 class Simulation:
-    """A simulation of both sites. It replaces the database engine, and makes `store` use the current node.
+    """A simulation of both sites.
+
+    The simulation acts as the database engine. It also patches the module `store`, so that each node's state is
+    kept in its `Node` object instead of on disk.
 
     `primaries` maps each site to the one node that is allowed to write. The mapping is empty for Galera.
     """

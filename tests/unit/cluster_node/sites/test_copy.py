@@ -1,4 +1,4 @@
-"""An incomplete copy of the other site never becomes the data of this site."""
+"""An incomplete copy of the other site's data is never installed as this site's data."""
 
 from contextlib import nullcontext
 from types import SimpleNamespace

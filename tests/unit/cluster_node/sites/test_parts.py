@@ -1,4 +1,8 @@
-"""Helpers of the site controller: histories, replication delay, the stored record, and saved writes."""
+"""Helpers of the controller for databases with two sites.
+
+A site starts a new "history" each time it begins to accept writes. The "record" says which site is active. "Saved
+writes" are writes that only one site has, and that were exported to a file.
+"""
 
 from dataclasses import asdict
 

@@ -1,4 +1,4 @@
-"""A former node of a database is stopped, unless it accepts writes."""
+"""On a node that no longer belongs to a database, the server is stopped, unless it is still the primary."""
 
 import json
 import subprocess
@@ -29,7 +29,10 @@ def test_a_server_is_stopped_unless_it_is_the_primary(tmp_path: Path, state: dic
 
 
 def test_an_alias_of_a_unit_is_ignored(tmp_path: Path) -> None:
-    """Debian's MariaDB package has the alias `mysql`. systemctl then prints `alias` with exit code 0."""
+    """A unit name that is only an alias, like `mysql` in Debian's MariaDB package, is not disabled.
+
+    For such a name, `systemctl is-enabled` prints `alias`, but exits with code 0 as it does for an enabled unit.
+    """
     result, log = stop_units(tmp_path, {}, 'case "$1" in is-enabled) echo alias;; *) exit 3;; esac')
     assert (result.returncode, result.stdout) == (0, "")
     assert "disable" not in log

@@ -1,4 +1,7 @@
-"""A standby copy (a delayed replica) gets a source to replicate from. Replication is corrected only if needed."""
+"""A standby server gets a source to replicate from, and its replication is corrected only if needed.
+
+A standby server (a "copy" in the test names) is a replica for local use, which can have a delay.
+"""
 
 import json
 from dataclasses import replace
@@ -35,7 +38,7 @@ def test_replication_is_corrected_only_if_necessary(
 
 
 class Server:
-    """The server of a standby copy, at the given GTID position."""
+    """A fake standby server at the given GTID position."""
 
     def __init__(self, position: str) -> None:
         self.position, self.executed = position, list[str]()

@@ -1,4 +1,4 @@
-"""The state of a standby copy (a delayed replica) is exported as Prometheus metrics."""
+"""The state of a standby server (a replica for local use) is exported as Prometheus metrics."""
 
 from pathlib import Path
 

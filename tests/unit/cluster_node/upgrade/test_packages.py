@@ -92,7 +92,10 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path]:
 def test_an_interrupted_upgrade_checks_the_removals_again(
     files: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The node lost power while it read the package lists of the new release."""
+    """The node loses power while it reads the new release's package lists. The repeated upgrade is still checked.
+
+    The repeated upgrade is refused because it would remove the package `shop`, and the old sources are restored.
+    """
 
     def lose_power(_: list[str]) -> str:
         raise KeyboardInterrupt
@@ -109,7 +112,7 @@ def test_an_interrupted_upgrade_checks_the_removals_again(
 
 
 def test_a_repeated_request_waits_for_the_first(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The first request keeps running on the node after its connection is lost."""
+    """A request keeps running on the node after its connection is lost, so a repeated request must wait for it."""
     monkeypatch.setattr(packages, "LOCK", str(tmp_path / "lock"))
     monkeypatch.setattr(sys, "argv", ["-", "{}"])
     ended = Event()

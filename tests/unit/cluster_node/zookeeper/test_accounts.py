@@ -34,7 +34,7 @@ class Cluster:
 
 
 def apply(cluster: Cluster, *accounts: tuple[str, str]) -> list[str]:
-    """Apply these accounts, each with a key, and return the changes."""
+    """Apply accounts that are given as (name, key prefix), and return a description of each change."""
     rows: list[dict[str, Any]] = [{"name": name, "password": "p", "prefixes": [key]} for name, key in accounts]
     applied = []
     for description, action in plan_changes(cluster, {"password": "r", "accounts": rows}):  # type: ignore[arg-type]

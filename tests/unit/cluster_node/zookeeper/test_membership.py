@@ -55,7 +55,10 @@ def test_a_new_node_replaces_a_former_member(cluster: Cluster) -> None:
 def test_an_unreachable_former_member_leaves_before_the_new_one_starts(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The former member might be the leader. The new node could then not reach the leader to copy the data."""
+    """A former member that the new node cannot reach is removed from the ensemble first.
+
+    The former member might be the leader. If it stayed, the new node would be unable to copy the data from it.
+    """
     at_start = []
 
     def start_first(*_: object) -> None:

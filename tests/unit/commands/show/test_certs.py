@@ -18,7 +18,7 @@ MISSING = GOOD | {"expires": None, "warning": "it is missing; next: cluster up"}
 
 
 def test_a_good_certificate_is_one_line() -> None:
-    """Names do not repeat their domain, and a missing certificate is reported."""
+    """A name is not listed again with the cluster's domain appended. A missing certificate is reported."""
     document = {"nodes": {"db1": {"main": GOOD}, "db2": {"main": MISSING}}, "unreachable": [], "warning": ""}
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)
     console.print(certificates_table(document))

@@ -79,7 +79,7 @@ def render_lines(status: dict[str, Any]) -> list[str]:
 
 
 def test_a_healthy_node_is_one_line_of_at_most_80_columns() -> None:
-    """A stack with all tiers needs one line per node, and no text is truncated."""
+    """Even with load balancers, web servers and a database, each node takes one line, and no text is truncated."""
     lines = render_lines(document())
     assert [line.split()[:3] for line in lines[3:10]] == [
         [name, f"10.89.44.{11 + i}", "ok"] for i, name in enumerate(NAMES)

@@ -1,4 +1,4 @@
-"""A node gets an incremental transfer if the cache of another node has all missing transactions."""
+"""A restored Galera node can catch up incrementally only if another node's cache has all transactions it lacks."""
 
 import re
 
@@ -29,7 +29,10 @@ def test_the_cache_of_a_node_is_parsed() -> None:
 
 
 def test_a_part_of_the_cache_is_reserved() -> None:
-    """The oldest part of Galera's cache is a safety margin. A node that needs this part gets a full copy."""
+    """The oldest transactions in Galera's cache do not count as available, because they are a safety margin.
+
+    A node that needs one of those transactions gets a full copy of the data.
+    """
     assert required_seqno({"db1": cache(1, 50), "db2": cache(3, 51)}) == 1
     assert required_seqno({"db1": cache(1000, 65000)}) == 2000
     assert required_seqno({"db1": cache(1, 2_000_000_000)}) == 1 + (2 << 20)

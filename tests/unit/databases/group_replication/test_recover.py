@@ -1,4 +1,4 @@
-"""The nodes' replies determine the reported state of a MySQL group, and what the database commands decide."""
+"""Tests for the status of a MySQL group and for the database commands' decisions, given the nodes' replies."""
 
 from dataclasses import dataclass, field
 from types import SimpleNamespace
@@ -219,7 +219,7 @@ def test_a_fence_needs_all_nodes() -> None:
 
 
 def test_a_dead_member_has_no_vote() -> None:
-    """The group still reports a dead member as ONLINE for a few seconds."""
+    """A member that does not reply is not counted, although the group briefly still reports it as ONLINE."""
     status = status_of({node: text for node, text in healthy_group().items() if node != "db3"})
     assert (status["quorum"]["present"], status["may_fail"]) == (2, 0)
 

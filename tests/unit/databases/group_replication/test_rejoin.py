@@ -40,7 +40,10 @@ class FakeLive:
 
 
 def test_a_failed_copy_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Damaged data has the same GTIDs as a copy, so GTIDs do not show whether the data was replaced."""
+    """A failed copy is detected even if the node has the same GTIDs as the donor.
+
+    A node with damaged data can have the right GTIDs, so they do not show whether the copy replaced the data.
+    """
     monkeypatch.setattr(rejoin, "wait_for_server", lambda *_: None)
     monkeypatch.setattr(rejoin, "member_states", lambda _: NODES)
     rejoin.clone_donor(cast("LiveDatabase", FakeLive(copied=True)), "db3", "db2", "/old")

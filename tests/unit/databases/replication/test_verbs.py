@@ -186,7 +186,10 @@ def test_an_interrupted_failover_is_not_repeated() -> None:
 
 
 def test_a_former_primary_that_lacks_later_writes_is_not_promoted() -> None:
-    """MariaDB reuses the sequence numbers of lost transactions, so the highest number may not be the latest."""
+    """The node with the latest writes is promoted, although a former primary has a higher GTID sequence number.
+
+    The former primary's number can be higher because MariaDB reuses the sequence numbers of lost transactions.
+    """
     former = {"running": True, "position": "7-1-12", "history": "7-1-12"}
     later = orphan(follows="db2") | {"position": "7-2-11", "history": "7-1-10,7-2-11", "received": "7-2-11"}
     database = live(former, DOWN, later)
@@ -198,7 +201,10 @@ def test_a_former_primary_that_lacks_later_writes_is_not_promoted() -> None:
 
 
 def test_a_node_without_a_source_is_promoted_if_it_has_all_writes() -> None:
-    """A failover was interrupted after the promotion, and the new primary restarted."""
+    """A repeated failover promotes the same node again.
+
+    The first failover was interrupted after it had promoted db2, and db2 has restarted since then.
+    """
     promoted = {"running": True, "position": "7-2-13", "history": "7-1-12,7-2-13"}
     assert steps_of_failover(live(DOWN, promoted, orphan(12)))[0] == "db2: promote 7-2-13"
 
@@ -235,7 +241,10 @@ def test_a_node_rejected_by_its_source_gets_a_copy() -> None:
 
 @pytest.mark.parametrize("dry", [True, False])
 def test_a_stopped_server_starts_only_under_the_lock(monkeypatch: pytest.MonkeyPatch, dry: bool) -> None:
-    """A dry run starts no server, because starting a former MySQL primary commits unacknowledged writes."""
+    """Only a real run starts the stopped server, and only while it holds the lock.
+
+    A dry run starts no server, because starting a former MySQL primary commits its unacknowledged writes.
+    """
     database = live(STOPPED, primary(), replica(follows="db2"))
     executed, answers = cast("FakeDatabase", database).did, cast("FakeDatabase", database).answers
 

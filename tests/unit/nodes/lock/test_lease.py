@@ -1,6 +1,7 @@
-"""Only one run at a time is allowed, even from several control machines. A file stands in for the node.
+"""Only one `cluster` command may change a cluster at a time, even if there are several control machines.
 
-The lock on a node is a lease: it expires unless the run renews it.
+A running command (a "run") locks the nodes. The lock on a node is a lease: it expires unless the run renews it. In
+these tests, a local file stands in for the node.
 """
 
 import subprocess
@@ -52,7 +53,7 @@ def ask(tmp_path: Path) -> SendRequest:
 
 
 def test_a_second_machine_is_refused_until_the_lease_ends(ask: SendRequest, clock: SimpleNamespace) -> None:
-    """The error names the owner. The lock of a killed run expires."""
+    """The refusal names the lock's owner. A lock that is not renewed, for example after a kill, expires."""
     assert ask("take", "one", "a")["state"] == "held"
     clock.now += 30
     expected = {"state": "taken", "owner": OWNER, "age": 30, "ends_in": LEASE_SECONDS - 30}
@@ -66,7 +67,10 @@ def test_a_second_machine_is_refused_until_the_lease_ends(ask: SendRequest, cloc
 
 
 def test_the_same_machine_takes_over_at_once(ask: SendRequest, clock: SimpleNamespace) -> None:  # noqa: ARG001
-    """A killed run does not block the same user on the same machine: the local lock shows that the run exited."""
+    """A killed run does not block a new run by the same user on the same control machine.
+
+    The new run already holds that machine's local lock, which proves that the earlier run has exited.
+    """
     ask("take", "one", "a")
     assert ask("take", "two", "a") == {"state": "held", "interrupted": "one", "remaining": []}
 
@@ -90,13 +94,16 @@ def test_nothing_is_left_on_the_node(ask: SendRequest, tmp_path: Path) -> None:
 
 
 def test_a_vanished_lock_is_taken_again_only_before_the_lease_expires(ask: SendRequest) -> None:
-    """A reboot removes the lock. Retaking it after the lease expired is unsafe: another run might have held it."""
+    """If a node's reboot removes the lock, the run takes the lock again only while its lease is still valid.
+
+    After the lease has expired, that would be unsafe, because another run might have held the lock in between.
+    """
     assert ask("renew", "one", "a", again=False)["state"] == "absent"
     assert ask("renew", "one", "a", again=True)["state"] == "held"
 
 
 def test_remaining_processes_of_a_killed_run_are_reported_and_terminated(ask: SendRequest) -> None:
-    """The run's processes are recognised by their environment. Other processes continue."""
+    """The killed run's processes are recognised by an environment variable. Other processes keep running."""
     ask("take", "one", "a")
     args = ["sleep", "300"]
     own = subprocess.Popen(args, env={program.RUN_VARIABLE: "one"})
@@ -142,7 +149,7 @@ def take_lock(run: Lease) -> None:
 
 
 def test_a_run_without_its_lock_stops(machine: Callable[[str], Lease], tmp_path: Path) -> None:
-    """A machine that was suspended for too long finds that another run has the lock, and exits with code 75."""
+    """A run exits with code 75 if another run has taken its lock, as after a long suspend of its machine."""
     first, second = machine("a"), machine("b")
     take_lock(first)
     refuse_expired(first.file.parent)

@@ -143,7 +143,7 @@ def test_a_redirect_is_listed_because_it_adds_hsts(monkeypatch: pytest.MonkeyPat
 
 
 def test_ipv6_addresses_of_a_load_balancer_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The frontends of the topology listen only on IPv4."""
+    """An IPv6 address is listed for the user's review, because the generated frontends listen only on IPv4."""
     dual_stack = machine(11, HAPROXY.replace("*:80", ":::80 v4v6"))
     dual_stack.configuration["addresses"].append(["eth0", "2001:db8::11/64"])
     assert [row.text for row in adopt_machines(monkeypatch, dual_stack, machine(12)).notes] == ["2001:db8::11/64"]

@@ -1,4 +1,4 @@
-"""`cluster adopt` describes existing databases in a comment in the topology and keeps their ports open."""
+"""`cluster adopt` writes a comment about existing databases into the topology, and keeps their ports open."""
 
 from typing import Any
 

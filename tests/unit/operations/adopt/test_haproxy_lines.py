@@ -1,4 +1,7 @@
-"""No haproxy line is lost. Each is in the topology, is set by `cluster` anyway, or is listed for the user."""
+"""`cluster adopt` silently drops no line of a haproxy configuration.
+
+Each line goes into the topology, is listed for the user to review, or sets something that `cluster` sets anyway.
+"""
 
 import pytest
 
@@ -156,7 +159,7 @@ def test_servers_that_use_the_port_of_the_client_are_copied(monkeypatch: pytest.
     ("value", "expected"), [("0", "1d"), ("0s", "1d"), ("5000000us", "5s"), ("500us", "1ms"), ("2m", "2m")]
 )
 def test_timeouts_keep_their_meaning(monkeypatch: pytest.MonkeyPatch, value: str, expected: str) -> None:
-    """For haproxy, 0 means no limit."""
+    """Timeouts are converted to the topology's units. In haproxy, 0 means no limit, so 0 becomes one day."""
     text, _ = adopt_lines(monkeypatch, defaults=f"  timeout client {value}\n  timeout server {value}")
     assert f"client_timeout: {expected} " in text
     assert f"server_timeout: {expected} " in text

@@ -1,4 +1,8 @@
-"""No nginx directive is lost. Each is in the topology, is set by `cluster` anyway, or is listed for the user."""
+"""`cluster adopt` silently drops no directive of an nginx configuration.
+
+Each directive goes into the topology, is listed for the user to review, or sets something that `cluster` sets
+anyway.
+"""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A model of a node whose data is replaced, and of a control machine that can be killed at any point."""
+"""Models for restore tests: a node whose data is replaced, and a `cluster` process that can be killed any time."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -21,7 +21,7 @@ class KillableProcess:
     events_left: int = UNLIMITED
 
     def count_event(self) -> None:
-        """Count the start or end of an event."""
+        """Count one event: the start or the end of a step. Raise KilledError if no events are left."""
         if self.events_left == 0:
             raise KilledError
         self.events_left -= 1
@@ -104,7 +104,10 @@ Model = TypeVar("Model", bound=Killable)
 
 
 def killed_at_every_point(make_model: Callable[[], Model], action: Callable[[Model], object]) -> Iterator[Model]:
-    """Run `action` on new models, killing the process one event later each time. Yield each interrupted model."""
+    """Interrupt `action` at every possible point, and yield the model after each interruption.
+
+    Each attempt uses a new model, and kills the process one event later than the previous attempt did.
+    """
     point = 0
     while True:
         model = make_model()

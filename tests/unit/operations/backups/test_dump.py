@@ -1,4 +1,4 @@
-"""Tests for the options, source node and command of a dump. The file appears only if the dump succeeds."""
+"""Tests for SQL dumps: their options, source node and command. The dump file appears only if the dump succeeds."""
 
 import io
 import os

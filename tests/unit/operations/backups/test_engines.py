@@ -1,4 +1,4 @@
-"""Backups of databases with different engines."""
+"""Tests for restore requests in a cluster that has both MariaDB and MySQL databases."""
 
 from types import SimpleNamespace
 from typing import Any

@@ -20,7 +20,7 @@ def test_only_sequence_numbers_of_the_given_domain_are_returned() -> None:
 
 
 def test_all_used_numbers_are_excluded() -> None:
-    """Numbers in gaps count as used. So do the numbers of servers that stopped writing long ago."""
+    """The excluded range also covers gaps in a GTID set, and the GTIDs of servers that no longer write."""
     gtid_sets = (f"{A}:1-1200:1000001-1000007", f"{A}:1300,{B}:5", "")
     assert gtid_numbers.used_range(gtid_sets).compact() == f"{A}:1-3000000,{B}:1-2000000"
 

@@ -54,7 +54,10 @@ def test_only_the_unfinished_restore_can_continue() -> None:
 def test_a_restore_continues_to_the_same_moment_in_any_time_zone(
     zone: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The note's field `at` holds the local time that an operator in Berlin typed."""
+    """A restore that was begun in Berlin keeps its target time when it is resumed in another time zone.
+
+    The note's field `at` holds the local time that the operator typed, and the field `to` holds that time in UTC.
+    """
     note = replace(NOTE, at="2026-11-27T14:03:27", to="2026-11-27 13:03:27 UTC")
     with monkeypatch.context() as patch:
         patch.setenv("TZ", zone)
@@ -73,7 +76,10 @@ def test_a_restore_continues_to_the_same_moment_in_any_time_zone(
 
 @pytest.mark.parametrize("phase", [notes.FILLING, notes.RESTORED])
 def test_an_undo_needs_the_previous_data_of_every_node(phase: str) -> None:
-    """A node lacks that data if it was replaced after the restore, or if deleting the data was interrupted."""
+    """An undo is refused if any node lacks its data from before the restore.
+
+    That happens if the node was replaced after the restore, or if deleting the previous data was interrupted.
+    """
     note, kept, missing = replace(NOTE, phase=phase), {"before": True}, {"before": False}
     in_place.refuse_missing_data(note, {"db1": kept, "db2": kept})
     with pytest.raises(ClusterError, match="cannot return to its previous data") as caught:

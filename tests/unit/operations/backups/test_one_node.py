@@ -40,7 +40,7 @@ backup: {nodes: [bak1]}
 
 @dataclass
 class RestoredNode(SingleNode):
-    """The restored node, and the replies of the other nodes."""
+    """A model of the restored node. It also simulates the replies of the other nodes."""
 
     position: RestoredPosition | None = None
     is_member: bool = True
@@ -200,7 +200,7 @@ def test_an_undo_continues_after_a_kill_at_any_point(use_model: Any) -> None:
 def test_a_node_is_not_stopped_if_it_would_be_unable_to_rejoin(
     use_model: Any, monkeypatch: pytest.MonkeyPatch, attribute: str, value: bool
 ) -> None:
-    """While data is copied, the node might become unable to catch up, or might start to accept writes."""
+    """The node keeps running if, during the copy, it becomes unable to catch up or starts to accept writes."""
     model = use_model(RestoredNode())
     stream = model.stream
 

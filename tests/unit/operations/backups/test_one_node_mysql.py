@@ -115,7 +115,7 @@ class RestoredNode(SingleNode):
 
 @pytest.fixture
 def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[RestoredNode], RestoredNode]:
-    """Return a function that replaces the nodes with a model, both in the restore and in the code to rejoin."""
+    """Return a function that makes the restore code and the rejoin code use a model instead of nodes."""
 
     def patch(model: RestoredNode) -> RestoredNode:
         stages = {
@@ -187,7 +187,10 @@ def test_a_restore_continues_after_a_kill_at_any_point(
 def test_a_restore_continues_after_the_server_was_killed_too(
     use_model: Callable[[RestoredNode], RestoredNode],
 ) -> None:
-    """After a reboot, runtime settings must be applied again, and the unit that joins the group has started."""
+    """The restore also continues if the node has rebooted since the kill.
+
+    The reboot resets the server's runtime settings, and starts the systemd unit that joins the group.
+    """
     for model in killed_models(use_model, one_node_stages.RESTORE, RestoredNode):
         if model.note and model.note.phase == notes.JOINING and not model.masked:
             model.running, model.threshold = True, CONFIGURED
@@ -285,7 +288,10 @@ def test_a_node_with_missing_data_is_restored(monkeypatch: pytest.MonkeyPatch) -
 
 @pytest.mark.parametrize("passwords", [("it's",), ("new", "old")])
 def test_the_current_password_is_set(passwords: tuple[str, ...]) -> None:
-    """During a rotation, both passwords are valid. The node logs in with the first. Neither reaches the binlog."""
+    """The restored node gets the current replication password, without writing it to the binary log.
+
+    During a password rotation there are two passwords. Both are made valid, and the node logs in with the first.
+    """
     statements = list(login.password_statements("cluster_replication", passwords))
     assert statements[0] == "SET GLOBAL super_read_only = OFF"
     assert statements[1] == "SET SESSION sql_log_bin = 0"
@@ -299,7 +305,7 @@ def test_the_current_password_is_set(passwords: tuple[str, ...]) -> None:
 
 
 def test_a_restore_begun_by_an_older_version_continues(use_model: Callable[[RestoredNode], RestoredNode]) -> None:
-    """The record of the unfinished restore has the phase `joining`."""
+    """A restore that an older version of `cluster` left in the phase `joining` can be finished."""
     model = use_model(RestoredNode(data=NEW, before=OLD, running=False, joins=False, member=False))
     model.note = replace(NOTE, phase=notes.JOINING, to=str(POSITION["gtid"]))
     run_stages(model, one_node_stages.RESTORE)
@@ -372,7 +378,10 @@ def test_a_replica_needs_the_binary_logs_of_its_primary(
 def test_a_running_attempt_to_join_is_awaited(
     monkeypatch: pytest.MonkeyPatch, until: int, joined: bool, asked: int, words: str
 ) -> None:
-    """A killed run started a join that still continues. The server refuses settings, so the next run waits."""
+    """If a killed run has left the server in the middle of joining its group, the next run waits for that attempt.
+
+    The wait is needed because the server refuses to change its settings while it is joining.
+    """
     statements: list[str] = []
 
     def ask(_node: str, sql: str) -> None:

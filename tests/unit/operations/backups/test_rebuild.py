@@ -145,7 +145,10 @@ def shell(text: str, stdin: bytes = b"") -> "subprocess.CompletedProcess[bytes]"
 
 @pytest.mark.parametrize("moved", range(6))
 def test_a_repository_is_copied_completely_or_not_at_all(tmp_path: Path, moved: int) -> None:
-    """The move into place can be interrupted. `config` is moved last, because it identifies a repository."""
+    """If moving a received repository into place is interrupted, the move can be finished later.
+
+    The file `config` is moved last, because a directory counts as a repository as soon as it has that file.
+    """
     for part in store.REPOSITORY_PARTS[1:]:
         (tmp_path / "copy" / part).mkdir(parents=True)
     (tmp_path / "copy/config").write_text("c")
@@ -172,7 +175,10 @@ def test_a_repository_is_copied_completely_or_not_at_all(tmp_path: Path, moved: 
 def test_a_copied_repository_belongs_to_the_backup_account(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, count: int
 ) -> None:
-    """Changing the owner can be interrupted. The owner of `config` shows whether the change is complete."""
+    """The file `config` gets its new owner only after all other files, even if the change is interrupted.
+
+    The next run looks at the owner of `config` to decide whether the change is complete.
+    """
     owners: dict[str, int] = {}
     calls: list[str] = []
 

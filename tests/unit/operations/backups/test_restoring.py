@@ -67,7 +67,10 @@ def test_a_missing_statement_or_backup_and_conflicting_options_are_errors(
 def test_an_interrupted_restore_continues_without_a_search(
     monkeypatch: pytest.MonkeyPatch, interrupted: bool
 ) -> None:
-    """A second search would fail, because the restored database has a new history without the statement."""
+    """When an interrupted restore is resumed, the statement is not searched for again.
+
+    A second search would fail. It covers only the backups made since the last restore, which lack the statement.
+    """
     searched: list[str] = []
     continued: list[RestoreRequest] = []
 

@@ -41,7 +41,7 @@ class Node(exchange_model.Node):
 
     Attributes:
         spent: The MySQL GTIDs that must not be assigned again.
-        group: The Galera group to which its data belongs.
+        group: The Galera group to which the node's data belongs.
     """
 
     spent: str = ""
@@ -62,8 +62,8 @@ class Node(exchange_model.Node):
 class DatabaseModel(KillableProcess):
     """A database of three nodes.
 
-    Each restore or undo starts a new backup history. `seen` maps the number of each history to the versions of the
-    data (OLD, NEW) with which servers were started during that history.
+    Each restore or undo starts a new "history", which is a separate series of backups. `seen` records which data
+    the servers were started with. It maps the number of each history to a set that contains OLD, NEW or both.
     """
 
     engine: str = "mariadb"
@@ -114,7 +114,10 @@ class DatabaseModel(KillableProcess):
         self.seen.setdefault(self.marks, set()).add(node.data)
 
     def join(self, _live: Any, names: Sequence[str]) -> None:
-        """Join the nodes as `up` does. A node without data gets a copy and must not start a group."""
+        """Start the nodes as `cluster up` does.
+
+        A node without data gets a copy from a running node. Such a node must never start a group itself.
+        """
         self.count_event()
         running = [node for node in self.nodes.values() if node.running]
         for node in map(self.nodes.__getitem__, names):
@@ -341,7 +344,10 @@ def test_an_undo_continues_after_a_kill_at_any_point(
 def test_an_undo_keeps_the_current_fence(
     use_model: Callable[[DatabaseModel], None], fenced: bool, fenced_before_restore: bool
 ) -> None:
-    """Writes were fenced or unfenced after the restore. The undo is killed at every point."""
+    """An undo leaves writes blocked (fenced) or allowed as they are now, not as they were before the restore.
+
+    This must hold wherever the undo is killed and then repeated.
+    """
 
     def fenced_model() -> DatabaseModel:
         model = restored_model("mariadb")

@@ -1,6 +1,6 @@
 """The highest used GTIDs are read from the nodes that respond and from the backups of every history.
 
-Each restore of a database begins a new history.
+A history is a series of backups. Each restore of a database begins a new history.
 """
 
 from types import SimpleNamespace

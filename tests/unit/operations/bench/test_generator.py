@@ -44,7 +44,10 @@ def test_a_failure_shows_the_last_line_of_stderr() -> None:
 
 
 def test_a_generator_exits_with_the_command_that_started_it() -> None:
-    """The generator stops when its stdin is closed. The kernel closes that pipe even if the command is killed."""
+    """The generator stops when its stdin is closed.
+
+    This also works if the command that started the generator is killed, because the kernel then closes the pipe.
+    """
     request = json.dumps({"files": {}, "words": ["sleep", "60"]})
     process = subprocess.run(
         generator.LOCAL_COMMAND, input=f"{request}\n", capture_output=True, text=True, timeout=50, check=True

@@ -50,7 +50,10 @@ def test_each_service_has_its_drills() -> None:
 
 
 def test_keepalived_has_only_process_level_faults() -> None:
-    """Otherwise, `--all` would inject each fault of a load balancer twice."""
+    """The target `virtual-ips` has no node faults, because the load balancer on the same nodes already has them.
+
+    If both had them, `--all` would inject each of those faults twice.
+    """
     faults = {drill.fault.name for drill in all_drills() if drill.target.name == "virtual-ips/edge"}
     assert faults == {"process-killed", "process-stopped", "process-frozen", "configuration-broken", "split-brain"}
 
@@ -136,7 +139,7 @@ def test_only_one_of_three_galera_copies_can_be_lost(database: str, expected: bo
 
 @pytest.mark.parametrize("database", ["nodes: [a, b, c]", "nodes: [a, b], arbiter: c"])
 def test_cutting_all_links_includes_the_arbiter_and_needs_force(database: str, tmp_path: Path) -> None:
-    """An arbiter would otherwise relay the messages of the data nodes."""
+    """The link to the arbiter is cut too. Otherwise the arbiter would relay messages between the data nodes."""
     (tmp_path / "topology.yml").write_text(TOPOLOGY.replace("nodes: [a, b, c], through", f"{database}, through"))
     workspace = Workspace.open(tmp_path)
     [drill] = select_drills(list_drills(workspace.topology), ["database/main/all-links-cut"], None, 1)
@@ -167,7 +170,7 @@ def test_stopping_all_log_receivers_needs_no_force() -> None:
 
 
 def test_a_node_fault_affects_all_services_of_the_node() -> None:
-    """The database runs on the web servers' nodes, so killing two of them also kills the database's majority."""
+    """Killing two web nodes needs --force, because the database runs on them too and would lose its majority."""
     by_name = {drill.name: drill for drill in all_drills()}
     assert "database/main uses the same nodes" in by_name["web/shop/two-nodes-killed"].needs_force
     assert by_name["web/shop/process-killed"].needs_force == ""
@@ -187,7 +190,10 @@ def test_a_drill_that_requires_a_manual_failover_needs_force() -> None:
 
 
 def test_a_fault_that_harms_machines_needs_force() -> None:
-    """These faults cannot be injected in a lab. On real machines, `--all` and `--random` must not choose them."""
+    """On real machines, a wrong clock and a full disk need --force, and `--all` and `--random` never choose them.
+
+    The test uses real machines in its topology, because these faults cannot be injected in a lab.
+    """
     machines = TOPOLOGY.replace("podman", "existing")
     for number in range(1, 6):
         machines = machines.replace("{}", f"{{address: 10.89.40.{number}}}", 1)

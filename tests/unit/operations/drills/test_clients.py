@@ -54,7 +54,10 @@ def test_records_are_numbered() -> None:
 
 
 def test_a_killed_process_is_a_failure(port: int) -> None:
-    """The results of a killed process are incomplete, so they say nothing about lost writes."""
+    """If the clients' process is killed, that is reported as a failure.
+
+    The results are then incomplete, so they cannot show whether writes were lost.
+    """
     client = {"name": "shop", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
     with Clients({"web": [client]}) as running:
         assert running.failed_from_the_start() == {}

@@ -1,6 +1,6 @@
 """Drills (fault injection tests) on existing machines need a confirmation.
 
-During a maintenance window, harmless drills need none.
+During a maintenance window, a drill needs a confirmation only if it is run with --force.
 """
 
 import pytest

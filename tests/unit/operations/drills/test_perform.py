@@ -76,7 +76,10 @@ def test_no_fault_is_injected_on_the_node_that_runs_the_clients(monkeypatch: pyt
 
 
 def test_all_nodes_lose_power_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The faults must be injected in parallel, because a connection to a dead machine is slow to close."""
+    """The fault is injected on all nodes in parallel.
+
+    Injecting it node by node would be too slow, because a connection to a dead machine takes long to close.
+    """
     from threading import Barrier
 
     barrier = Barrier(3, timeout=10)

@@ -1,6 +1,6 @@
-"""A drill makes a restarted primary writable again.
+"""After a drill (a fault injection test) has restarted a primary, the drill makes that primary writable again.
 
-An operator could not do this, because the drill holds the cluster's lock.
+The drill has to do this itself. It holds the cluster's lock, so an operator could not run the necessary command.
 """
 
 from dataclasses import replace

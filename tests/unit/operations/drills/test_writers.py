@@ -1,4 +1,7 @@
-"""A drill fails if samples show that two database nodes accept writes at the same time, or that none ever does."""
+"""A drill repeatedly samples which database nodes accept writes.
+
+The drill fails if two nodes accept writes at the same time, or if no sample shows any node accepting writes.
+"""
 
 import sys
 import time
@@ -37,7 +40,7 @@ def test_exactly_one_node_must_accept_writes(accepting, expected):
 
 
 def test_a_server_that_does_not_respond_accepts_no_writes():
-    """The real sampling program runs on the test machine, which has no database server."""
+    """The real sampling program reports "not writable" on the test machine, which has no database server."""
     writers = sample_writers("replication", lambda _, args: [sys.executable, *args[1:]])
     assert {(sample.writable, sample.source) for sample in writers.samples("a")} == {(False, "")}
 

@@ -1,4 +1,4 @@
-"""A database that existed before the cluster is never lost: `up` either uses its data or stops."""
+"""If a machine already has a database, its data is never lost: `cluster up` either uses the data or stops."""
 
 from pathlib import Path
 from typing import Any
@@ -59,9 +59,10 @@ def test_new_and_running_databases_need_no_consent() -> None:
 
 
 def test_a_database_does_not_start_empty_while_its_former_nodes_have_its_data() -> None:
-    """Otherwise, the load balancers would send all writes to the empty database.
+    """`cluster up` refuses to start a database on empty nodes while a former node still has the data.
 
-    In a lab, the old nodes would also be deleted.
+    If it did start, the load balancers would send all writes to the empty database. In a lab, the former nodes
+    would also be deleted.
     """
     blank = dict.fromkeys(("db1", "db2", "db3"), EMPTY_NODE)
     assert "db4 has the data" in refusal_message(blank | {"db4": managed_node()}, spares=["db4"])
@@ -76,7 +77,10 @@ def test_a_database_does_not_start_empty_while_its_former_nodes_have_its_data() 
 
 
 def test_an_interrupted_first_run_can_continue() -> None:
-    """The nodes of one Galera group have the same data, with or without the accounts of `cluster`."""
+    """Data on several nodes is accepted if those nodes belong to one Galera group, and so have the same data.
+
+    It does not matter whether `cluster` has already created its accounts on them.
+    """
     configured = node_in_use(group=GROUP, configured=True)
     assert len(check_databases(topology(), {"db1": configured, "db2": configured})) == 1
     assert check_databases(topology(), {"db1": managed_node(group=GROUP), "db2": node_in_use(group=GROUP)}) == []
@@ -89,7 +93,7 @@ def test_data_on_several_nodes_is_refused_with_names_and_sizes() -> None:
 
 
 def test_a_node_with_other_data_does_not_join_a_running_database() -> None:
-    """Joining would overwrite the data on the node."""
+    """The node is refused, because joining the database would overwrite the node's data."""
     assert "db2: shop (17 MB)" in refusal_message({"db1": managed_node(group=GROUP), "db2": node_in_use()})
 
 
@@ -158,7 +162,10 @@ def test_the_space_of_an_incomplete_copy_counts_as_free(tmp_path: Path, monkeypa
 
 
 def test_a_foreign_galera_group_is_refused_while_it_runs() -> None:
-    """Stopped servers are accepted, because they can form their group again with the new settings."""
+    """A Galera group that `cluster` did not create is refused only while it is running.
+
+    Stopped servers are accepted, because they can form their group again with the new settings.
+    """
     error = refusal_message({name: node_in_use(group=GROUP) for name in ("db1", "db2", "db3")})
     assert "db1, db2 and db3 are a Galera group in use" in error
     stopped = node_in_use(group=GROUP, running=False)

@@ -82,14 +82,14 @@ def test_a_replaced_configuration_is_reported_with_port_and_files(found: FindRep
 
 
 def test_enabled_sites_are_reported(found: FindReplaced) -> None:
-    """Enabled sites would no longer be included, so they are reported even if nginx.conf is unmodified."""
+    """Files in sites-enabled are reported even if nginx.conf is unmodified, because nginx would ignore them."""
     site = "/etc/nginx/sites-enabled/blog"
     (replacement,) = found("app", sockets=[socket(80, "nginx")], sites={"nginx": [site]}, units={"nginx": True})
     assert (replacement.stage, replacement.files) == ("web", (site,))
 
 
 def test_an_unused_configuration_is_ignored(found: FindReplaced) -> None:
-    """A service that neither runs nor starts at boot has no clients."""
+    """A service that neither runs nor starts at boot is not reported, because it has no clients to lose."""
     assert not found("lb", configs={"haproxy": "/etc/haproxy/haproxy.cfg"})
 
 
@@ -143,7 +143,10 @@ def test_the_port_of_an_undeclared_database_is_reported_as_closed(found: FindRep
 
 
 def test_a_keepalived_outside_the_topology_needs_consent(found: FindReplaced) -> None:
-    """The firewall would drop its VRRP advertisements, so two machines would hold the same virtual IPs."""
+    """Enabling the firewall needs consent if the machine runs a keepalived that the topology does not declare.
+
+    The firewall would drop keepalived's VRRP advertisements, so two machines would hold the same virtual IPs.
+    """
     (replacement,) = found("app", units={"keepalived": True})
     assert (replacement.service, replacement.stage, replacement.asks) == ("keepalived", "firewall", True)
     assert not found("app", units={"keepalived": False})

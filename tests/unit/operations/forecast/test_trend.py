@@ -47,7 +47,7 @@ def sample_times() -> Iterator[float]:
 
 
 def slope(rng: random.Random) -> float:
-    """Return a daily growth at which a half-full resource reaches its limit within the forecast."""
+    """Return a random growth per day at which a half-full resource fills up within the forecast period."""
     return rng.uniform(1.2, 2.4)
 
 
@@ -134,7 +134,7 @@ class Tally:
     widths: list[float] = field(default_factory=list)
 
     def add(self, seed: int, values: Values, actual: float | None) -> None:
-        """Add a result. `actual` is the future block in which the series reaches its limit, or None for never."""
+        """Add a result. `actual` is the number of blocks until the series hits its limit, or None for never."""
         state, trend = state_and_trend(values, AHEAD)
         self.unclear += state == UNCLEAR
         if state != RUNS_OUT:

@@ -71,7 +71,7 @@ def test_the_service_of_a_record_is_its_unit(fields: dict[str, str], service: st
 
 @pytest.mark.parametrize("priority", ["", "high", "9", None, ["3", "4"]])
 def test_a_journal_entry_with_unusual_fields_is_read(priority: object) -> None:
-    """Any program can write such fields to the journal."""
+    """An invalid priority or a list of messages causes no error. Any program can write these to the journal."""
     record = parse_journal_entry(
         "a", {"__REALTIME_TIMESTAMP": "1", "PRIORITY": priority, "MESSAGE": ["one", [104, 105]]}
     )

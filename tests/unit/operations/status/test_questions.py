@@ -174,7 +174,10 @@ def test_each_node_is_queried_for_its_own_services() -> None:
 
 
 def test_a_drained_server_is_a_problem_unless_the_topology_drains_it() -> None:
-    """After an interrupted upgrade, a server can stay drained and get no requests."""
+    """Status reports a server that is drained (gets no requests), unless the topology marks its node as drained.
+
+    An interrupted upgrade can leave a server in that state.
+    """
     status = document(node_outputs(web="DRAIN"))
     assert status["problems"] == [
         "edge: server web1 of backend shop gets no requests: a change was interrupted, or an operator drained it"

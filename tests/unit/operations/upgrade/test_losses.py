@@ -26,7 +26,10 @@ def backup_status(first: Any, second: Any, *down: str) -> dict[str, Any]:
     [(TESTED, []), (UNTESTED, ["main"]), (NONE, ["main"])],
 )
 def test_only_tested_backups_of_other_nodes_count(second: Any, lost: list[str]) -> None:
-    """Backup nodes do not copy backups from each other, so a new backup node starts empty."""
+    """Removing web1 loses the database's backups, unless web2 has backups that passed a restore test.
+
+    It is not enough that web2 is a backup node, because backup nodes do not copy backups from each other.
+    """
     assert backups_only_on(backup_status(TESTED, second), "web1") == lost
 
 

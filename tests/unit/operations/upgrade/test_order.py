@@ -24,7 +24,7 @@ def test_effects_on_clients_are_listed() -> None:
 
 
 def test_clients_of_a_single_node_are_interrupted() -> None:
-    """No other node takes over if clients connect directly to a node."""
+    """Clients that connect directly to a node are listed as affected, because no other node takes over."""
     topology = parse("""\
 name: plain
 provider: podman

@@ -43,9 +43,10 @@ def test_a_needed_node_cannot_be_replaced(node: str, down: list[str], why: str) 
 
 
 def test_servers_can_have_other_names_than_their_nodes() -> None:
-    """In a topology imported from an existing setup, server names differ from node names.
+    """The check for other healthy servers of a backend also works if server names differ from node names.
 
-    Servers outside the cluster also count as serving the backend.
+    They differ in a topology that was imported from an existing setup. A server that is not a node of the cluster
+    also counts as a healthy server.
     """
     text = (ROOT / "inventories/three-tier/topology.yml").read_text()
     named = "servers: {app1: {node: web1}, app2: {node: web2}}"

@@ -139,7 +139,7 @@ def boxes(drawing: str, kind: str) -> list[Box]:
 
 
 def test_no_label_lies_over_a_node_or_another_label() -> None:
-    """Labels stay clear even on edges that skip a tier, such as edges from load balancers to a database."""
+    """No label overlaps anything, even on an edge that skips a tier, such as from load balancer to database."""
     names = ("lb", "web", "db")
     tiers = tuple((name, tuple(NodeView(f"{name}{i}", "192.0.2.1") for i in range(3))) for name in names)
     pairs = (("lb", "web", "http 80"), ("lb", "db", "tcp 3306"), ("web", "db", "tcp 3307"))

@@ -1,4 +1,4 @@
-"""After a release upgrade, the new Debian release is written to `lab.release` instead of to each node."""
+"""After a release upgrade, the new Debian release is written once, to `lab.release`, and not for each node."""
 
 import pytest
 

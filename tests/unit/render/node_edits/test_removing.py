@@ -127,7 +127,7 @@ def test_the_last_entry_of_an_optional_list_is_removed() -> None:
 
 
 def test_the_only_node_of_a_network_cannot_be_removed() -> None:
-    """Without `nodes`, all nodes would be on the network."""
+    """Removing the node would also remove the network's `nodes` key, which would put all nodes on that network."""
     text = LOCKS.replace("network: {", "networks: {storage: {subnet: 10.1.0.0/24, nodes: [n4]}}\nnetwork: {")
     with pytest.raises(ClusterError, match="n4 cannot be removed"):
         remove(text, "n4")

@@ -14,7 +14,7 @@ Lines = list[bytes]
 
 
 def record_run(state: Path, name: str, *, ends: bool = True, reports: bool = True) -> Head:
-    """Record one run with its directory, and return the chain's head (the hash that nodes store)."""
+    """Record one run with its directory. Return the number and hash of its first record, which nodes store."""
     folder = state / "runs" / name
     folder.mkdir(parents=True)
     (folder / "journal.jsonl").write_text(f"journal of {name}\n")

@@ -48,7 +48,11 @@ def create_run(state: Path, day: int, verb: str, code: int | None, **arguments: 
 
 
 def store_runs(path: Path, rows: list[dict[str, Any]], reader: Path) -> list[dict[str, Any]]:
-    """Send `rows` to a simulated node, and return the runs that the node has stored in the file `path`."""
+    """Send `rows` to a simulated node, and return the runs that the node has stored in the file `path`.
+
+    The node stores runs only if the file `reader` exists. That file stands for the settings of the metrics
+    program, which reads the stored runs.
+    """
     script = build_merge_program(rows, str(path), str(reader))
     subprocess.run([sys.executable, "-I", "-"], input=script, text=True, check=True)
     stored: list[dict[str, Any]] = json.loads(path.read_text()) if path.exists() else []

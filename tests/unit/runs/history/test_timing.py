@@ -1,4 +1,4 @@
-"""Tests for the timing table (the receipt) of a run, and for the estimated duration of the next run."""
+"""Tests for a run's timing table ("receipt" in the test names), and for the estimated duration of the next run."""
 
 import io
 from typing import Any

@@ -1,4 +1,4 @@
-"""Changes to web sites and certificates are detected, even behind links or outside the cluster's directory."""
+"""Changed web sites and certificates are detected, even in linked files or outside the cluster's directory."""
 
 import os
 from collections.abc import Callable
@@ -31,7 +31,10 @@ def write(path: Path, text: str) -> None:
 
 @pytest.fixture
 def changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str, Path], bool]:
-    """Return a function that makes a same-size edit to a file, and says whether the web role's digest changed."""
+    """Return a function that edits a file, and returns whether that changed the digest of the web role's inputs.
+
+    The edit changes neither the file's size nor its modification time.
+    """
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     path = tmp_path / "cluster/topology.yml"
 
@@ -64,7 +67,7 @@ def test_new_pages_are_copied(tmp_path: Path, changes: Callable[[str, Path], boo
 
 
 def test_a_certificate_can_be_a_link(tmp_path: Path) -> None:
-    """Programs that renew certificates replace the target of the link."""
+    """A change to the target of a link is detected. Programs that renew certificates make such changes."""
     renewed, link = tmp_path / "live/shop.pem", tmp_path / "cluster/shop.pem"
     write(renewed, "old")
     link.parent.mkdir()

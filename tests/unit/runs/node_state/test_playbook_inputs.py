@@ -53,7 +53,9 @@ def test_only_changes_of_files_that_the_playbook_uses_count(shop: Path) -> None:
 
 
 def test_only_topology_changes_that_the_playbook_can_see_count(shop: Path) -> None:
-    """A node's digest covers only its groups and the variables that the playbook uses.
+    """A playbook runs again on a node if the digest of its inputs for that node changes.
+
+    Of the topology, that digest covers only the node's groups and the variables that the playbook uses.
 
     Changes to other nodes affect the digest only if the playbook reads `hostvars`.
     """
@@ -103,7 +105,10 @@ def test_changed_secrets_count_only_if_the_playbook_looks_up_a_secret(shop: Path
     ],
 )
 def test_a_playbook_with_unknown_inputs_always_runs(shop: Path, source: str, changed: str) -> None:
-    """A playbook always runs if the path of a file that it uses cannot be determined."""
+    """A playbook always runs if the path of a file that it uses cannot be determined (`changed` is empty).
+
+    If the path can be determined, the playbook runs again only after that file (`changed`) is edited.
+    """
     file = shop / (changed or "notes.txt")
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text("old")

@@ -46,14 +46,17 @@ def test_a_record_counts_while_the_node_is_as_it_was(changes, why):
 
 
 def test_a_changed_variable_applies_its_role():
-    """If other roles depend on the changed role, all later roles are applied."""
+    """A role is applied if its inputs have changed. If other roles depend on it, so are all later roles."""
     assert roles_to_apply(NODE, INPUTS | {"haproxy": "y"}, valid_results(node_reply())) == ("haproxy",)
     assert roles_to_apply(NODE, INPUTS | {"certificates": "y"}, valid_results(node_reply())) == NODE.groups[1:]
     assert roles_to_apply(NODE, INPUTS | {"base": "y"}, valid_results(node_reply())) == NODE.groups
 
 
 def test_a_changed_database_applies_its_roles_on_all_its_nodes():
-    """The nodes of a database depend on each other. Their roles that are unrelated to the database are skipped."""
+    """If a database has changed on one node, the database's roles are applied on all nodes of that database.
+
+    This is needed because these nodes depend on each other. Roles that are unrelated to the database are skipped.
+    """
     state = valid_results(
         node_reply(state=STATE | {"databases": "c"}, record={"at": 1000, "roles": INPUTS, "state": STATE})
     )
@@ -97,7 +100,10 @@ def test_inputs_are_variables_secrets_and_given_files(tmp_path: Path):
     ],
 )
 def test_a_stopped_service_is_never_recorded_as_correct(monkeypatch, unit, ended):
-    """If a stopped service were recorded as correct, the next run would not start the service."""
+    """A service that should be running but has stopped is detected.
+
+    Otherwise the node's state would be recorded as correct, and the next run would not start the service.
+    """
     monkeypatch.setattr(program, "read_document", lambda _: {"services": ["haproxy"]})
     properties = dict(zip(("Type", "ActiveState", "UnitFileState"), unit, strict=True))
     monkeypatch.setattr(program, "properties", lambda *_: [{"Id": "haproxy.service", **properties}])

@@ -251,7 +251,7 @@ def test_for_stderr_uses_plain_lines_on_a_dumb_terminal(monkeypatch: pytest.Monk
 
 
 def test_a_node_with_two_roles_is_listed_once() -> None:
-    """The line names each node once. Nodes that do not fit on the line are only counted."""
+    """The "waiting for" line names each node once. Nodes that do not fit on the line are only counted."""
     nodes = [f"node{i}" for i in range(9)]
     events: list[Event] = [STARTED, StageStarted("web", "Web servers"), TaskStarted("web", "web", "Install nginx")]
     wide, narrow = (screen(events, width, stage_nodes={"web": nodes * 2}) for width in (120, 60))

@@ -63,7 +63,7 @@ def test_checks_that_explain_others_exist() -> None:
 
 
 def test_a_full_stack_is_summarised_in_one_line_per_node() -> None:
-    """25 roles fit into 80 columns, and only failures have details."""
+    """The summary fits into 80 columns even with 25 roles, because it names only the roles with failed checks."""
     rows = [TestEnded(f"role{i}", node, "a", "passed", 0.1) for i in range(25) for node in ("", "db1", "db2")]
     console = Console(file=io.StringIO(), width=80, force_terminal=True, color_system=None)
     console.print(

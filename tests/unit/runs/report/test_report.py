@@ -103,7 +103,7 @@ def test_a_test_that_ran_again_counts_once() -> None:
 
 
 def test_the_location_of_old_data_is_in_the_report() -> None:
-    """A step with `keep` appears as a note in the JSON report and on the page. Other steps are omitted."""
+    """A progress message (Step) with `keep` set appears in the JSON and HTML reports. Other messages do not."""
     step = {"t": 1, "type": "Step", "stage": "database", "node": "web1"}
     document = report(
         step | {"text": "it is in /var/lib/mysql.before", "keep": True}, step | {"text": "5 MB"}, run_ended(0)

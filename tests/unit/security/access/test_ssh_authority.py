@@ -71,7 +71,7 @@ def test_openssh_reads_a_user_certificate(authority: str, public: str, tmp_path:
 
 
 def test_openssh_trusts_the_signature(authority: str, public: str, tmp_path: Path) -> None:
-    """ssh-keygen -L names the authority by the fingerprint of its public key."""
+    """The signing CA that `ssh-keygen -L` reports has the fingerprint of the authority's public key."""
     authority_file = tmp_path / "authority.pub"
     authority_file.write_text(public_key_line(authority, "") + "\n")
     listed = subprocess.run(["ssh-keygen", "-lf", authority_file], capture_output=True, text=True, check=True)

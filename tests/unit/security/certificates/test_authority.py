@@ -213,7 +213,7 @@ def test_an_issuing_authority_is_usable_until_it_expires_or_its_scope_changes(
 
 
 def test_a_client_with_only_our_root_refuses_the_server_of_another(tmp_path: Path) -> None:
-    """This test performs a real TLS handshake in memory."""
+    """In a real TLS handshake (in memory), a client accepts only a server whose root CA the client trusts."""
     now = datetime.now(UTC)
     own, foreign = new_root_ca("shop", now), new_root_ca("shop", now)
     for authority, is_trusted in ((own, True), (foreign, False)):

@@ -1,4 +1,8 @@
-"""The TLS authority is stored in the secrets. It is created once, renewed in time, and needs no online root."""
+"""Tests for the TLS authority, a root CA and an issuing CA that are stored with the cluster's secrets.
+
+The authority is created once, and is renewed before it expires. It can issue certificates even while the root CA's
+key is offline (moved out of the secrets).
+"""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -28,7 +32,7 @@ def authority(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> TlsAuthority:
 
 @pytest.fixture
 def root_file(authority: TlsAuthority, tmp_path: Path) -> Path:
-    """Return the file to which the key of the root was moved."""
+    """Take the root CA's key offline, and return the file to which the key was moved."""
     authority.issuing()
     offline_root.take_offline(authority, tmp_path / "root.key", PASSPHRASE)
     return tmp_path / "root.key"
@@ -59,7 +63,10 @@ def test_a_renewal_keeps_the_root(authority: TlsAuthority) -> None:
 
 
 def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthority, root_file: Path) -> None:
-    """A renewal is due after two thirds of the lifetime, but needs the root key. The old authority still works."""
+    """The issuing CA stays in use even when its renewal is due, which is after two thirds of its lifetime.
+
+    The renewal is not possible, because it needs the root key.
+    """
     assert authority.secrets.names() == [TLS_ISSUING]
     assert authority.root_key_is_offline()
     assert authority.issuing().key
@@ -70,7 +77,7 @@ def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthor
 
 @pytest.mark.usefixtures("root_file")
 def test_an_offline_root_key_cannot_be_taken_offline_again(authority: TlsAuthority) -> None:
-    """The error does not mention a renewal."""
+    """The error says that the key is already offline. It must not mention a renewal, which was not requested."""
     with pytest.raises(ClusterError, match="already offline") as raised:
         authority.root()
     assert "renew" not in str(raised.value)
@@ -95,7 +102,7 @@ def test_the_warning_asks_for_the_root_key_only_if_it_is_offline(
 def test_the_root_can_be_replaced_two_years_before_it_expires(
     authority: TlsAuthority, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Following the advice of the warning creates a new root."""
+    """A warning appears two years before the root expires. Removing both CAs' secrets then creates a new root."""
     old = authority.issuing().root
     monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - ISSUING_LIFETIME - timedelta(days=1))
     assert authority.root_warning() == ""

@@ -45,7 +45,7 @@ VALID = {
 
 
 def problems(**changed: str | None) -> list[str]:
-    """Return the errors for these changed or missing secrets."""
+    """Return the errors after some secrets in VALID were changed. The value None removes a secret."""
     replaced = {name: Secret(value=value) for name, value in changed.items() if value is not None}
     secrets = {name: item for name, item in (VALID | replaced).items() if changed.get(name, "") is not None}
     return [
@@ -109,7 +109,7 @@ def test_commands_stop_before_any_change(
 ) -> None:
     for kind in ("CONFIG", "STATE"):
         monkeypatch.setenv(f"XDG_{kind}_HOME", str(tmp_path / kind.lower()))
-    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # hides podman, so a run that went on would report it
+    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # if the run did not stop, it would report podman as missing
     (tmp_path / "topology.yml").write_text(text)
     secrets = Secrets.open(tmp_path / "secrets.yml", "shop")
     secrets.ensure("word", lambda: "w")

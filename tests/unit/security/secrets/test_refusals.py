@@ -37,7 +37,7 @@ def flip_bit(data: bytes) -> bytes:
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name in ("CONFIG", "STATE"):
         monkeypatch.setenv(f"XDG_{name}_HOME", str(tmp_path / name.lower()))
-    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # hides podman, so a run that went on would report it
+    monkeypatch.setenv("PATH", str(CLUSTER.parent))  # if a run does not stop, it reports podman as missing
     shop = tmp_path / "shop"
     shop.mkdir()
     (shop / "topology.yml").write_text(LAB)

@@ -54,7 +54,10 @@ def test_rekey_keeps_the_values_and_disables_the_old_key(secrets: Secrets, confi
 
 
 def test_other_files_with_an_old_key_stay_readable(secrets: Secrets, config: Path) -> None:
-    """Old vault keys are kept, because unknown files, such as a TLS private key, can be encrypted with them."""
+    """After two rekeys, data that was encrypted with either of the old vault keys can still be decrypted.
+
+    The old keys are kept because the user might have encrypted other files with them, such as a TLS private key.
+    """
     encrypted = [secrets.encryptor.encrypt(b"first", Path("none"))]
     rekey(secrets)
     encrypted.append(secrets.encryptor.encrypt(b"second", Path("none")))
@@ -89,7 +92,7 @@ STEPS = ("replace", "encrypt", "decrypt", "install_new_key", "sync_directory", "
 
 
 def kill_points(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Simulate a kill before or after a call that `rekey` makes. Each iteration kills it one point later."""
+    """Simulate that `rekey` is killed before or after one of its calls. Each iteration kills it a little later."""
     real = {name: getattr(module, name) for name in STEPS}
     for limit in range(20):
         calls = 0

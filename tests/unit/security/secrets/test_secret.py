@@ -1,4 +1,4 @@
-"""Tests for the values of a secret that are valid at each step of its rotation."""
+"""Tests for which of a secret's values are valid at each step of a rotation."""
 
 from datetime import UTC, datetime
 

@@ -1,4 +1,8 @@
-"""Tests for secrets in sops files. Values go through pipes, sops manages the keys, and sops errors are shown."""
+"""Tests for secrets that are stored in a file encrypted with sops.
+
+Secret values are passed to sops only through pipes. Changing the encryption key is left to sops. If sops fails,
+its error message is shown.
+"""
 
 import json
 import os

@@ -93,7 +93,10 @@ def test_old_and_failed_backups_of_files_are_reported() -> None:
 
 
 def test_own_files_can_be_missing_but_not_overdue(topology: Topology) -> None:
-    """The cluster's own files are backed up only when they change."""
+    """A missing backup of the cluster's "own files" (its topology and secrets) is a problem. An old one is not.
+
+    An old backup is normal, because these files are backed up only when they change.
+    """
     databases = {"main": {kind: success(60) for kind in ("copies", "binlogs", "proof")}}
     without = Outcome(0, json.dumps({"since": NOW - 400_000, "databases": databases}), "")
     status = describe_backups(topology, {"bak1": FRESH, "bak2": without}, NOW)

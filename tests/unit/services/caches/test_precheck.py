@@ -15,7 +15,7 @@ DIGEST = hashlib.sha256(b"password").hexdigest()
 def check(
     nodes: str, running: str, *, cache: str = "sessions", unknown: tuple[str, ...] = (), digest: str = DIGEST
 ) -> None:
-    """Check a change of a cache.
+    """Run the precheck for a change of a cache's nodes. Raises ClusterError if the change is refused.
 
     Args:
         nodes: The nodes of the cache in the topology.

@@ -14,7 +14,11 @@ coordination:
 
 
 def test_a_former_member_stays_reachable_for_members_but_not_for_clients() -> None:
-    """The former member's firewall changes before the successor joins, and the successor might need its data."""
+    """A node that was removed from a coordination service keeps its peer ports open, but not its client port.
+
+    The node's firewall is updated before its successor joins, and the successor might have to copy the data from
+    that node.
+    """
     former = [listener for listener in listeners(parse(TOPOLOGY)) if listener.node == "former"]
     assert {(listener.port, listener.is_managed) for listener in former} == {
         (2380, False),

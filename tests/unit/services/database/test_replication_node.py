@@ -134,7 +134,7 @@ def test_a_held_replica_is_reported_with_the_command_to_release_it() -> None:
 
 
 def test_a_replica_that_just_died_does_not_acknowledge() -> None:
-    """The primary still counts a dead replica for a few seconds."""
+    """Status does not count an unreachable replica, even though the primary still counts it for a few seconds."""
     status = database_status(output(**PRIMARY), output(**REPLICA), UNREACHABLE)
     assert status["may_fail"] == 0
     assert status["guarantee"].endswith("one replica; if that replica fails, writes wait")

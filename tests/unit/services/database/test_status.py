@@ -103,7 +103,7 @@ def test_nodes_are_asked_whether_they_are_fenced(topology: Topology) -> None:
 
 
 def test_a_node_that_just_died_has_no_vote(topology: Topology) -> None:
-    """The group still counts a dead node for a few seconds."""
+    """Status does not count an unreachable node's vote, even though Galera still counts it for a few seconds."""
     status = describe_database(
         topology, "main", {"db1": SYNCED, "db2": SYNCED, "db3": Outcome(255, "", "timed out")}, "db1"
     )

@@ -85,14 +85,21 @@ def test_an_application_on_another_node_is_open_to_the_web_servers() -> None:
 
 
 def test_an_upstream_is_managed_only_if_it_is_a_service_of_the_cluster() -> None:
-    """The verification fails if a managed upstream is down. A missing application is only reported."""
+    """An upstream counts as managed if `cluster` runs a service on its port. Otherwise it is a user's application.
+
+    The verification fails if a managed upstream is down. If an application is down, that is only reported.
+    """
     topology = parse(LAB + NODES + "web: {shop: {nodes: [web1], port: 8080}}\n")
     assert is_managed(topology, "http://web1:8080")
     assert not is_managed(topology, "http://web1:3000")
 
 
 def test_backends_of_applications_are_found() -> None:
-    """A backend is an application if no cluster service uses its port, or a web server forwards its check."""
+    """A backend is recognised as depending on a user's application in two cases.
+
+    Either no service of the cluster listens on the backend's port, or a web server forwards the backend's health
+    check to its upstream.
+    """
     upstream = "web: {shop: {nodes: [web1], upstream: 'http://127.0.0.1:3000'}}\n"
     plain = LAB + NODES + PAIR.replace("web: {shop: {nodes: [web1]}}\n", upstream)
     checked = plain.replace("port: 80}}", "port: 80, check: {path: /api}}}")

@@ -1,4 +1,4 @@
-"""Security updates are scheduled so that redundant nodes take turns within the update window."""
+"""Security updates are scheduled within the update window, so that redundant nodes take turns."""
 
 from collections import Counter
 from itertools import combinations
@@ -114,7 +114,7 @@ def test_too_short_a_window_is_reported_with_the_required_length() -> None:
 
 @pytest.mark.parametrize("number", [17, 40, 200])
 def test_any_number_of_web_servers_fits_the_default_window(number: int) -> None:
-    """The default settings work for large pools. At least three quarters of the servers are always in service."""
+    """Even a large pool fits the default window, and at most a quarter of its servers are updated at once."""
     names = [f"web{index}" for index in range(number)]
     cluster = Topology.model_validate(
         {

@@ -1,7 +1,8 @@
-"""Load balancer configurations of public projects were rewritten as topologies, and must still behave the same.
+"""Test that the configuration files rendered from example topologies contain the expected lines.
 
-tests/configurations has a directory for each configuration. The file expected.yml in that directory lists the
-required lines by file and section. tests/e2e/test_configurations.py applies the topologies to nodes.
+Each example is the load balancer configuration of a public project, rewritten as a topology, and has a directory
+in tests/configurations. The file expected.yml in that directory lists, by file and section, the lines that are
+needed to behave like the original. tests/e2e/test_configurations.py applies the same topologies to nodes.
 """
 
 import pytest
@@ -30,7 +31,10 @@ def test_files_have_the_behaviour_of_the_source(name: str) -> None:
 
 
 def test_all_configurations_have_the_same_nodes() -> None:
-    """All configurations are applied to one lab, and a running lab cannot change its networks."""
+    """All example topologies have the same name, provider, networks and nodes.
+
+    The end-to-end test needs this, because it applies all of them to one lab, which cannot change its networks.
+    """
     common = ("name", "provider", "network", "networks", "nodes")
     topologies = [yaml.safe_load((FOLDER / name / "topology.yml").read_text(encoding="utf-8")) for name in NAMES]
     assert len(topologies) >= 10

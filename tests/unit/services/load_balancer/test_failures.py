@@ -34,7 +34,11 @@ def config_lines(folder: Path, engine: str, extra: str = "") -> list[str]:
 
 @pytest.mark.parametrize("more", ["", "server_timeout: 9s"])
 def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: Path, more: str) -> None:
-    """nginx counts every retried request as a failure of the server, and stops using a server that has failed."""
+    """nginx retries a request on another server only after an error, a timeout or status 502.
+
+    The list must stay short, because nginx counts each of these events as a failure of the server, and stops using
+    a server that has failed.
+    """
     conditions = {line.partition("next_upstream ")[2] for line in config_lines(tmp_path, "nginx", more)} - {
         "",
         "on;",
@@ -43,7 +47,11 @@ def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: 
 
 
 def test_haproxy_closes_connections_to_unresponsive_servers(tmp_path: Path) -> None:
-    """Only tcp-ut closes such connections after a reload. haproxy 2.6 ignores that option in `default-server`."""
+    """Each `server` line has the option tcp-ut, which closes a connection whose data stays unacknowledged.
+
+    Unlike a failed health check, tcp-ut also closes connections that were opened before a reload. The option must
+    be on each line, because haproxy 2.6 ignores it in `default-server`.
+    """
     servers = [
         line.split()[1]
         for line in config_lines(tmp_path, "haproxy")
@@ -53,7 +61,10 @@ def test_haproxy_closes_connections_to_unresponsive_servers(tmp_path: Path) -> N
 
 
 def test_clients_cannot_use_all_connections_of_haproxy(tmp_path: Path) -> None:
-    """Otherwise, a load balancer at its connection limit fails its health check and gives up its virtual IP."""
+    """The limit for client connections is below haproxy's global limit, so some connections always stay free.
+
+    Otherwise, a load balancer at its connection limit would fail its health check and give up its virtual IP.
+    """
     config = config_lines(tmp_path, "haproxy")
     global_max, frontend_max = (int(line.split()[1]) for line in config if line.startswith("maxconn "))
     client_limits = {int(line.split()[-2]) for line in config if line.startswith("tcp-request connection reject ")}

@@ -25,7 +25,11 @@ def configuration(folder: Path, frontend: str, backend: str) -> str:
 
 
 def test_the_stick_table_of_a_limit_has_a_unique_name(tmp_path: Path) -> None:
-    """A stick table is named after its section, and haproxy refuses two tables with the same name."""
+    """The stick table of a frontend's rate limit is in a separate section, `_limit_shop`.
+
+    A table gets the name of its section, and haproxy refuses two tables with the same name. A table in the
+    frontend `shop` would therefore clash with the table of the backend `shop`.
+    """
     text = configuration(tmp_path, "", "sticky: source")
     assert "http-request track-sc0 src table _limit_shop" in block(text, "frontend shop")
     assert not any(line.startswith("stick-table") for line in block(text, "frontend shop"))
@@ -33,7 +37,11 @@ def test_the_stick_table_of_a_limit_has_a_unique_name(tmp_path: Path) -> None:
 
 
 def test_clients_behind_a_proxy_have_separate_limits(tmp_path: Path) -> None:
-    """haproxy applies `tcp-request connection` before it reads the client's address from the PROXY protocol."""
+    """With the PROXY protocol, the rate limit uses `tcp-request session`, which sees the client's address.
+
+    `tcp-request connection` would see only the proxy's address, because haproxy applies it before it reads the
+    PROXY header.
+    """
     lines = block(configuration(tmp_path, "mode: tcp, accept_proxy: true", "mode: tcp"), "frontend shop")
     assert "tcp-request session track-sc0 src" in lines
     assert "tcp-request session reject if { sc_conn_rate(0) gt 100 }" in lines

@@ -14,7 +14,7 @@ ROUTES = [
 
 
 def choose_backend(host: str, path: str) -> str:
-    """Return the backend that nginx chooses. It takes the most specific name, then the first matching path."""
+    """Choose a backend as nginx does: find the most specific host name, then that host's first matching path."""
     frontend = Frontend.model_validate({"bind": 80, "backend": "rest", "routes": ROUTES})
     for row in host_entries(frontend, {}):
         names = row["names"]

@@ -66,7 +66,10 @@ monitoring: {nodes: [a]}
 
 
 def test_backends_with_the_same_name_have_separate_alerts() -> None:
-    """If one backend works, a combined result would hide that the other backend has no server."""
+    """If two load balancers have a backend with the same name, the alerts evaluate each backend separately.
+
+    Otherwise, a working backend would hide that the other backend has no server.
+    """
     rules = {rule["alert"]: rule for rule in alert_cases.rules(parse(SAME_NAMES)) if "alert" in rule}
     for name in ("BackendEmpty", "BackendDegraded", "ErrorsServed", "AnswersSlow"):
         assert "by (balancer, proxy" in rules[name]["expr"]

@@ -109,7 +109,7 @@ def test_dashboards_have_the_format_of_grafana(dashboard: Dashboard) -> None:
 
 
 def invalid_cells(positions: list[dict[str, int]]) -> list[tuple[Any, ...]]:
-    """Return the cells of the grid that two panels use, and the used cells outside the grid."""
+    """Return the grid cells in which panels overlap, and the cells in which a panel extends beyond the grid."""
     cells = [
         (x, y)
         for position in positions

@@ -20,7 +20,7 @@ shares: {uploads: {nodes: [fs1, fs2, fs3], mount: {path: /srv/uploads, nodes: [f
 
 
 def test_files_at_a_mount_point_stop_the_run(tmp_path: Path) -> None:
-    """The test runs the node's check program on the local machine."""
+    """A mount point that already has files is refused. The node's check program runs on the local machine here."""
     (tmp_path / "photo.jpg").touch()
     text, arguments = PRECHECK.request(TOPOLOGY, "fs1")
     command = [sys.executable, "-", arguments[0].replace("/srv/uploads", str(tmp_path))]

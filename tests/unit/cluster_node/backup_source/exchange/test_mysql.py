@@ -71,7 +71,10 @@ def test_first_node_of_a_group_stays_read_only_and_uses_new_gtids(server: Server
 
 
 def test_first_node_does_not_replicate(server: Server) -> None:
-    """The restored backup was made on a replica, so it contains replication settings that must be reset."""
+    """The first node that starts on restored data resets its replication settings.
+
+    The backup was made on a replica, so the restored data contains the settings of that replica.
+    """
     server.start_as_first()
     assert "RESET REPLICA ALL" in server.log()
     assert "disable_member_action" not in server.log()

@@ -131,7 +131,7 @@ def test_without_a_copy_the_data_directory_is_empty(node: Steps) -> None:
 
 
 def test_node_without_data_gets_the_copy(node: Steps) -> None:
-    """After the restore is undone, the node has no data again."""
+    """A node that has no data gets the restored data. After the restore is undone, the node again has no data."""
     if node.data.is_mounted:
         for path in Path(node.data.path).iterdir():
             if path.name not in node.engine.never_moved:
@@ -177,7 +177,10 @@ def test_position_of_a_copy_is_stored(
 
 
 def test_unreadable_files_have_no_size(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The disk is damaged, or the server deleted a file in the meantime."""
+    """A file that cannot be examined counts as 0 bytes, and causes no error.
+
+    This happens if the disk is damaged, or if the server deletes the file while the sizes are being added up.
+    """
 
     def fail(_path: str) -> None:
         raise OSError(5, "Input/output error")
@@ -188,7 +191,7 @@ def test_unreadable_files_have_no_size(node: Steps, monkeypatch: pytest.MonkeyPa
 
 
 def test_killed_steps_can_be_repeated(node: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Each attempt continues from the point at which the previous attempt was killed."""
+    """A step that is killed again and again still completes: each attempt continues the previous attempt."""
     receive(node)
     assert list(kill_at_each_rename(monkeypatch, node.replace_data))
     assert (current_files(node), aside_files(node, "before")) == (NEW, OLD)

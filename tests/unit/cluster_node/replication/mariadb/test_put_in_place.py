@@ -1,4 +1,7 @@
-"""Data from another node replaces the data inside a mount point. The previous data survives any interruption."""
+"""Data from another node replaces the contents of a data directory that is a mount point.
+
+The previous data survives an interruption at any step.
+"""
 
 import os
 import shutil
@@ -22,7 +25,7 @@ class KilledError(BaseException):
 
 @pytest.fixture
 def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Return a data directory that is a mount point, with previous data and a complete copy."""
+    """Return a data directory that is a mount point, with the previous data and the fully received new data."""
     monkeypatch.setattr(paths, "DATA", str(tmp_path))
     monkeypatch.setattr(os.path, "ismount", lambda path: path == str(tmp_path))
     monkeypatch.setattr(os, "chown", lambda *_: None)

@@ -1,4 +1,4 @@
-"""The statements for MySQL replicas keep the relay log.
+"""Changing or ending the delay of a MySQL replica does not delete its relay log.
 
 MySQL deletes the relay log if CHANGE REPLICATION SOURCE runs while both replication threads are stopped.
 """

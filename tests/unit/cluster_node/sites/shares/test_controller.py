@@ -1,4 +1,7 @@
-"""The controllers of a share's two sites and its witness, on simulated bricks and a simulated network.
+"""The controllers of a share with two sites, on simulated GlusterFS bricks and a simulated network.
+
+The "witness" is a node at a third site that holds no data. The "lease" is how long a site continues to accept
+writes after it has lost contact with both the witness and the other site.
 
 After every step, at most one site accepts writes, and no written file is lost: each file is either still in a
 volume, or was moved aside ("saved").
@@ -31,7 +34,7 @@ class Volume:
 
 @dataclass
 class Node:
-    """A node, which also stands in for its brick, its worker, and its view of the other nodes."""
+    """A node. The same object also fakes the node's brick, its copy worker, and its view of the other nodes."""
 
     world: "Simulation"
     name: str

@@ -1,4 +1,4 @@
-"""Which results of rsync count as a complete copy, and where the lock of a site is created."""
+"""Copying a share to its other site: which results of rsync count as success, and where the lock is created."""
 
 import os
 

@@ -95,7 +95,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return Change(item, reason, external) if reason else None
 
     def _load_external(self, item: Item) -> ExternalCertificate | None:
-        """Return a certificate from files or an ACME service, with its key. Return None for other certificates."""
+        """Load a certificate and its key from files or ACME. Return None if the cluster issues it itself."""
         if item["source"] == "files":
             return certificate_from_files(Path(item["certificate"]), Path(item["key"]), self._vars["cluster_name"])
         return acme_certificate(self._secrets, item["name"]) if item["source"] == "acme" else None
@@ -118,7 +118,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return Terms(names, addresses, item["usage"], timedelta(seconds=self._task.args["life_seconds"]))
 
     def _external_certificates(self, changes: Sequence[Change]) -> Iterator[Item]:
-        """Yield the certificates from files and ACME services, with their keys."""
+        """Yield those certificates that come from files or an ACME service, each with its key."""
         for change in changes:
             if change.external:
                 yield {"name": change.name, "certificate": change.external.chain, "key": change.external.key}

@@ -68,10 +68,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {"changed": bool(changes) or not own_state.votes, "done": changes}
 
     def _join(self, states: Mapping[str, NodeState]) -> None:
-        """Add this node to the cluster when all nodes with data are voting and no other node is joining.
+        """Wait until all nodes with data are voting and no other node is joining. Then add this node.
 
-        First, every node that lost its data leaves the cluster, because no node can join while a member is
-        missing.
+        A node that lost its data is still on the member list, and no node can join while a listed member is
+        missing. So every node that lost its data is first removed from the list (the step "withdraw").
         """
         empty_nodes = {node for node, state in states.items() if not state.votes and not state.holds}
         self.messages.wait_for("votes", states.keys() - empty_nodes, START_SECONDS)
@@ -94,7 +94,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _remove_former_members(self, states: Mapping[str, NodeState]) -> list[str]:
         """Remove members that are not in the topology, provided that all other nodes are voting members.
 
-        The first node to get the lock removes them, so the other nodes have nothing to do.
+        The first node to get the lock removes the former members, so the other nodes have nothing to do.
         """
         self.messages.wait_for("votes", states.keys(), JOIN_SECONDS)
         if self.messages.senders("failed"):

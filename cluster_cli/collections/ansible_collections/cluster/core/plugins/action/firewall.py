@@ -19,7 +19,9 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
     HINT = "Check the allowed sources in `firewall` in the topology."
 
     def reconnect(self, task_vars: dict[str, Any] | None) -> bool:
-        """Open a new SSH connection as a test. Ansible's connection stays open, because reconnecting is slow.
+        """Test that the node still accepts SSH connections, by opening an additional one.
+
+        Ansible's own connection is not reset for this test, because reconnecting is slow.
 
         The connection plugin is loaded by its full name, so that OpenSSH is used even if tasks run with Mitogen.
         """

@@ -1,4 +1,4 @@
-"""Decide which node starts a Galera group, and let the others join it one after another."""
+"""Decide which node starts a Galera group, and let the other nodes join the group one at a time."""
 
 from __future__ import annotations
 
@@ -54,7 +54,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def _refuse_to_join(self, messages: NodeMessages, states: dict[str, NodeState], reason: str) -> dict[str, Any]:
         """Fail, because joining would destroy data that only this node has.
 
-        If the data is from outside the cluster, also disable Galera, so that the node cannot join later.
+        If the data belongs to a database that `cluster` did not create, also disable Galera on this node, so that
+        the node cannot join later.
         """
         messages.publish("failed")
         if states[messages.node].foreign and not self._task.check_mode:
@@ -143,7 +144,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             time.sleep(1)
 
     def _start(self, messages: NodeMessages, decision: Plan, *, move_aside: bool) -> dict[str, Any]:
-        """Start the group, or join it when no other node is joining.
+        """Start the group if the plan chose this node. Otherwise wait until no other node is joining, and join.
 
         If `move_aside` is true, the old data directory is renamed first.
         """

@@ -1,4 +1,4 @@
-"""Decide which node starts a MySQL group, and let the others join it."""
+"""Decide which node starts a MySQL group, and let the other nodes join the group."""
 
 from __future__ import annotations
 

@@ -36,13 +36,17 @@ class StepFailedError(Exception):
     def certainly_failed(self) -> bool:
         """Return whether the step is known to have failed, because the program on the node gave a reason.
 
-        If there is no reason, the step might have succeeded and only its reply been lost with the connection.
+        If the program gave no reason, the step might have succeeded: the connection could have broken before the
+        reply arrived.
         """
         return bool(self.args[0].get("refused"))
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Every node reports its state, computes the same plan, and carries out its part. Nodes work in parallel."""
+    """Every node reports its state, computes the same plan, and does what the plan assigns to it.
+
+    The nodes work in parallel.
+    """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
@@ -63,11 +67,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             raise
 
     def _messages_for(self, topic: str) -> NodeMessages:
-        """Return the messages of this task. They are keyed by task ID, because a play can apply the role twice."""
+        """Return the channel through which the nodes exchange messages during this task.
+
+        The channel's name includes the task ID, because a play can apply the role twice.
+        """
         return NodeMessages(f"{topic}-{self._task.args['name']}-{self._task._uuid}", self.task_vars)
 
     def _set_up(self) -> dict[str, Any]:
-        """Report the state of this node, compute the plan, and carry out this node's part."""
+        """Report the state of this node, compute the plan, and do what the plan assigns to this node."""
         own_state = self._start_and_read_state()
         states = self._exchange_states(own_state)
         decision = make_plan(states, self.members)
@@ -153,9 +160,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             )
 
     def _promote(self, old: str) -> None:
-        """Promote this node when the old primary has stopped writes.
+        """Wait until the old primary has stopped accepting writes, then promote this node.
 
-        If the promotion is known to have failed, let the old primary know that it can accept writes again.
+        If the promotion is known to have failed, tell the old primary to accept writes again.
         """
         try:
             if not self._wait_for("stopped-writes", old, ANSWER_SECONDS):
@@ -188,7 +195,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return node in self.messages.senders(message)
 
     def _start_and_read_state(self) -> dict[str, Any]:
-        """Return the state of this node. First start its server if it is stopped; no other node is affected."""
+        """Start this node's server if it is stopped, which affects no other node. Return this node's state."""
         state = self._run_step("look")
         if state["running"] or state["blank"] or self._task.check_mode:
             return state
@@ -204,9 +211,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {name: NodeState(**{key: row[key] for key in row if key in fields}) for name, row in rows.items()}
 
     def _act_as_primary(self, decision: Plan, states: dict[str, NodeState]) -> None:
-        """Carry out the part of the primary: accept writes, and send copies of the data.
+        """Do the work of the primary: accept writes, and send a full copy of the data to replicas that need one.
 
-        Before that, the primary creates an empty database, or fetches the writes that only another node has.
+        If necessary, the primary first creates an empty database, or fetches missing writes from another node.
         """
         state = states[self.messages.node]
         # If all other nodes still need a copy, no replica can acknowledge a write yet.
@@ -227,7 +234,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             self._accept_writes_after_replica(decision)
 
     def _accept_writes_after_replica(self, decision: Plan) -> None:
-        """Accept writes when a replica can acknowledge them. Without a replica, each write would wait forever."""
+        """Wait until a replica can acknowledge writes, then start to accept writes.
+
+        Without such a replica, each write would wait forever.
+        """
         others = set(decision.actions)
         if not any(part.kind == STAY for part in decision.actions.values()):
             wait_until(
@@ -248,7 +258,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return f"it was not ready after {self._timeout} s"
 
     def _resume_writes(self, decision: Plan, states: dict[str, NodeState]) -> None:
-        """Accept writes again, after fetching the writes that only another node has."""
+        """Accept writes again, after fetching any writes that another node has and this node lacks."""
         if decision.fetch_from:
             target_position = states[decision.fetch_from].latest_position
             self._apply_change(f"fetched missing writes from {decision.fetch_from}", "follow", decision.fetch_from)
@@ -281,7 +291,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                     show_note(self.messages.node, f"did not copy its data to {name}: {failure.args[0].get('msg')}")
 
     def _act_as_replica(self, decision: Plan) -> None:
-        """Carry out the part of a replica: receive a copy if it has no data, then follow the primary."""
+        """Do the work of a replica: get a full copy of the data if needed, then replicate from the primary."""
         part = decision.actions[self.messages.node]
         if part.kind not in (ATTACH, COPY):
             return

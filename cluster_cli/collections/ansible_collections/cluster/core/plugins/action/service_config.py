@@ -62,9 +62,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return {"failed": True, "msg": f"{self._task.args['service']} was not changed on this node, {reason}"}
 
     def _change_in_turn(self, messages: NodeMessages, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Wait until no other node is being changed, then apply the change. Skip it if it failed on another node.
+        """Wait until no other node is being changed, then apply the change to this node.
 
-        With `canary`, the remaining nodes are changed in parallel after the first node has succeeded.
+        If the change failed on another node, do not apply it here. With the option `canary`, the remaining nodes
+        are changed in parallel after the first node has succeeded.
         """
         with messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -85,9 +86,11 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 def safe_play_name(task_vars: dict[str, Any]) -> str:
     """Return the name of the play, in a form that can be part of a file name.
 
-    The nodes coordinate through messages that are stored under this name. They wait for each other only within
-    one play, because nodes of other plays run the same service for another purpose. All tasks of a play share
-    the messages. So if a play changes a service twice and a node skips the second task, the other nodes do not
-    wait for that node.
+    The nodes coordinate through message files, whose names include the play's name. As a result, nodes wait for
+    each other only within one play. That is intended, because nodes of other plays run the same service for
+    another purpose.
+
+    All tasks of a play share the message files. Suppose that a play changes a service twice, and a node skips the
+    second task. The other nodes then find that node's message from the first task, and do not wait for the node.
     """
     return re.sub(r"\W+", "-", str(task_vars.get("ansible_play_name", "")))

@@ -1,4 +1,4 @@
-"""Choose the node that tries new settings first."""
+"""Choose the node on which new database settings are tried before the other nodes get them."""
 
 from __future__ import annotations
 
@@ -63,7 +63,11 @@ def unchanged_result(reason: str) -> dict[str, Any]:
 
 
 def least_used_node(states: dict[str, dict[str, Any]], members: list[str]) -> str:
-    """Return the least used node, or "" if no other node could serve its clients during the trial."""
+    """Return the node with the lowest client load among those that can try the settings.
+
+    Return "" if no node can try them, or if the only such node has clients. No other node could serve those
+    clients during the trial.
+    """
     candidates = {name: states[name]["usage"] for name in members if name in states and states[name]["able"]}
     chosen = min(candidates, key=lambda name: candidates[name], default="")
     return chosen if chosen and (len(candidates) > 1 or not candidates[chosen]) else ""

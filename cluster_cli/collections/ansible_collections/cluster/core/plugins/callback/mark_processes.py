@@ -11,7 +11,7 @@ from ansible.plugins.callback import CallbackBase
 DOCUMENTATION = r"""
 name: mark_processes
 type: aggregate
-short_description: Set the name of the run in the environment of all processes on the nodes
+short_description: Put the name of the run into the environment of each process that the run starts on a node
 description:
   - If a module starts a program such as apt-get, the program continues after the connection to the node is lost.
   - The next run finds such a program by the environment variable CLUSTER_RUN (cluster_cli/nodes/lock/program.py).

@@ -19,8 +19,9 @@ description:
   - Ansible forks a worker for each node and task. Each worker must load all plugins that were not preloaded.
     For the lookups of this collection, that takes 0.2 seconds per worker.
   - Loaded objects are excluded from garbage collection, so that workers share their memory pages.
-  - Mitogen binds its processes to CPUs. On a machine with two or three CPUs, it reserves one for its multiplexer
-    (FixedPolicy in its affinity.py). The kernel's scheduler does better, so this plugin disables the binding.
+  - Mitogen binds its processes to CPUs. On a machine with two or three CPUs, it reserves a whole CPU for its
+    multiplexer (FixedPolicy in its affinity.py). The kernel's scheduler distributes the processes better, so this
+    plugin disables the binding.
 author: the cluster maintainers
 """
 

@@ -33,6 +33,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self.play = play
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        """Print whether the failure is rescued. If not, Ansible has already removed the node from the play."""
+        """Print whether the failure is rescued.
+
+        A failure is recognized as not rescued if Ansible has already removed the node from the play.
+        """
         if os.environ.get("CLUSTER_RUN_FOLDER") and not ignore_errors:
             self._display.display(NOT_RESCUED if result.host.name in self.play._removed_hosts else RESCUED)

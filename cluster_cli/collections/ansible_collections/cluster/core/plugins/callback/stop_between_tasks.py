@@ -1,4 +1,7 @@
-"""Stop a run when the user asks or the cluster's lock is lost. Stop between tasks, so that none is interrupted."""
+"""Stop a run if the user requests it, or if the run has lost its lock on the cluster.
+
+The run stops between two tasks, so that no task is interrupted.
+"""
 
 from __future__ import annotations
 
@@ -13,18 +16,20 @@ from ansible.plugins.callback import CallbackBase
 DOCUMENTATION = r"""
 name: stop_between_tasks
 type: aggregate
-short_description: Stop a run between two tasks if a file exists or a lease has expired
+short_description: Stop a run between two tasks if a stop file exists or the lock on the cluster has expired
 description:
-  - Before each task, checks whether the file in the environment variable CLUSTER_STOP_FILE exists. If it does,
-    interrupts Ansible as Ctrl-C does. At that moment, no task is running on any node.
+  - Before each task, checks whether the file named in the environment variable CLUSTER_STOP_FILE exists. If it
+    does, interrupts Ansible as Ctrl-C does. At that moment, no task is running on any node.
   - Also interrupts Ansible if the lease (the time limit) of the cluster's lock has expired. The file named in
-    CLUSTER_LEASE_FILE contains the expiry time, in seconds of CLOCK_BOOTTIME. If the control machine was
-    suspended, it first gets time to renew the lease.
+    CLUSTER_LEASE_FILE contains the expiry time, in seconds of CLOCK_BOOTTIME. The lease can expire just because
+    the control machine was suspended, so the plugin first waits to see whether the lease is renewed.
 author: the cluster maintainers
 """
 
 
-RENEWAL_SECONDS = 45  # the next renewal starts within 20 seconds, and a busy node responds slowly
+# How long to wait for an expired lease to be renewed. A renewal starts every 20 seconds. The rest of the time is
+# for busy nodes, which respond slowly.
+RENEWAL_SECONDS = 45
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]

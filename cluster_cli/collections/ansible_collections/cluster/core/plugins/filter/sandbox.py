@@ -9,11 +9,11 @@ name: sandbox
 author: the cluster maintainers
 short_description: Return the restrictions that systemd units have in common
 description:
-  - A new restriction in this filter applies to all units that use the filter. A changed unit is restarted.
-  - The unit itself lists its capabilities, accounts, and the files that it can use.
+  - A new restriction in this filter changes all units that use the filter, so all of them are restarted.
+  - The filter does not set capabilities, accounts, or access to files. Each unit file sets those itself.
 options:
   _input: {description: 'Address families that the unit can use, separated by spaces.', type: str, required: true}
-  without: {description: 'Restrictions that the unit does not have.', type: list, elements: str, default: []}
+  without: {description: 'Restrictions to omit for this unit.', type: list, elements: str, default: []}
   calls: {description: 'System calls that the unit needs besides @system-service.', type: str, default: ''}
   hide_processes:
     description: Whether to hide processes of other accounts, and all files in /proc that are not about processes,
@@ -35,7 +35,7 @@ _value: {description: 'Lines for the section C([Service]).', type: str}
 
 
 def sandbox(families: str, without: Collection[str] = (), calls: str = "", *, hide_processes: bool = False) -> str:
-    """Return the restrictions (systemd.exec(5)). Do not reorder them, because a changed unit is restarted."""
+    """Return the restrictions (systemd.exec(5)). Keep their order: a new order would restart the units."""
     lines = [
         "ProtectKernelTunables=yes",
         "ProtectKernelModules=yes",

@@ -10,8 +10,8 @@ name: ssha
 author: the cluster maintainers
 short_description: Return a password as salted SHA-1 (RFC 2307, SSHA)
 description:
-  - Use it only for random passwords of at least 128 bits. They cannot be guessed, so a slow hash would only
-    cost the server time.
+  - Use it only for random passwords of at least 128 bits. SHA-1 is fast, but such passwords cannot be guessed.
+    A slow hash would therefore add no security, and would only slow down the server.
   - The salt is derived from the password, so that the same password always has the same hash.
 options:
   _input: {description: 'The password.', type: str, required: true}

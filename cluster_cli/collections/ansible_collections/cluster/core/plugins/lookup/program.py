@@ -48,7 +48,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: For each program, its files or its text.
+  description: For each program, its files if C(path) is set, and otherwise its source.
   type: list
   elements: raw
 """

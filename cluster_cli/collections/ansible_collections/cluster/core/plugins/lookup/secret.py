@@ -22,7 +22,8 @@ options:
   _terms: {description: Names of the secrets., required: true}
   valid: {description: Return all valid values., type: bool, default: false}
   numbered:
-    description: Return C({number, value}) instead of the value. The number of a value is unique and never changes.
+    description: Return C({number, value}) instead of the value. Each value of a secret has a unique number, which
+      never changes.
     type: bool
     default: false
 """

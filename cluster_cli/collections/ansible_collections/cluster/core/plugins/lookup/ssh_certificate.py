@@ -14,8 +14,8 @@ author: the cluster maintainers
 extends_documentation_fragment: [cluster.core.secrets]
 short_description: Return a certificate for an SSH public key, signed by the authority of the cluster
 description:
-  - Returns the current certificate if it has the same key, authority and options, and is not in the last third
-    of its lifetime. Otherwise signs a new one.
+  - Returns the current certificate if it has the wanted key, authority and options, and has not yet entered the
+    last third of its lifetime. Otherwise signs a new certificate.
   - The key of the authority is created when it is first needed, but not in check mode.
 options:
   _terms: {description: 'The public keys in OpenSSH format, one per certificate.', required: true}

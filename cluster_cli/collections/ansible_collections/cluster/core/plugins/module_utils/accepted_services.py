@@ -1,4 +1,4 @@
-"""Record which existing services of the node the user agreed to replace, and which are already stopped."""
+"""Record the node's existing services that `cluster` may replace with the user's consent, and those it stopped."""
 
 import json
 import os
@@ -14,8 +14,8 @@ def read():
 
     Returns:
         "keys": The identifiers of the services.
-        STOP_FOR_PORT: The units to stop because the cluster needs their port. Each is paired with the
-            configuration file of the cluster's service that will use the port.
+        STOP_FOR_PORT: The units that must be stopped because a new service needs their port. Each unit is paired
+            with the configuration file of that new service.
         "stopped": The units that were already stopped for this reason.
     """
     accepted = {"keys": [], STOP_FOR_PORT: [], "stopped": []}

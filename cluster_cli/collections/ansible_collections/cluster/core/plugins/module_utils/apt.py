@@ -30,7 +30,8 @@ def install(module, names):
     """Install packages without starting their services. Return the errors of apt-get; empty if it succeeds.
 
     After a failure, update the index and try again, because an old index can list files that the mirror no longer
-    has. A failed update does not prevent the installation, because another repository may have the packages.
+    has. The installation is attempted even if the update fails for one repository, because another repository
+    might have the packages.
     """
     if index_age() > MAX_INDEX_AGE_SECONDS:
         update_index(module)
@@ -62,7 +63,7 @@ def apt_get(module, args):
     rc, out, err = module.run_command(["apt-get", "--quiet", *args], environ_update=ENVIRONMENT)
     if rc == 0:
         return ""
-    conflicts = "".join(out.partition("The following packages have unmet dependencies")[1:])  # on standard output
+    conflicts = "".join(out.partition("The following packages have unmet dependencies")[1:])  # printed to stdout
     return f"{conflicts}{err}".strip() or f"apt-get exited with code {rc}"
 
 

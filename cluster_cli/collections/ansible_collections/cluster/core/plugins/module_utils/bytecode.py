@@ -1,8 +1,9 @@
 """Compile the modules of installed Python programs in advance.
 
-Most programs cannot write to their own directory, so Python would compile them at every start. The bytecode files
-have the format of PEP 552 with a checked hash, so Python ignores them if the source changes. To detect a damaged
-or edited file and write it again, this module appends a digest to each file. Python does not read the digest.
+Most programs cannot write bytecode to their own directory. Without this step, Python would compile them at every
+start. The bytecode files have the format of PEP 552 with a checked hash, so Python ignores them if the source
+changes. This module also appends a digest to each bytecode file, so that it can detect a damaged or edited file
+and write that file again. Python does not read the digest.
 """
 
 import hashlib

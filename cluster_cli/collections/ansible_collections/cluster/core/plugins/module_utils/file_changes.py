@@ -25,9 +25,9 @@ def checksum(paths):
 def last_change_time(paths, with_folders=False):
     """Return the time of the last change of these files, in seconds since the epoch. Return 0 if there are none.
 
-    This is the ctime, because renaming a file keeps its mtime. With `with_folders`, the times of directories count
-    too, so that removed files are detected. Use that option only if no checksum is available, because temporary
-    files also change the time of a directory.
+    The ctime is used, because a rename does not update the mtime. With `with_folders`, the times of directories
+    count too, so that removed files are detected. Use that option only if no checksum is available, because
+    temporary files also change the time of a directory.
     """
     names = [name for root in paths for name in files_below(root)] + (list(paths) if with_folders else [])
     return max((os.stat(name).st_ctime for name in names if os.path.exists(name)), default=0)

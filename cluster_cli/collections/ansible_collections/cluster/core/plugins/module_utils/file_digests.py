@@ -1,4 +1,4 @@
-"""Digests of the files that the cluster wrote, to detect manual changes."""
+"""Digests of the files that `cluster` wrote, to detect manual changes."""
 
 import json
 import os

@@ -1,9 +1,9 @@
 """Roll back firewall rules automatically if they block the control machine.
 
-A systemd timer is started before new rules are loaded, and its ID (the token) is written to a file. The timer
-restores the previous rules unless the change is confirmed, which removes that file. The rollback works even if
-this process, the control machine or the network fails. The rules on disk are replaced only after the
-confirmation, so a reboot before then loads the previous rules.
+A systemd timer is started before new rules are loaded, and its ID (the token) is written to a file. Confirming the
+change removes that file. If the file still exists when the timer expires, the timer restores the previous rules.
+The rollback works even if this process, the control machine or the network fails. The rules on disk are replaced
+only after the confirmation, so a reboot before then loads the previous rules.
 """
 
 import os
@@ -52,7 +52,8 @@ def normalize_listing(listing):
 def start(module, seconds):
     """Save the loaded rules, and start the timer that restores them. Return the timer's token.
 
-    If an earlier run left a timer, keep the rules saved by that run, because the loaded ones were never confirmed.
+    If the timer of an earlier run is still active, the loaded rules were never confirmed. In that case they are
+    not saved, and the new timer restores the rules that the earlier run saved.
     """
     earlier_token = active_token()
     if not earlier_token:

@@ -1,4 +1,4 @@
-"""Create and clean up directories. All users can enter them, regardless of the session's umask (pam_umask)."""
+"""Create and clean up directories. All users can enter a new one, whatever the session's umask (pam_umask)."""
 
 import os
 import shutil

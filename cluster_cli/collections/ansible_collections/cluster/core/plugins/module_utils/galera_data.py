@@ -10,7 +10,8 @@ import time
 DATA = "/var/lib/mysql"
 OLD_DATA_FOLDER = "cluster-aside"  # directory for old data if the data directory is a mount point
 NOT_MOVED = {OLD_DATA_FOLDER, "lost+found"}
-# Without these entries, a node does not treat its data as complete. They are moved out first, and moved back last.
+# A node treats its data as complete only if the data directory has these entries. They are moved out first and
+# moved back last, so that half-moved data never looks complete.
 MARKERS = {"mysql", "grastate.dat"}
 
 
@@ -25,9 +26,10 @@ def data_megabytes():
 
 
 def has_orphaned_tables():
-    """Return whether there are tables but no system tables, although no state transfer was interrupted.
+    """Return whether the data directory has tables but no system tables.
 
-    A state transfer to this node would delete these tables.
+    A state transfer to this node would delete such tables. Leftovers of an interrupted state transfer do not
+    count.
     """
     is_expected = any(os.path.exists(os.path.join(DATA, name)) for name in ("mysql", "sst_in_progress"))
     return not is_expected and bool(glob.glob(os.path.join(DATA, "*", "*.ibd")))

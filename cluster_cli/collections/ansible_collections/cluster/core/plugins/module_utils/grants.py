@@ -47,8 +47,9 @@ def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
     """Yield the statements that give an account exactly the wanted privileges.
 
     `grants` is the output of SHOW GRANTS; it is empty for a new account. Missing privileges are granted before
-    extra ones are revoked, so clients never lose a privilege that they need. There are two exceptions: an account
-    briefly has no privileges if it has a role, or ALL PRIVILEGES on a MariaDB schema. `cluster` grants neither.
+    extra ones are revoked, so clients never lose a privilege that they need. There are two exceptions, in which
+    the privileges are briefly lost: the account has a role, or it has ALL PRIVILEGES on a MariaDB schema.
+    `cluster` itself grants neither of these.
     """
     current = parse_grants(grants, all_privileges)
     if current is None:

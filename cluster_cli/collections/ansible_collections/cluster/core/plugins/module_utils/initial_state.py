@@ -1,4 +1,4 @@
-"""The state of a node before the cluster changed it: its units, accounts, host name and time zone.
+"""The state of a node before `cluster` changed it: its units, accounts, host name and time zone.
 
 The state is recorded once, before the first entry in the node's record of changes (ledger.py). The module `undo`
 restores the state.
@@ -17,7 +17,7 @@ UNIT_FOLDERS = [f"{prefix}/systemd/system" for prefix in ("/etc", "/run", "/usr/
 
 
 def read():
-    """Return the recorded state, or None if an older version set up the node and recorded none."""
+    """Return the recorded state, or None if an older version of `cluster` set up the node and recorded none."""
     try:
         with open(PATH, encoding="utf-8") as handle:
             return json.load(handle)
@@ -42,7 +42,8 @@ def current_state():
 def switchable_units():
     """Return the units that can be enabled or are masked.
 
-    Querying all units takes a third of a second. So only these units are queried; they are a quarter of the total.
+    Querying all units takes a third of a second. To save time, `current_state` queries only these units, which
+    are about a quarter of the total.
     """
     names = set()
     for folder in UNIT_FOLDERS:
@@ -54,7 +55,7 @@ def switchable_units():
 
 
 def is_switchable(path):
-    """Return whether a unit file has an [Install] section, or masks its unit. A mask reads as an empty file."""
+    """Return whether a unit file has an [Install] section or is empty. The file of a masked unit is empty."""
     try:
         with open(path, "rb") as handle:
             content = handle.read()

@@ -1,10 +1,10 @@
-"""The ledger: a record on the node of all changes that the cluster made, so that they can be undone.
+"""The ledger: a record on the node of all changes that `cluster` made, so that they can be undone.
 
 /var/lib/cluster/ledger.json lists, by kind:
 - created: files that did not exist before
 - replaced: files whose originals are kept in /var/lib/cluster/originals
 - links: symbolic links that were replaced by files, each with its target
-- placeholders: files that the user may replace, each with the text that marks the cluster's version
+- placeholders: files that the user may replace, each with a text that identifies the file that `cluster` wrote
 - packages: installed packages
 - configured: installed packages that already had configuration files from an earlier installation
 - services: started services
@@ -14,9 +14,9 @@
 - taken_over: services that were already running, and were reloaded with the cluster's configuration
 
 Other files in the same directory:
-- files.json: the SHA-256 digest of each file that the cluster wrote
+- files.json: the SHA-256 digest of each file that `cluster` wrote
 - before.json: the state of the node before the first change (module_utils/initial_state.py)
-- accepted.json: existing services that the cluster may replace, with the user's consent
+- accepted.json: existing services that `cluster` may replace, with the user's consent
 """
 
 import json
@@ -114,9 +114,10 @@ def record_files(paths):
 
 
 def is_replaced_by_user(path, mark):
-    """Return whether the user has replaced a placeholder: the path is a link, or a file without the text `mark`.
+    """Return whether the user has replaced a placeholder file that `cluster` wrote.
 
-    Anything else at the path, such as a directory, also counts as a replacement.
+    The placeholder is a regular file that contains the text `mark`. Anything else at the path counts as a
+    replacement: a file without that text, a link, or a directory.
     """
     if os.path.islink(path) or not os.path.isfile(path):
         return os.path.lexists(path)

@@ -58,7 +58,7 @@ def encode(digest):
 
 
 def password_statements(account_name, stored, wanted):
-    """Yield the statements after which an account accepts exactly the wanted passwords (one or two).
+    """Yield the statements that make an account accept exactly the wanted passwords (one or two).
 
     `stored` contains the hashes that the server stores (`Server.passwords`); it is empty for a new account.
     """

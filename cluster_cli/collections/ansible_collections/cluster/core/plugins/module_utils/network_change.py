@@ -26,7 +26,7 @@ OLD_ARCHIVE, NEW_ARCHIVE = (
 APPLY_SCRIPT = os.path.join(network_rollback.FOLDER, "apply")
 APPLY_RESULT = "/run/cluster/network-applied"
 NETWORKD = "/etc/systemd/network"
-# Files that the cluster writes. Their names sort before those of the distribution and of netplan.
+# Files that `cluster` writes. Their names sort before the file names that the distribution and netplan use.
 CLUSTER_FILES = re.compile(r"05-cluster-.+\.(network|netdev)")
 
 
@@ -36,7 +36,7 @@ class Change:
     Attributes:
         rows: The wanted interfaces.
         files: The new text of each configuration file, by path; None for a file to remove.
-        managers: The program that currently manages each interface that the cluster takes over.
+        managers: For each interface that `cluster` takes over, the program that currently manages it.
     """
 
     def __init__(self, rows, files, managers):
@@ -74,7 +74,10 @@ class Change:
             yield from (f"networkctl reconfigure {name}" for name in misconfigured)
 
     def rollback_commands(self):
-        """Yield the commands that restore the previous state of the interfaces. The files are restored first."""
+        """Yield the commands that restore the previous state of the interfaces.
+
+        The rollback script runs these commands after it has restored the configuration files.
+        """
         addresses = interfaces.addresses()
         yield from (f"ip link delete {name} || true" for name in self.changed_devices())
         yield (

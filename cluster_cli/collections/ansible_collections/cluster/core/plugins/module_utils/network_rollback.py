@@ -35,7 +35,10 @@ WantedBy=sysinit.target
 
 
 def rollback_script(file_commands, network_commands):
-    """Return a script that continues after errors, because a partial rollback could leave the node unreachable."""
+    """Return the rollback script.
+
+    The script continues after errors, because a partial rollback could leave the node unreachable.
+    """
     return f"""# usage: sh go-back TOKEN|boot
 exec 9>{LOCK}
 flock 9
@@ -82,7 +85,10 @@ def cancel(module):
 
 
 def finish_pending_rollback(module, timeout):
-    """Wait for the rollback of an interrupted run's unconfirmed change. Force the rollback after `timeout`."""
+    """If an interrupted run did not confirm its change, wait until that change is rolled back.
+
+    If the timer has not rolled the change back after `timeout` seconds, run the rollback script directly.
+    """
     deadline = time.monotonic() + timeout
     while active_token() and time.monotonic() < deadline:
         time.sleep(0.3)

@@ -1,4 +1,4 @@
-"""Add the TCP connections that are older than the firewall to the kernel's connection tracking.
+"""Make the kernel track the TCP connections that were opened before the node had a firewall.
 
 The kernel starts to track connections when the first firewall rules are loaded. If the next packet of an older
 connection comes from the remote server, the firewall sees a new connection to a closed port, and drops the packet.
@@ -21,7 +21,7 @@ REQUEST_ACK_EXCLUSIVE_CREATE = 0x605
 NESTED = 0x8000
 TUPLE_ORIGINAL, TUPLE_REPLY, PROTOCOL_INFO, TIMEOUT = 1, 2, 4, 7
 ESTABLISHED = 3
-SACK_AND_LIBERAL = 0x0A  # the window of the connection is unknown, so the kernel must not check the window
+SACK_AND_LIBERAL = 0x0A  # tells the kernel not to check the connection's TCP window, which is unknown
 TIMEOUT_SECONDS = 432000  # the kernel's default for established connections
 
 

@@ -7,7 +7,10 @@ from ansible_collections.cluster.core.plugins.module_utils import accepted_servi
 
 @contextlib.contextmanager
 def free_ports(module, paths):
-    """Stop the services that occupy ports needed by these configuration files. Undo that if a file is rejected."""
+    """Stop the services that occupy the ports that these configuration files need.
+
+    If the task fails in the `with` block, for example because a file is invalid, start those services again.
+    """
     units = [unit for unit, path in accepted_services.read()[accepted_services.STOP_FOR_PORT] if path in paths]
     for unit in units:
         module.run_command(["systemctl", "stop", unit])

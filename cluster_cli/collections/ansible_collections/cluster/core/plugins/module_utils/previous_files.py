@@ -37,7 +37,7 @@ def back_up(paths):
 
 
 def list_backed_up(paths):
-    """Return which of these files, and of the files in these directories, have a previous version."""
+    """Return the files that have a backup. `paths` lists the files and directories to check."""
     originals = set()
     for kind in ("replaced", "created"):
         start = len(backup_path(kind, "")) - 1  # the index at which the original path begins in the path of a copy

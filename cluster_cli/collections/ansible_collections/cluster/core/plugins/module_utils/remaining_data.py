@@ -20,8 +20,8 @@ def describe_remaining(initial, changes):
     """Yield one sentence for each kind of data or setting that remains, with the reason.
 
     Args:
-        initial: The state of the node before the cluster changed it; None if it was not recorded.
-        changes: The node's ledger, which lists the changes that the cluster made.
+        initial: The state of the node before `cluster` changed it; None if it was not recorded.
+        changes: The node's ledger, which lists the changes that `cluster` made.
     """
     for path, description in DATA_FOLDERS:
         if os.path.isdir(path) and os.listdir(path):

@@ -1,4 +1,4 @@
-"""Parts of every automatic rollback: a lock, a token (the ID of one change) and a systemd timer."""
+"""Helpers that all automatic rollbacks share: a lock, a token (the ID of one change) and a systemd timer."""
 
 import contextlib
 import fcntl
@@ -26,7 +26,8 @@ def new_token():
 def start(module, unit, seconds, script, *arguments):
     """Start a systemd timer that runs a script after a number of seconds, independently of this process.
 
-    `script` is the path of a file, because a multi-line command in the unit would not survive a daemon-reload.
+    `script` is the path of the script, not its text. The script must be a file, because a multi-line command in
+    the unit would not survive a daemon-reload.
     """
     command = ["systemd-run", "--quiet", "--collect", f"--unit={unit}", f"--on-active={seconds}"]
     rc, out, err = module.run_command(

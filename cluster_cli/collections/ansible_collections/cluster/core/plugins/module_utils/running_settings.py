@@ -7,7 +7,8 @@ from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW
 
 RECORDS = "/run/cluster/settings"
 SIZE_UNITS = {"K": 2**10, "M": 2**20, "G": 2**30, "T": 2**40}
-# The user's additional lines are recorded as a setting with this name. Changing them always needs a restart.
+# The user can add lines to the server's configuration file. These lines are recorded as one setting with this
+# name. Changing them always needs a restart.
 EXTRA_LINES = "my_cnf"
 ARGUMENTS = {
     "settings": {"type": "dict", "required": True},
@@ -66,7 +67,11 @@ class Server:
         self.state = dict(line.split("=", 1) for line in output.splitlines() if "=" in line)
 
     def settings_in_use(self):
-        """Return the recorded settings, or else the settings read at startup. Return None if they are unknown."""
+        """Return the settings that the running server uses, or None if they are unknown.
+
+        They come from the record that `save_record` wrote since the server's last start. Without such a record,
+        they are the wanted settings, provided that the configuration file has not changed since that start.
+        """
         try:
             with open(self.record, encoding="utf-8") as handle:
                 record = json.load(handle)

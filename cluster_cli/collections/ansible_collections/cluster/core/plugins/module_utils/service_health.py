@@ -1,4 +1,4 @@
-"""Check the health of a service with the commands that its role declares."""
+"""Check the health of a service with the commands that the service's Ansible role declares."""
 
 import json
 import os
@@ -56,11 +56,11 @@ class Health:
 
 
 def check_groups(working, states, expired):
-    """Return an error message if no part of a group is up, although one was up before. Otherwise return "".
+    """Return an error message if a group had a working part before the change and has none now, or else "".
 
-    A part, such as a backend server, is named GROUP/NAME. A group that has only new parts is ignored, because
-    the run might set those parts up later. After the wait has `expired`, parts that are still starting count as
-    up, because their first health check has not run yet.
+    A part is a component of the service, such as a backend server, and is named GROUP/NAME. A group that has only
+    new parts is ignored, because the run might set those parts up later. `expired` is true if the time limit has
+    passed. Parts that are still starting then count as up, because their first health check has not run yet.
     """
     groups = {}
     for part, state in states.items():

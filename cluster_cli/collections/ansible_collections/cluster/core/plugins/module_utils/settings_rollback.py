@@ -1,6 +1,7 @@
 """Restore the previous settings of a database server that does not start with new ones.
 
-If the run is interrupted, a systemd timer restores the previous settings. After a reboot, the next run does so.
+If the run is interrupted, a systemd timer restores the previous settings. If the node reboots before the timer
+expires, the next run restores them instead.
 """
 
 import os

@@ -2,11 +2,13 @@
 
 import datetime
 
-# The systemd property with the time at which a unit last began to start, before it read its configuration.
-# ActiveEnterTimestamp is not used, because it marks the end of startup. Crash recovery can delay that by minutes.
+# This systemd property gives the time at which a unit last began to start. The service read its configuration
+# after that time. ActiveEnterTimestamp is not used, because it marks the end of startup, which crash recovery can
+# delay by minutes.
 START_PROPERTY = "InactiveExitTimestamp"
 SHOW = ("systemctl", "show", "--timestamp=us+utc")
-WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}  # skips the links in /etc/rc?.d, which cost two more daemon-reloads
+# Makes systemctl ignore the SysV links in /etc/rc?.d. Updating those links would cost two more daemon-reloads.
+WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}
 
 
 def systemctl(module, *args):

@@ -5,7 +5,8 @@ import time
 FOLDER = "/usr/share/zoneinfo"
 PROGRAMS = {"mariadb": "mariadb-tzinfo-to-sql", "mysql": "mysql_tzinfo_to_sql"}  # by client program
 UNUSED_PREFIXES = ("'posix/", "'right/")  # copies of the other zones, and variants of them with leap seconds
-# Galera replicates only InnoDB, so each MariaDB node fills its own tables. MySQL replicates the tables.
+# Turns off replication for the session. Each MariaDB node must fill its own time zone tables, because Galera
+# replicates only InnoDB tables. MySQL does replicate the time zone tables, so it does not need this.
 ONLY_THIS_NODE = "SET SESSION sql_log_bin = OFF, wsrep_on = OFF;\n"
 # Whether the server is read-only, or would wait forever for a replica to acknowledge the statements.
 CANNOT_WRITE = """SELECT @@GLOBAL.super_read_only OR EXISTS (
@@ -49,8 +50,8 @@ class TimeZones:
     def set_zone(self):
         """Set the time zone of the running server.
 
-        A replica may first have to receive the tables, so this is retried for REPLICA_SECONDS. If it still fails,
-        the configuration sets the time zone at the next start.
+        On a replica, this fails until the tables have been replicated, so it is retried for REPLICA_SECONDS. If it
+        still fails, the server gets the time zone from its configuration file at the next start.
         """
         deadline = time.monotonic() + REPLICA_SECONDS
         while not self.server.query(f"SET GLOBAL time_zone = '{self.zone}'")[0] and time.monotonic() < deadline:

@@ -1,6 +1,6 @@
 """Restore the systemd units of a node when the cluster is removed from it.
 
-Units that the cluster installed are stopped. Units that ran before the cluster was installed are enabled and
+Units that `cluster` installed are stopped. Units that ran before the cluster was installed are enabled and
 started again.
 """
 
@@ -21,8 +21,8 @@ UPGRADE_UNIT = "apt-daily-upgrade.service"  # this job must not be interrupted
 UNIT_FILE = rf"{FOLDER}/[^/]+\.(service|socket|timer|path|target)"
 # A unit file, or a drop-in file of a unit that another package may have installed.
 UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$"
-# Services of the operating system. When this node leaves a running cluster, only these start again, because any
-# other service could disturb the remaining nodes.
+# Services of the operating system. When this node is removed from a cluster that keeps running, only these
+# services are started again. Any other service could disturb the remaining nodes.
 SYSTEM_SERVICES = r"(systemd-.+|apt-daily.*|auditd|chrony|cron|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
 
@@ -33,14 +33,15 @@ def full_name(name):
 
 
 class Units:
-    """The units that the cluster changed. The module `undo` calls the methods in the right order.
+    """The units that `cluster` changed. The module `undo` calls the methods in the right order.
 
     Args:
         module: The Ansible module.
-        changes: The ledger, which records what the cluster changed on this node.
-        initial: The state of the node before these changes; None if an older version did not record it.
+        changes: The ledger, which records what `cluster` changed on this node.
+        initial: The state of the node before these changes; None if an older `cluster` did not record it.
         stopped: The units that were stopped to free their ports.
-        restart_previous: Whether all services that ran before start again. If false, only system services do.
+        restart_previous: Whether to start all services that were running before the cluster was installed. If
+            false, only the services of the operating system are started.
     """
 
     def __init__(self, module, changes, initial, stopped, restart_previous=True):
@@ -52,7 +53,7 @@ class Units:
         self.changed = sorted({*self.started, *configured, *stopped} - {*self.installed, UPGRADE_UNIT})
 
     def stop_and_clean(self):
-        """Stop the units that the cluster started or installed. Disable the installed ones.
+        """Stop the units that `cluster` started or installed. Disable the installed ones.
 
         The state directories of the installed units below /var/lib are deleted.
         """
@@ -71,12 +72,13 @@ class Units:
     def ran_before(self, name):
         """Return whether the unit ran before the cluster was installed.
 
-        Without a record of the initial state, a unit ran before if the cluster did not start it.
+        If the initial state was not recorded, assume that every unit ran before, except those that `cluster`
+        started.
         """
         return name in self.initial["active"] if self.initial else name not in self.started
 
     def unmask(self):
-        """Unmask the units that roles masked."""
+        """Unmask the units that the database roles masked."""
         masked = [name for name in MASKED if os.path.realpath(f"{FOLDER}/{name}") == "/dev/null"]
         masked_by_cluster = [
             name for name in masked if not self.initial or self.initial["enabled"].get(name) != "masked"
@@ -87,7 +89,7 @@ class Units:
     def restore(self, names):
         """Restore the state that units had before the cluster was installed.
 
-        Return the units that run again, and a message for each unit that does not start.
+        Return the units that were started again, and a message for each unit that does not start.
         """
         running, failed = [], []
         existing = [name for name in names if self.exists(name)]

@@ -1,13 +1,14 @@
-"""Remove files that are not in the ledger, the node's record of the cluster's changes.
+"""Remove leftovers of the cluster that the ledger does not list.
 
-These are Python bytecode, key pairs, empty directories and package leftovers.
+The ledger is the node's record of the changes that `cluster` made. The leftovers are Python bytecode,
+SSH key pairs, empty directories, and files that remain after a package is purged.
 """
 
 import glob
 import os
 import shutil
 
-PYTHON_FOLDERS = ("/etc/cluster", "/usr/local/lib/cluster")  # Python programs leave bytecode there
+PYTHON_FOLDERS = ("/etc/cluster", "/usr/local/lib/cluster")  # Python programs write bytecode there
 STANDARD_PARENTS = ("/", "/usr/local")  # parents of directories that exist on every Debian system
 CERTIFICATE = "/.ssh/id_cluster-cert.pub"  # the key pair is in the same directory
 LEFT_BY_PURGE = {

@@ -30,7 +30,7 @@ options:
       addresses: {description: IP addresses in the certificate., type: list, elements: str, default: []}
       usage: {description: Extended key usage., type: str, choices: [server, client, both], default: server}
       group: {description: Group that may read the private key., type: str, default: root}
-      combined: {description: 'Also write chain and key to one file.', type: bool, default: false}
+      combined: {description: 'Also write the chain and the key to a single file.', type: bool, default: false}
       source:
         description: Whether the certificate comes from the cluster's authority, from files, or from ACME.
         type: str
@@ -223,7 +223,7 @@ def install(item, certificate, key, group):
 
 
 def install_authority(text):
-    """Install the certificate of the authority. Skip an identical file, because a write would restart etcd."""
+    """Install the certificate of the authority. Do not rewrite an unchanged file, which would restart etcd."""
     if read(AUTHORITY) == text:
         return
     folders.create(FOLDER)

@@ -1,5 +1,8 @@
 #!/usr/bin/python
-"""Run one step of the program that manages etcd or ZooKeeper on a node. The service's role installs it."""
+"""Run one step of the program that manages etcd or ZooKeeper on a node.
+
+The role `etcd` or `zookeeper` installs that program.
+"""
 
 import json
 import os
@@ -12,7 +15,8 @@ short_description: Make a node a voting member of an etcd or ZooKeeper cluster
 description:
   - A node with data starts its server with that data.
   - Nodes without data join the running cluster as new members, one at a time.
-  - Members that are no longer in C(members) are replaced, or are removed after all other nodes have become voters.
+  - A member that is no longer in C(members) is replaced by a joining node. If no node replaces it, it is removed
+    after all other nodes have become voting members.
   - A new cluster starts only if all nodes responded, and none has data.
   - Creates or updates the accounts that are listed in the settings of the role.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.

@@ -11,7 +11,7 @@ description:
   - The diff lists the units, so that C(cluster plan) shows them.
 options:
   names:
-    description: The units. They must exist. The module does not check whether they run.
+    description: The units. They must exist. The module does not check whether they are running.
     type: list
     elements: str
     required: true

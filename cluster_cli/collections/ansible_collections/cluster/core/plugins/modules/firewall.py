@@ -82,8 +82,8 @@ RULES = "/etc/cluster/firewall.nft"
 SERVICE = "cluster-firewall"
 UNIT = f"/etc/systemd/system/{SERVICE}.service"
 BOOT_LINK = f"/etc/systemd/system/sysinit.target.wants/{SERVICE}.service"
-# Debian's nftables.service deletes all tables when it starts, reloads and stops. The drop-in loads the cluster's
-# table again. Avoid changing the text of the drop-in, because every node would then load its rules again.
+# Debian's nftables.service deletes all tables when it starts, reloads and stops. This drop-in file then loads the
+# cluster's table again. Avoid changing the text of the drop-in, because every node would then reload its rules.
 DROP_IN = "/etc/systemd/system/nftables.service.d/50-cluster.conf"
 DROP_IN_TEXT = f"""# Written by cluster (role firewall): this unit flushes every table, ours comes back after it.
 [Service]
@@ -219,7 +219,7 @@ def load(module):
         ledger.add("tables", [" ".join(firewall_rollback.TABLE)])
         is_first_load = not firewall_rollback.loaded_table(module)
         token = firewall_rollback.start(module, module.params["rollback"])
-        if is_first_load:  # do this before loading the rules, which can reset an untracked connection
+        if is_first_load:  # track connections first, because the new rules can reset an untracked connection
             open_connections.track(module)
         rc, out, err = module.run_command(["nft", "-f", DRAFT_RULES])
         if rc != 0:
@@ -227,7 +227,7 @@ def load(module):
             module.fail_json(
                 msg=f"cannot load the new rules, so the previous ones stay in effect: {(err or out).strip()}"
             )
-        if is_first_load:  # again, for connections that were opened meanwhile
+        if is_first_load:  # also track the connections that were opened meanwhile
             open_connections.track(module)
     return {"token": token, "caller": client_connection()}
 
@@ -247,7 +247,7 @@ def confirm(module):
 def persist(module):
     """Write the rules and the unit that loads them at boot, and start the unit.
 
-    On failure, this function restores the previous file, and the timer loads the previous rules.
+    On failure, this function restores the previous rules file, and the timer loads the previous rules.
     """
     before = text_files.read(RULES)
     texts = {RULES: module.params["content"], UNIT: module.params["unit"], DROP_IN: DROP_IN_TEXT}
@@ -271,7 +271,8 @@ def persist(module):
 def systemd_has_read_units(module):
     """Return whether systemd uses the current unit and drop-in, so that a slow daemon-reload is not needed.
 
-    That is the case on a new node, because querying a unit that is not loaded makes systemd read the unit's files.
+    The result is true on a new node. There, systemd has not loaded the units yet, so the query in this function
+    makes it read their files.
     """
     properties = "--property=FragmentPath,DropInPaths,NeedDaemonReload"
     rc, out, err = module.run_command(["systemctl", "show", "--value", properties, SERVICE, "nftables.service"])

@@ -22,15 +22,15 @@ DOCUMENTATION = r"""
 module: galera
 short_description: Start a Galera node as a member of its group
 description:
-  - If the group runs, stopped nodes join it one at a time.
+  - If the group is running, stopped nodes join it one at a time.
   - If the group is down, the node with the highest seqno starts the group, but only if every node responded. The
     action plugin of the same name compares the nodes.
-  - Running members are not changed. A server that left the group as inconsistent is restarted, and receives a
-    full copy of the data.
+  - Running members are not changed. A server that left the group because its data was inconsistent is restarted,
+    and receives a full copy of the data.
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
   name: {description: Name of the group., type: str, required: true}
-  timeout: {description: Seconds that a joining node may take to synchronize., type: int, default: 86400}
+  timeout: {description: Time limit in seconds for a joining node to synchronize., type: int, default: 86400}
   lost_nodes:
     description:
       - Nodes that an operator declared permanently lost. The group starts without their data.
@@ -39,8 +39,8 @@ options:
     default: []
   domain:
     description:
-      - The GTID domain of the group. If it is set, the node that starts the group continues the numbering after
-        the last GTID.
+      - The GTID domain of the group. If it is set, the node that starts the group continues to number
+        transactions from the last GTID in that domain.
     type: int
   step:
     description: The step to run. Set by the action plugin.
@@ -48,7 +48,7 @@ options:
     choices: [look, begin, join, wait, stop, kill, disable_galera]
     default: look
   aside: {description: Rename the data directory before the node joins., type: bool, default: false}
-  back: {description: 'For C(step=kill), path of renamed data to restore.', type: str, default: ''}
+  back: {description: 'For C(step=kill), the path of a renamed data directory to restore.', type: str, default: ''}
 author: the cluster maintainers
 """
 
@@ -76,7 +76,7 @@ NUMBERING_PROGRAM = "/usr/local/lib/cluster/galera-numbering"
 PENDING_NUMBERING = Path("/run/cluster-galera-unnumbered")  # arguments for NUMBERING_PROGRAM; deleted on success
 STATE_FILE = f"{DATA}/grastate.dat"
 VIEW_FILE = f"{DATA}/gvwstate.dat"  # lists the last known members; a starting server waits for them
-GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # starts the server without Galera
+GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # if this file exists, the server starts without Galera
 SYNCED = "4"
 LOGIN_ERRORS = re.compile(r"ERROR (1045|1698|2026) ")  # access denied or TLS error; a retry would fail, too
 ERRORS = re.compile(r"\[ERROR\]|\bfailed\b.*SST|Main process exited")
@@ -111,13 +111,16 @@ class Node:
             self.module.fail_json(msg=f"cannot read the state of this node: {err.strip()}")
         state = json.loads(out)
         if state["status"] == "Primary" and self.is_last_of_another_group():
-            state |= {"status": "", "alone": True}  # it must be restarted with the configuration of this group
+            state |= {"status": "", "alone": True}  # the server must be restarted with this group's configuration
         if state["status"] == "Primary" and not self.module.check_mode:
             self.continue_gtid_numbering()  # in case the run that started the group was interrupted
         return state
 
     def is_last_of_another_group(self):
-        """Return whether the server runs in a group with another name. Fail if that group has more members."""
+        """Return whether the server is the only member of a group whose name differs from the option `name`.
+
+        Fail if the server is in such a group together with other members.
+        """
         rc, out, _ = self.module.run_command([*CLIENT, "-BNe", "SELECT @@wsrep_cluster_name"])
         if rc != 0 or out.strip() == self.module.params["name"]:
             return False
@@ -154,7 +157,10 @@ class Node:
         return self.wait()
 
     def continue_gtid_numbering(self):
-        """If this node has just started the group, make it assign the same GTIDs as the nodes that will join."""
+        """If this node has just started the group, make it continue the group's GTID numbering.
+
+        This node and the nodes that join later then give each transaction the same GTID.
+        """
         if not PENDING_NUMBERING.exists():
             return
         options = PENDING_NUMBERING.read_text(encoding="ascii").split()
@@ -244,13 +250,13 @@ class Node:
     def disable_galera(self):
         """Turn Galera off for all later starts of the server, so that a state transfer cannot replace its data."""
         if os.path.exists(VIEW_FILE):
-            os.unlink(VIEW_FILE)  # otherwise galera-second-group could refuse to start the server
+            os.unlink(VIEW_FILE)  # otherwise the split-brain check (galera-second-group) could block the start
         with open(GALERA_OFF, "w", encoding="utf-8") as handle:
             handle.write("# Written by cluster. This server has databases that its group does not have.\n")
             handle.write("[mariadbd]\nwsrep_on = OFF\n")
 
     def fail(self, reason):
-        """Fail with the errors from the server's journal. If it has no errors, use the journal's last lines."""
+        """Fail with the errors from the server's journal. If the journal has no errors, use its last lines."""
         rc, out, err = self.module.run_command(["journalctl", "-u", UNIT, "-n", "400", "--no-pager", "-o", "cat"])
         lines = out.strip().splitlines()
         errors = "\n".join([line for line in lines if ERRORS.search(line)][-8:] or lines[-15:])

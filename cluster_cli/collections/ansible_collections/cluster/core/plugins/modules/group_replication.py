@@ -17,9 +17,9 @@ DOCUMENTATION = r"""
 module: group_replication
 short_description: Start a MySQL node as a member of its group
 description:
-  - If the group runs, other nodes join it.
-  - If the group is down, it is started by the node that has the transactions of all nodes, but only if every node
-    responded. The action plugin of the same name compares the nodes.
+  - If the group is running, the nodes that are not members join it.
+  - If the group is down, it is started by a node that has every transaction that any other node has. This happens
+    only if every node responded. The action plugin of the same name compares the nodes.
   - A stopped server is started. A server with an outdated configuration is restarted, but only if it is in no
     group. Members of the group are not changed.
   - The systemd unit named in C(join) makes the node join the group, now and after each start of the server.
@@ -37,7 +37,7 @@ options:
     required: true
   config: {description: Configuration files of the server., type: list, elements: path, default: []}
   join: {description: The systemd unit that joins the group., type: str, default: cluster-group-join}
-  timeout: {description: Seconds that a joining node may take to synchronize., type: int, default: 3600}
+  timeout: {description: Time limit in seconds for a joining node to synchronize., type: int, default: 3600}
   step:
     description: The step to run. Set by the action plugin.
     type: str
@@ -103,7 +103,7 @@ class Node:
         return self.module.run_command(["systemctl", *command])[1].strip()
 
     def read_state(self):
-        """Return the state of the node. Start the server if it does not run, except in check mode."""
+        """Return the state of the node. Start the server if it is stopped, except in check mode."""
         if not self.module.check_mode:
             self.ensure_running()
         rows = self.server.try_query(MEMBERS_QUERY)
@@ -130,7 +130,11 @@ class Node:
         return not self.was_member(gtids) and not self.is_new(gtids)
 
     def was_member(self, gtids):
-        """Return whether the node has transactions of this group, or data of a database with two sites."""
+        """Return whether the node was in this group.
+
+        It was if it has transactions of the group. If the database has two sites, data that either site wrote
+        also counts.
+        """
         return self.params["group"] in gtids or self.has_site_history()
 
     def has_site_history(self):
@@ -140,8 +144,8 @@ class Node:
     def is_managed_by_sites(self):
         """Return whether the service of the role `sites` is responsible for making the primary writable.
 
-        This is false for an existing database that is getting a second site, because that database must stay
-        writable until the role has run.
+        The result is false for an existing database that is getting a second site. Such a database must stay
+        writable until the role `sites` has run.
         """
         if not self.params["site"]:
             return False
@@ -153,7 +157,7 @@ class Node:
         return is_installed or self.has_site_history() or not self.server.query(ANY_TABLE_QUERY)
 
     def ensure_running(self):
-        """Start the server if it does not run. Restart it if its configuration changed and it is in no group."""
+        """Start the server if it is stopped. Restart it if its configuration changed and it is in no group."""
         if self.systemctl("is-enabled", UNIT) == "masked":
             self.module.fail_json(msg=f"{UNIT} is masked, because a restore is in progress: {RESTORE_HINT}")
         if not os.path.isdir(f"{DATA}/mysql"):
@@ -166,7 +170,7 @@ class Node:
             self.control_server("start")
         elif active == "active" and self.is_outdated() and not self.is_member():
             self.systemctl("daemon-reload")
-            self.systemctl("stop", self.params["join"])  # a joining server needs a minute to stop
+            self.systemctl("stop", self.params["join"])  # otherwise a joining server would take a minute to stop
             if self.has_foreign_data(self.transactions()):
                 self.shut_down()
             self.control_server("restart")
@@ -266,11 +270,11 @@ class Node:
             self.server.query("RESET BINARY LOGS AND GTIDS")
 
     def add_purged_transactions(self):
-        """Make joining nodes copy data that existed before the group, by adding dummy GTIDs to `gtid_purged`.
+        """Make sure that joining nodes also receive the data that existed before the group was created.
 
         Rows that were written without GTIDs belong to no transaction, so a joining node would seem to lack nothing
-        and would never receive them. With the added transactions, which are in no binary log, a joining node
-        receives a full copy instead.
+        and would never receive them. This method therefore adds dummy GTIDs to `gtid_purged`. A joining node
+        cannot fetch those transactions from any binary log, so it receives a full copy of the data instead.
         """
         gtids, data_uuid = (
             self.transactions(),
@@ -285,7 +289,7 @@ class Node:
         return any(row[:2] == ["1", "ONLINE"] for row in rows)
 
     def is_primary(self):
-        """Return whether the node accepts writes, or would accept them if the database were not fenced."""
+        """Return whether the node accepts writes, or is a primary that is kept read-only on purpose (fenced)."""
         rows = self.server.try_query(MEMBERS_QUERY) or []
         return ["1", "ONLINE", "PRIMARY"] in rows and ["0"] in (self.server.try_query(READ_ONLY_QUERY) or [])
 

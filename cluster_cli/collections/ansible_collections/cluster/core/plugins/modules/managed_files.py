@@ -23,7 +23,7 @@ module: managed_files
 short_description: Write many files at once, and check all of them before replacing any
 description:
   - Each file is written to a temporary file with its owner and mode, and checked with its C(validate) command.
-  - The files are replaced only if all checks succeed. An invalid file changes nothing.
+  - The files are replaced only if all checks succeed. If one file is invalid, no file is changed.
   - When a file is replaced for the first time, its original is kept on the node for M(cluster.core.undo).
   - The digest of each file is recorded on the node, so that manual changes can be detected.
   - The previous versions are kept in /run until M(cluster.core.service_config) has applied the new ones.
@@ -56,8 +56,8 @@ options:
         choices: [text, base64]
         default: text
       folder:
-        description: A parent directory of the file. Files below this directory are removed unless they are in
-          C(files).
+        description: A directory that contains the file, at any depth. Other files below this directory are removed
+          unless they are listed in C(files).
         type: path
       placeholder:
         description:
@@ -84,7 +84,8 @@ paths:
   returned: always
 """
 
-# This check runs inside the module, because a new process takes 50 ms per file.
+# The module does not start this `validate` command, but does the same check itself. Starting a process would take
+# 50 ms per file.
 PYTHON_VALIDATOR = "python3 -m py_compile %s"
 FILE_OPTIONS = {
     "path": {"type": "path", "required": True},

@@ -26,15 +26,16 @@ description:
 options:
   replication_passwords:
     description:
-      - At most two passwords of C(cluster_replication), the account for replicas outside the database.
+      - At most two passwords of C(cluster_replication), the account for replicas that are not nodes of this
+        database.
       - Empty if there are no such replicas.
     type: list
     elements: str
     default: []
   site:
     description:
-      - Name of this site, if the database has two sites. Nothing is changed while the other site is active,
-        because this site then receives the active site's changes by replication.
+      - Name of this node's site, if the database has two sites. The module changes nothing while the other site is
+        active, because this site then receives the active site's changes by replication.
     type: str
     default: ''
 extends_documentation_fragment: [cluster.core.database_accounts]

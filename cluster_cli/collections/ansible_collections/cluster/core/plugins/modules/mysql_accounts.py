@@ -48,8 +48,8 @@ HEALTH_CHECK_TABLES = (
 )
 # Monitoring can read the state of the server, but no application data.
 MONITORING_PRIVILEGES = [(("PROCESS", "REPLICATION CLIENT"), "*.*"), (("SELECT",), "`performance_schema`.*")]
-# Programs that back up or copy the data run as the server's system account. These privileges add no risk, because
-# that account can already read all data files.
+# The programs for backups and data copies run under the server's system account. Granting the privileges below to
+# that account adds no risk, because it can already read all data files.
 BACKUP_ACCOUNT = "mysql"
 BACKUP_PRIVILEGES = [
     (("SELECT", "RELOAD", "PROCESS", "REPLICATION SLAVE", "REPLICATION CLIENT"), "*.*"),
@@ -120,7 +120,7 @@ def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
 
 
 def require_acknowledgement(module, server):
-    """Fail if no replica acknowledges writes, because an account statement would hang and block all logins."""
+    """Fail if no replica acknowledges writes, because changing an account would then hang and block logins."""
     semi_sync = server.query("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
     clients = server.query("SHOW GLOBAL STATUS LIKE 'rpl\\_semi\\_sync\\_source\\_clients'")
     if semi_sync[:1] and semi_sync[0][1] == "ON" and clients[:1] and clients[0][1] == "0":

@@ -19,7 +19,7 @@ DOCUMENTATION = r"""
 module: network
 short_description: Configure network interfaces, and roll back if the control machine loses access
 description:
-  - Writes configuration files of systemd-networkd for these interfaces and applies them.
+  - Writes systemd-networkd configuration files for the listed interfaces, and applies the files.
     Other interfaces are not changed.
   - Fails before any change if an interface does not exist, if another program manages it and C(take_over) is
     false, or if the node would lose the address that the control machine connects to.

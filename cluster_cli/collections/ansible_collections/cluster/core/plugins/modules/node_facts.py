@@ -16,7 +16,8 @@ short_description: Gather the few facts that the roles use
 description:
   - The strategy C(accelerated) runs this module instead of C(setup), because C(setup) sends about a hundred Python
     modules to each node.
-  - The facts have the same names as those of C(setup). Virtual machines are not detected, only containers.
+  - The facts have the same names as those of C(setup). The virtualization facts identify containers, but not
+    virtual machines.
 author: the cluster maintainers
 """
 
@@ -34,7 +35,7 @@ Facts = dict[str, Any]
 
 
 def run_ip(module: AnsibleModule, *args: str) -> list[Facts]:
-    """Return the output of ip(8); empty if it is missing or fails, for example because there is no route."""
+    """Return the output of ip(8). Return [] if ip is missing or fails, for example because there is no route."""
     if not (program := module.get_bin_path("ip")):
         return []
     rc, out, _ = module.run_command([program, "-json", *args])

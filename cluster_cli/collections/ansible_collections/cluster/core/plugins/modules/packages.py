@@ -13,7 +13,7 @@ short_description: Install Debian packages
 description:
   - Queries dpkg first, because that is much faster than starting APT. Runs apt-get only if a package is missing.
   - Does not start services at installation. A service starts later, when it is configured.
-  - After a failure, tries again with a new package index, because an old one may list files that no longer
+  - After a failure, tries again with a new package index, because an old index might list files that no longer
     exist. If the index cannot be updated because a repository is unreachable, the existing index is used.
 options:
   name: {description: The packages., type: list, elements: str, required: true}
@@ -43,7 +43,7 @@ def list_packages(module):
     """Return dpkg's list of all packages, or fail.
 
     A failed query must not count as an empty list, because the user's packages would then be recorded as
-    installed by the cluster.
+    installed by `cluster`.
     """
     rc, out, err = module.run_command(list(dpkg.QUERY), expand_user_and_vars=False)
     if rc != 0:
@@ -54,7 +54,7 @@ def list_packages(module):
 
 def record(added, removed, configured):
     """Record changed packages. `configured` lists the packages whose configuration was on the node before."""
-    recorded = ledger.read()["packages"]  # the cluster installed these earlier, so it wrote their configuration
+    recorded = ledger.read()["packages"]  # `cluster` installed these earlier, and wrote their configuration
     ledger.add("configured", [name for name in added if name in configured and name not in recorded])
     ledger.add("packages", added)
     ledger.add("removed", removed)

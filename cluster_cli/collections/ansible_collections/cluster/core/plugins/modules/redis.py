@@ -10,8 +10,8 @@ DOCUMENTATION = r"""
 module: redis
 short_description: Write the initial configuration of Redis or Valkey, and of Sentinel
 description:
-  - A new node follows the node that the Sentinels report as the current primary. If all nodes are new, one of
-    them becomes the primary.
+  - A new node replicates from the node that the Sentinels report as the current primary. If all nodes are new,
+    one of them becomes the primary.
   - Existing configurations are not changed, because the server and Sentinel rewrite them after a failover.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
 options:

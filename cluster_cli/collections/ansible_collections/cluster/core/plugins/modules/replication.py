@@ -18,7 +18,7 @@ description:
 options:
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
   name: {description: Name of the database., type: str, required: true}
-  timeout: {description: Seconds until all copies must be complete., type: int, default: 86400}
+  timeout: {description: Time limit in seconds for copying the data to replicas., type: int, default: 86400}
   replace_primary: {description: 'If this node is the primary, make another node the primary.', type: bool}
   delay: {description: Apply the replication delay from the settings of this node., type: bool}
   step:

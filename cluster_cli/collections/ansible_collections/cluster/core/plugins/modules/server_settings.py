@@ -13,8 +13,8 @@ module: server_settings
 short_description: Apply settings to a running database server
 description:
   - Compares the wanted settings with those in use, and changes the running server with C(SET GLOBAL).
-  - Writes settings that need a restart to the file C(pending). Add this file to C(restart_config) of
-    M(cluster.core.service_config), which restarts the servers one after another.
+  - Writes settings that need a restart to the file that C(pending) names. Add this file to C(restart_config) of
+    M(cluster.core.service_config). That module then restarts the servers one at a time.
   - Fills the time zone tables if they are empty and the server accepts writes.
 options:
   pending: {description: File for the settings that wait for a restart., type: path, required: true}

@@ -23,7 +23,7 @@ description:
   - Starts a stopped service, and enables a disabled one.
   - Compares the checksum of the configuration with the one that was recorded at the last start or reload. Reloads
     or restarts the service if they differ.
-  - Unlike a handler, this also works if an earlier run was interrupted after it had written a file.
+  - Unlike an Ansible handler, this module also notices a file that was written by an earlier, interrupted run.
   - Running services are reloaded or restarted on one node at a time. The first failure stops the change on the
     other nodes. The action plugin of the same name controls the order.
   - If a running service is not healthy after the change, its previous files are restored, and the service is
@@ -38,9 +38,10 @@ options:
     default: []
   restart_existing:
     description:
-      - Whether C(restart_config) also restarts a service that ran before the cluster configured it. If false, the
-        first change of such a service is only a reload, which interrupts no client. The service then uses the
-        files in C(restart_config) from its next start on.
+      - Applies to a service that was already running before C(cluster) first configured it. If true, a changed
+        file in C(restart_config) restarts such a service as usual. If false, the first change of the service is
+        only a reload, which interrupts no client. The files in C(restart_config) then take effect at the
+        service's next start.
     type: bool
     default: true
   check: {description: Shell command that checks the configuration., type: str}
@@ -50,17 +51,17 @@ options:
     description:
       - Shell command that prints a line for each part of the service, in the format C(STATE GROUP/NAME); for
         example, C(up servers of shop/web1). The states are C(up), C(down) and C(starting).
-      - The change fails if a group had a part that was up before the change, and has none afterwards.
+      - The change fails if at least one part of a group was up before the change, and none is up afterwards.
     type: str
-  timeout: {description: Seconds until the health command must succeed., type: int, default: 10}
+  timeout: {description: Time limit in seconds for the health command to succeed., type: int, default: 10}
   roll_back:
     description: Whether the previous files are restored if the service is not healthy after the change.
     type: bool
     default: true
   helpers:
     description:
-      - Other files and directories that the configuration uses. They are restored with the configuration, but a
-        change to them alone causes no reload.
+      - Other files and directories that the configuration uses. A rollback restores them together with the
+        configuration. If only these files change, the service is not reloaded.
     type: list
     elements: path
     default: []
@@ -70,7 +71,9 @@ options:
     type: bool
     default: false
   start_last:
-    description: Whether a stopped service starts only after the change on all nodes where it is running.
+    description:
+      - If true, a node on which the service is stopped waits before it starts the service. It waits until the
+        change has been applied on all nodes on which the service is already running.
     type: bool
     default: false
   in_use:
@@ -123,7 +126,7 @@ restart_omitted:
 RECORDS = "/run/cluster/applied"
 UNIT_FOLDER = "/etc/systemd/system/"
 DISRUPTIVE_ACTIONS = ("reload", "restart")
-BEFORE_SECONDS = 2  # time limit of the health check before a change; enough for a healthy service
+BEFORE_SECONDS = 2  # time limit of the health check that runs before a change; enough for a healthy service
 OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still respond briefly
 PROPERTIES = (
     "ActiveState",
@@ -162,7 +165,7 @@ class Service:
         }
 
     def read_record(self):
-        """Return the record of the last start or reload; empty if the service was started again since then."""
+        """Return the record of the last start or reload; empty if the service has been restarted since then."""
         try:
             with open(self.record_path, encoding="utf-8") as handle:
                 record = json.load(handle)
@@ -181,9 +184,12 @@ class Service:
     def outdated_lists(self):
         """Return which lists have files that the service has not read yet: "config", "restart", or both.
 
-        A file that changed after the last start or reload is outdated even if its checksum is the recorded one,
-        because the service may have read another version in between. Without a record, for example after a reboot,
-        the change times of the files are compared with the start time of the service.
+        "config" and "restart" stand for the options `config` and `restart_config`.
+
+        A file that changed after the last start or reload counts as not read, even if its checksum equals the
+        recorded checksum. The reason is that the service might have read another version in between. If there is
+        no record, for example after a reboot, the change times of the files are compared with the start time of
+        the service.
         """
         lists = {"config": self.params["config"], "restart": self.params["restart_config"]}
         record, checksums = self.read_record(), self.checksums()
@@ -211,7 +217,10 @@ class Service:
         return "none"
 
     def is_first_change_of_existing(self):
-        """Return whether the service ran before the cluster, has not been changed yet, and must not restart."""
+        """Return whether this is the first change of a service that was running before `cluster` configured it.
+
+        Such a change is only a reload. The result is always false if the option `restart_existing` is set.
+        """
         if self.params["restart_existing"]:
             return False
         changes = ledger.read()
@@ -231,11 +240,11 @@ class Service:
         return self.module.run_command(self.params["keep_running_if"], use_unsafe_shell=True)[0] == 0
 
     def prepare_unit(self, unchanged=()):
-        """Enable the unit and read changed unit files, with one daemon-reload for both.
+        """Enable the unit, and make systemd read changed unit files. One daemon-reload serves both purposes.
 
         systemd does not notice new drop-in directories. So any file of `config` or `restart_config` that is below
         /etc/systemd/system causes a daemon-reload, unless the file is in `unchanged`. Unneeded daemon-reloads are
-        avoided, because each takes much longer than starting the service.
+        avoided, because each one takes much longer than starting the service.
         """
         enabling = self.params["enabled"] and self.state.get("UnitFileState") == "disabled"
         if enabling:
@@ -295,7 +304,7 @@ class Service:
         )
 
     def change(self, action):
-        """Carry out the action. If the service is not healthy afterwards, restore its files, and fail."""
+        """Carry out the action. If the service is then unhealthy, restore its previous files, and fail."""
         if rejection := self.validate_config():
             self.restore_files()
             msg = f"{self.name} was not changed, because its configuration is invalid: {rejection}"

@@ -20,12 +20,12 @@ DOCUMENTATION = r"""
 module: settings_trial
 short_description: Try settings that need a restart on one node first
 description:
-  - If the settings of a running database change, the least used node gets them first. The action
+  - If the settings of a running database change, the node with the lowest client load gets them first. The action
     plugin of the same name chooses that node.
   - If the server on that node does not start or is not healthy, its previous settings are restored, and the task
     fails with the errors of the server. The other nodes are not changed.
-  - Tries nothing if no restart is needed, if the database does not run yet, or if clients use the only healthy
-    node. In these cases, errors appear only later, when the settings are applied.
+  - Tries nothing if no restart is needed, if the database is not running yet, or if only one node is healthy and
+    clients are using it. In these cases, errors appear only later, when the settings are applied.
 options:
   name: {description: Name of the database., type: str, required: true}
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
@@ -39,7 +39,7 @@ options:
     description: Shell command that succeeds if clients use the server. It may print their load as a number.
     type: str
     required: true
-  timeout: {description: Seconds until the server must be healthy., type: int, default: 600}
+  timeout: {description: Time limit in seconds for the server to become healthy., type: int, default: 600}
   step: {description: The step to run. Set by the action plugin., type: str, choices: [look, try], default: look}
 extends_documentation_fragment: [cluster.core.running_settings]
 author: the cluster maintainers
@@ -100,7 +100,7 @@ class Trial:
         return {"able": self.run_shell(self.params["healthy"])[0], "usage": usage if in_use else 0}
 
     def check_name_case(self):
-        """Fail if lower_case_table_names would change, because existing tables would not be found."""
+        """Fail if lower_case_table_names would change. The server would then no longer find existing tables."""
         before, after = (
             parse_options(text_files.read(self.params["config"])),
             parse_options(self.params["content"]),
@@ -135,7 +135,7 @@ class Trial:
     def run(self):
         """Apply the new settings. Return whether that needed a restart.
 
-        The module `server_settings` reports the variables that change without a restart.
+        Changes that need no restart are not reported here, because the module `server_settings` reports them.
         """
         before, after = (
             parse_options(text_files.read(self.params["config"])),
@@ -144,7 +144,7 @@ class Trial:
         changed = self.server.apply(diff_settings(before, after))
         if not changed:
             return False
-        self.rollback.start(3 * self.params["timeout"])  # `restart` can take twice the timeout
+        self.rollback.start(3 * self.params["timeout"])  # longer than `restart`, which can take 2 * timeout
         start_time = time.time()
         text_files.write(self.params["config"], self.params["content"], mode=0o644)
         if not self.restart():

@@ -12,7 +12,8 @@ description:
   - Creates a new private key (ECDSA P-256, PKCS 8) for each name and writes it to C(/run/cluster-NAME.key).
     That file is in memory, and only root can read it.
   - Returns a signing request for each key. The private keys do not leave the node.
-  - The action plugin of M(cluster.core.certificates) signs the requests. That module then installs the keys.
+  - The action plugin of M(cluster.core.certificates) signs the requests. The module C(certificates) then
+    installs the keys.
   - In check mode, no key is created and no request is returned.
 options:
   names:

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Undo the changes that are recorded in a node's ledger, the list of all changes that the cluster made."""
+"""Undo the changes that are recorded in a node's ledger, the list of all changes that `cluster` made."""
 
 import json
 import os
@@ -19,21 +19,22 @@ from ansible_collections.cluster.core.plugins.module_utils.units import Units
 
 DOCUMENTATION = r"""
 module: undo
-short_description: Undo the changes that the cluster made to a node
+short_description: Undo the changes that the C(cluster) command made to a node
 description:
-  - Undoes only the changes that are recorded in the ledger of the node. Stops services, removes the firewall
-    rules, deletes created files, restores replaced files, and purges installed packages.
+  - Undoes only the changes that are recorded in the node's ledger, a file in which C(cluster) lists its changes.
+  - Stops services, removes the firewall rules, deletes created files, restores replaced files, and purges
+    installed packages.
   - Services that ran before the cluster was installed start again with their original configuration. They are
     enabled if they were enabled before.
   - Packages that were removed because of conflicts are installed again.
-  - Accounts, databases, backups and the files of web sites are kept. The accounts that the cluster created for
+  - Accounts, databases, backups and the files of web sites are kept. The accounts that C(cluster) created for
     operators are locked. Kernel settings stay in effect until the next boot.
 options:
   restart_previous:
     description:
       - Whether to restart the client-facing services that ran before the cluster was installed.
-      - Set it to false if the other nodes of the cluster keep running, because an old keepalived would claim the
-        virtual IP, and an old database server would serve old data.
+      - Set it to false if the other nodes of the cluster keep running. Otherwise an old keepalived would claim the
+        virtual IP, and an old database server would serve outdated data.
     type: bool
     default: true
 author: the cluster maintainers
@@ -61,8 +62,8 @@ left:
   returned: changed
 """
 
-# The debconf answer that keeps the databases. An administrator may have answered "yes" earlier, and purging the
-# package would then delete them.
+# Answers "no" to the package's debconf question whether a purge should delete the databases. An administrator
+# might have answered "yes" earlier, and purging the package would then delete the databases.
 KEEP_DATA = "mariadb-server mariadb-server/postrm_remove_databases boolean false\n"
 APT = ["apt-get", "-yq", "-o", "DPkg::Lock::Timeout=120"]
 NONINTERACTIVE = {"DEBIAN_FRONTEND": "noninteractive"}
@@ -78,10 +79,10 @@ def run(module, command, data=None):
 
 
 def lock_operators(module):
-    """Lock the accounts of operators that the cluster created. Do not delete them, because they own files.
+    """Lock the operator accounts that `cluster` created. Do not delete them, because they own files.
 
-    The cluster's SSH configuration ignores ~/.ssh/authorized_keys. After that configuration is removed, keys in
-    that file would work again for an account that is not locked.
+    Locking is needed because the cluster's SSH configuration, which ignores ~/.ssh/authorized_keys, is about to be
+    removed. Without the lock, any keys in authorized_keys would then allow logins again.
     """
     for account in pwd.getpwall():
         if account.pw_gecos.partition(",")[0] == OPERATOR_COMMENT:
@@ -127,7 +128,7 @@ def reinstall(module, packages):
 
 
 def restore_files(changes):
-    """Delete the files that the cluster created, and restore the files and links that it replaced."""
+    """Delete the files that `cluster` created, and restore the files and links that it replaced."""
     user_files = {path for path, mark in changes["placeholders"] if ledger.is_replaced_by_user(path, mark)}
     for path in changes["created"]:
         if os.path.lexists(path) and path not in user_files:
@@ -166,7 +167,7 @@ def restore_hostname_and_zone(initial):
 
 
 def undo(module, changes):
-    """Undo all changes. Return the units that run again, and a message for each item that remains."""
+    """Undo all changes. Return the units that were started again, and a message for each item that remains."""
     initial = initial_state.read()
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
     units = Units(module, changes, initial, stopped, restart_previous)
@@ -192,8 +193,9 @@ def undo(module, changes):
 def restore_services(module, units, changes):
     """Purge and reinstall packages, and restore the services that the machine originally had.
 
-    Return the units that run again, and a message for each item that remains. If the initial state was not
-    recorded, purge first, so that no service of a purged package is started.
+    Return the units that were started again, and a message for each item that remains. If the node's initial state
+    was not recorded, the packages are purged before any service is restored. Otherwise a service could be started
+    whose package is about to be purged.
     """
     before_purge, after_purge = (units.changed, []) if units.initial else ([], units.changed)
     restarted, kept = units.restore(before_purge)

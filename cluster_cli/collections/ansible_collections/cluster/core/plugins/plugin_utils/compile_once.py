@@ -39,7 +39,7 @@ def cache_templates(cache: code_cache.CodeCache) -> None:
 
 
 def cache_import_scans(cache: code_cache.CodeCache) -> None:
-    """Cache Mitogen's search for imports, which compiles most of `module_utils` again for each module."""
+    """Cache Mitogen's search for imports. Without a cache, it compiles most of `module_utils` for each module."""
     imports, minimize = mitogen.imports.codeobj_imports, mitogen.minify.minimize_source
     mitogen.master.compile = module_finder.compile = functools.cache(cache.compile)
     mitogen.imports.codeobj_imports = functools.cache(lambda code: tuple(imports(code)))

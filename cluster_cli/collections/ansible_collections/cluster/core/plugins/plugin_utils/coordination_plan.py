@@ -10,9 +10,9 @@ class NodeState(NamedTuple):
     """The state of a node.
 
     Attributes:
-        holds: Whether it has the data of a member.
-        votes: Whether it works as a member of a cluster that has a majority.
-        cluster: Whether it can reach a cluster that has a majority.
+        holds: Whether the node's disk has the data of an etcd or ZooKeeper member.
+        votes: Whether the node is a working member of a cluster that has a majority.
+        cluster: Whether the node can reach a cluster that has a majority.
         former: Whether that cluster has members that are no longer in the topology.
     """
 
@@ -23,7 +23,7 @@ class NodeState(NamedTuple):
 
 
 class UnknownStateError(Exception):
-    """Raised if the data might be on a node that did not respond."""
+    """Raised if the service's data might be on a node that did not respond."""
 
 
 def is_new(states: Mapping[str, NodeState], members: Sequence[str]) -> bool:

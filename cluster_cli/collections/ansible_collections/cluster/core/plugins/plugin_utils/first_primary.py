@@ -1,4 +1,4 @@
-"""Choose the primary that new nodes of a cache follow."""
+"""Choose the primary from which the new nodes of a cache (Redis or Valkey) replicate."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
-"""Decide which node starts a Galera group, from the states of all nodes. These are pure functions.
+"""Use the states of all nodes to decide which node starts a Galera group. These are pure functions.
 
 The rule is from the documentation of Galera, "Crash Recovery": the node with the highest seqno starts the group.
-The seqno of every node must be known, because a missing node may have more writes.
+The seqno is the sequence number of the node's last write. It must be known for every node, because a node that
+does not respond might have newer writes than the others.
 """
 
 from __future__ import annotations
@@ -51,8 +52,8 @@ class Plan:
     """Which node starts the group.
 
     Attributes:
-        first: The node that starts the group; empty if the group already runs.
-        refused: Why no node may start the group; empty if one may.
+        first: The node that starts the group; empty if the group is already running.
+        refused: The reason why the group must not be started; empty if there is no such reason.
         unreachable: The nodes that did not respond, if that is the reason in `refused`.
     """
 

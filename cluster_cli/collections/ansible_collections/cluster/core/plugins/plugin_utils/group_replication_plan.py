@@ -1,8 +1,8 @@
-"""Decide which node starts a MySQL group, from the states of all nodes. These are pure functions.
+"""Use the states of all nodes to decide which node starts a MySQL group. These are pure functions.
 
-The rule is from the MySQL manual, "Restarting a Group": the group is started by the member whose transactions,
-both executed and received, are a superset of those of all others. All nodes must respond, because an unreachable
-node might have more transactions.
+The rule is from the MySQL manual, "Restarting a Group": the group is started by a member that has every
+transaction that any other member has. Both executed and received transactions count. All nodes must respond,
+because an unreachable node might have more transactions.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ class NodeState:
     """The state of a node.
 
     Attributes:
-        state: Its member_state; empty if its server does not run.
+        state: Its member_state; empty if its server is not running.
         live: Whether it sees a group with a majority and a primary.
         has: The GTID set of its executed and received transactions.
-        new: Whether it never had user data.
+        new: Whether it has no user data and has never been in this group.
         foreign: Whether it has user data but was never in this group. Such data may have no GTIDs.
     """
 
@@ -44,8 +44,8 @@ class Plan:
     """Which node starts the group.
 
     Attributes:
-        first: The node that starts the group; empty if the group already runs.
-        refused: Why no node may start the group; empty if one may.
+        first: The node that starts the group; empty if the group is already running.
+        refused: The reason why the group must not be started; empty if there is no such reason.
     """
 
     first: str = ""
@@ -93,7 +93,7 @@ def describe_conflict(nodes: Sequence[str]) -> str:
 
 
 def copy_receivers(states: Mapping[str, NodeState], decision: Plan, members: Sequence[str]) -> list[str]:
-    """Return the empty nodes, in the order in which they copy the data. Return [] if the whole group is new."""
+    """Return the empty nodes, in the order in which they receive a copy of the data; [] if all nodes are new."""
     if decision.first and states[decision.first].new:
         return []
     return [name for name in members if name in states and states[name].new and name != decision.first]

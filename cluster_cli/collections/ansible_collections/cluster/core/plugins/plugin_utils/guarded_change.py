@@ -14,7 +14,9 @@ GRACE_SECONDS = 20  # a node counts as lost if it still does not respond this lo
 
 
 class GuardedChange(ActionBase):  # type: ignore[misc]
-    """Base class for changes that can block the control machine. One node is changed and tested before the others.
+    """Base class for changes that could make a node unreachable from the control machine.
+
+    One node is changed and tested before the other nodes.
 
     The module that makes the change must have four steps. `look` returns the needed action: "none", "load" or
     "remove". `load` applies the change, and returns `token` and `caller` (the SSH connection that was used).
@@ -46,7 +48,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         return result
 
     def _change_in_turn(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        """Wait until the first node has succeeded, then change the others in parallel."""
+        """Change this node. The first node to get the lock goes alone; if it succeeds, the rest go in parallel."""
         messages = NodeMessages(self.MODULE, task_vars or {})
         with messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -73,8 +75,8 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         confirmation = {"step": "confirm", "token": loaded["token"], "caller": loaded["caller"]}
         while True:
             try:
-                # Without a caller (no SSH connection), the node is the control machine itself, and cannot become
-                # unreachable.
+                # `caller` is empty if the module did not run over SSH. The node is then the control machine
+                # itself, and cannot become unreachable.
                 connected = not loaded["caller"] or self.reconnect(task_vars)
                 connected = connected and time.monotonic() < deadline
                 result = self._call(task_vars, **confirmation)
@@ -93,7 +95,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         }
 
     def reconnect(self, task_vars: dict[str, Any] | None) -> bool:  # noqa: ARG002
-        """Prepare a new connection for the next command. Return whether the connection is already open.
+        """Make the next command use a new connection. Return whether a new connection has already succeeded.
 
         Raises AnsibleConnectionFailure if the node cannot be reached.
         """

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible import constants
 
-ANSWER_SECONDS = 60  # time limit for a reply, because a node that failed between two tasks never replies
+ANSWER_SECONDS = 60  # time limit for a reply; it is needed because a node that failed between tasks never replies
 CHANGE_SECONDS = 600
 
 
@@ -53,7 +53,8 @@ class NodeMessages:
         """Wait until all nodes with fewer clients have applied the change, or until one of them fails.
 
         Each node publishes its usage as the message `state`: its client load as a number, or an empty string if it
-        has nothing to apply. This wait only sets the order. The file `self.lock` prevents concurrent changes.
+        has nothing to apply. This method only determines the order of the nodes. To keep two nodes from changing
+        at the same time, the caller must lock the file `self.lock`.
         """
         wait_until(lambda: set(self.nodes) <= set(self.senders("state")), ANSWER_SECONDS)
         usage = {node: self.text("state", node) for node in self.senders("state")}

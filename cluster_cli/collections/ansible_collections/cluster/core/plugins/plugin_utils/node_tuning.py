@@ -26,9 +26,10 @@ def tune(cache_class: Any) -> None:
 
 
 def is_noop_preexec(function: Any) -> bool:
-    """Return whether this is the `preexec_fn` with which Ansible sets a umask, and no umask is wanted.
+    """Return whether `function` is a `preexec_fn` that does nothing, and can therefore be dropped.
 
-    With any `preexec_fn`, Python forks the whole process, which takes longer than most commands.
+    This is true for the function with which Ansible sets a umask, if no umask was requested. Dropping it saves
+    time: with any `preexec_fn`, Python forks the whole process, which takes longer than most commands.
     """
     return (
         getattr(function, "__qualname__", "") == "AnsibleModule.run_command.<locals>.preexec"

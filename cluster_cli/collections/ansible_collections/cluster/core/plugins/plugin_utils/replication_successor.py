@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 
-MAX_LAG = 1000  # maximum number of transactions that the new primary may still have to apply
+MAX_LAG = 1000  # maximum number of transactions by which the chosen replica is allowed to lag behind
 
 
 @dataclass(frozen=True)

@@ -43,8 +43,8 @@ def false_condition(task: Any, variables: dict[str, Any]) -> Any:
 def is_installed_by_base(task: Any, variables: dict[str, Any]) -> bool:
     """Return whether the task would install only packages that the role `base` has installed in this run.
 
-    Each role installs its own packages, so that it can be used alone. The packages of `base` are known to be
-    installed, because a node that fails in `base` runs no further tasks.
+    Such a task can be skipped. It exists only so that its role also works without `base`. The packages of `base`
+    are known to be installed, because a node on which `base` fails runs no further tasks.
     """
     if task.action != "cluster.core.packages" or task.register:
         return False

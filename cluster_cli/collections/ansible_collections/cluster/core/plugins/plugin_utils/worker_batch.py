@@ -1,7 +1,8 @@
 """Start the workers of a task together, after Ansible's main process has prepared all of them.
 
-After each fork, the first write to each memory page of the main process causes a page fault. Preparing a worker
-writes to about 2,000 pages. With batching, these faults occur once per task instead of once per node.
+The purpose is to reduce page faults. Starting a worker forks the main process. After each fork, the first write
+to each memory page of the main process causes a page fault, and preparing the next worker writes to about 2,000
+pages. With batching, these faults occur once per task instead of once per node.
 """
 
 from __future__ import annotations

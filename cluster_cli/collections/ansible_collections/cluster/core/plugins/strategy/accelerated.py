@@ -57,7 +57,7 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
         self._final_q.send_task_result(*message)
 
     def _queue_worker(self, host: Any, task: Any, task_vars: dict[str, Any], play_context: Any) -> None:
-        """Add a worker to the batch. If Ansible may have to wait for a free slot, start the batch first."""
+        """Add a worker to the batch. If Ansible might have to wait for a free slot, start the batch first."""
         if task.throttle or not self._batch.is_free(self._workers[self._cur_worker % len(self._workers)]):
             self._batch.start()
         with self._batch.collecting():
