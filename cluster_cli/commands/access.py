@@ -126,9 +126,9 @@ def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> Non
     operator from the topology and run `cluster up`.
 
     Revoke a node if its machine was stolen. The other nodes then reject that
-    node's certificate and host key. If a node is compromised, power it off
-    before you revoke it. Otherwise, the compromised node receives a new key
-    and a new certificate.
+    node's certificate and host key. If the node is still reachable, it gets a
+    new key and a new certificate. So if an attacker controls a node, power
+    the node off before you revoke it.
 
     If a node is unreachable, the exit code is 4. The next `cluster up`
     installs the list of revoked certificates on that node.

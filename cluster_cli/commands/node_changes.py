@@ -130,7 +130,8 @@ def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str
     for server in (
         reference for reference in find_references(changed.old, like or "") if reference.path[-1] == "node"
     ):
-        click.echo(f"not copied from {like}: the server {'.'.join(map(str, server.path[:-1]))}", err=True)
+        entry = ".".join(map(str, server.path[:-1]))
+        click.echo(f"the topology entry {entry} refers to {like}, and was not copied", err=True)
     result = Result("add", nodes)
     write_and_apply(workspace, changed, options, result)
     return show_result(workspace, options, result, undo=command_line(workspace, f"node remove {' '.join(nodes)}"))

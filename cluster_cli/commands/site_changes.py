@@ -57,9 +57,11 @@ def promote(site: str, **rest: Any) -> None:
     """Make SITE accept the writes, even if the old active site is lost.
 
     To promote all databases, file shares and caches at a site, give a value
-    of the nodes' `site` field as SITE, such as `west`. To promote a single
-    database or share, give the name of its topology entry for that site, such
-    as `main-west`.
+    of the nodes' `site` field as SITE, such as `west`.
+
+    You can also promote a single database or share. Each of them has two
+    entries in the topology, one per site. Give the name of the entry that
+    should accept the writes, such as `main-west`.
 
     The command shows which data SITE has received from the old site. It also
     estimates how many seconds of the most recent writes never reached SITE.

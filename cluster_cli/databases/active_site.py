@@ -17,10 +17,10 @@ def active_site(live: LiveDatabase) -> LiveDatabase:
 
 
 def wake_site(live: LiveDatabase, node: str) -> bool:
-    """Return whether a new primary is writable, without waiting for the next regular check of its server.
+    """Ask the site controller to make a new primary writable now. Return whether the primary is writable.
 
-    If a database has two sites, cluster-sites.service decides whether a server is writable. This function asks
-    that service to check the server now, and waits for the result. With only one site, it returns True at once.
+    If a database has two sites, the controller (cluster-sites.service) decides whether a server is writable.
+    Normally it does so only at fixed intervals. A database with one site has no controller, so the result is True.
     """
     return not pair_of(live.workspace.topology, live.name) or live.run(node, f"{PROGRAM} wake", seconds=30).rc == 0
 

@@ -46,7 +46,7 @@ def site_risks(topology: Topology) -> list[SiteRisk]:
 
 
 def risks_of_site(topology: Topology, site: str) -> Iterator[SiteRisk]:
-    """Yield a risk for each group of a service's nodes that would have too few nodes if this site failed.
+    """Yield a risk for each node group that would become too small for its service if this site failed.
 
     Skip a service if its counterpart at another site can take over.
     """

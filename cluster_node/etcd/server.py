@@ -83,7 +83,7 @@ def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_TIMEOU
 def retire(state: str = "") -> None:
     """Take etcd on this node out of service.
 
-    `state` is "stopped" if etcd has already exited and systemd is waiting for this program.
+    `state` is "stopped" if etcd has already exited. In that case, the caller is the unit's ExecStopPost command.
     """
     data_unit.retire(UNIT, DATA_DIR, DEFRAGMENT_TIMER, stopped=state == "stopped")
 

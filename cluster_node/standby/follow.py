@@ -83,7 +83,11 @@ def applied_position(server: Server, config: Database) -> str:
 
 
 def change_source(server: Server, settings: Settings, config: Database, source: CopySource) -> None:
-    """Set the source. Transactions that are local to a node have other GTID domains, and are not replicated."""
+    """Make the copy replicate from `source`.
+
+    The copy replicates only the database's GTID domain. The source's local transactions are in other domains, so
+    they are marked as already applied.
+    """
     applied = applied_position(server, config)
     local = gtid.outside_domain(source.get_json("/state")["position"], config["domain"])
     if replica_status(server):

@@ -42,11 +42,13 @@ class SourceHistory:
 def best_source(
     current: ReplicaStatus | None, nodes: Mapping[CopySource, State], position: str, history: SourceHistory
 ) -> CopySource | None:
-    """Return the best source, or None if no node has all transactions of the copy.
+    """Return the best source, or None if every node lacks a transaction that the copy has already applied.
 
     The current source is kept until it fails. However, if the source is the primary, the copy switches to a
-    replica as soon as one is available. A node's binary logs can begin after the copy's position, for example
-    because the node was cloned. Such a node is chosen only if there is no other candidate.
+    replica as soon as one is available.
+
+    A node that was cloned recently may lack the older binary logs that the copy needs to catch up. Such a node is
+    chosen only if there is no other candidate.
 
     Args:
         current: The copy's replication status, which names its current source.

@@ -82,7 +82,7 @@ def test_backups_start_automatically(backups: Backups) -> None:
 
 
 def test_a_position_during_writes_is_restored_exactly(shop: MysqlShop, backups: Backups) -> None:
-    """After backups during writes, rows are deleted. A restore to an earlier position has the exact rows."""
+    """The test takes backups under load, and then deletes rows. A restore to an earlier position is exact."""
     with shop.ledger("orders") as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
         backups.run("--full")
@@ -299,7 +299,10 @@ def check_restored_member(shop: MysqlShop, backups: Backups, node: str) -> None:
 
 
 def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) -> None:
-    """The node has no data before the restore. The undo empties it again, so its server cannot start."""
+    """The test deletes a node's data, restores the node, and then undoes the restore.
+
+    After the undo, the node is empty again, so its server cannot start.
+    """
     node = pick_secondary(backups)
     shop.execute("CREATE TABLE kept_elsewhere (id INT PRIMARY KEY)")
     shop.execute("INSERT INTO kept_elsewhere VALUES (1)")
@@ -427,7 +430,7 @@ def test_the_running_database_is_restored(shop: MysqlShop, backups: Backups) -> 
 def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) -> None:
     """An undo of the previous test's restore brings the earlier data back on every node.
 
-    Like the restore, the undo skips all GTIDs that were used before it.
+    After the undo, as after a restore, new transactions get GTIDs that were never used before.
     """
     old_gtids = executed_gtids(shop)
     done = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json

@@ -69,7 +69,7 @@ def allowed_interval(balancer: LoadBalancer, frontend: Frontend) -> float | None
     """Return how many seconds a client waits between requests, to stay below the frontend's rate limit.
 
     Return None if the rate limit allows too few requests to measure outages. In that case, the test client ignores
-    the limit, and the load balancer answers most of the client's requests without asking a backend server.
+    the limit, and the load balancer rejects most of the client's requests before they reach a backend server.
     """
     if not (rate := rate_limit(frontend)):
         return REQUEST_INTERVAL

@@ -1,4 +1,4 @@
-"""Find the secrets in the user's playbooks, and reject user variables with the name of a role's variable."""
+"""Find the secrets in the user's playbooks. Reject a user's variable if a role already uses its name."""
 
 import re
 from collections.abc import Iterator, Mapping

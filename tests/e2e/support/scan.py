@@ -11,8 +11,8 @@ from ..conftest import Stack
 
 EVERY_TCP_PORT = range(1, 65536)
 SOME_UDP_PORTS = (53, 67, 68, 111, 123, 137, 161, 323, 500, 514, 546, 694, 1900, 5353, 5405, 8404)
-# The scanner needs only Python. It counts a refused connection as a port that is open in the firewall, because
-# the firewall drops packets to closed ports silently.
+# The scanner needs only Python. The firewall drops blocked packets silently. So a refused connection means that
+# the firewall allows the port, although no program listens on it.
 PROGRAM = """
 import errno, json, select, socket, sys, time
 target, protocol, ports = json.load(sys.stdin)

@@ -45,7 +45,7 @@ SECRET_KEYWORDS = ("authorization", "api-key", "apikey", "token", "secret", "pas
 PASSWORD_NOT_COPIED = (
     "passwords are not copied. Add the section to `config` with hashes: `user NAME password HASH`, see mkpasswd(1)"
 )
-MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it before others can read the file"
+MAY_HAVE_SECRET = "the line is copied to the topology; remove any secret from it before you share that file"
 
 
 def is_covered(line: Line) -> bool:

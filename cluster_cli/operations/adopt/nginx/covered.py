@@ -47,10 +47,10 @@ MAX_COVERED_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
 LOGGING_ADVICE = (
     "the cluster logs errors to /var/log/nginx; to log more, add this line to the frontends' `config`, "
-    "with a file in that directory"
+    "and change its path to a file in that directory"
 )
 SECRET_KEYWORDS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
-MAY_HAVE_SECRET = "it is copied to the topology; if it has a secret, remove it before others can read the file"
+MAY_HAVE_SECRET = "the line is copied to the topology; remove any secret from it before you share that file"
 
 
 def is_covered(line: Directive) -> bool:

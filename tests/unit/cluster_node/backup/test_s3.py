@@ -34,7 +34,7 @@ KEYS = ("AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY")
 class FakeS3(BaseHTTPRequestHandler):
     """A fake S3 store. `responses` maps each HTTP method to (status, error code, extra XML elements)."""
 
-    error: dict[str, tuple[int, str, str]]
+    responses: dict[str, tuple[int, str, str]]
     asked: list[tuple[str, str, str]]  # method, path, authorization
     date = ""
 

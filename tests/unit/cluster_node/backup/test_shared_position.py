@@ -32,7 +32,8 @@ def test_the_last_transaction_with_a_seqno_is_found() -> None:
 def test_the_xid_encodes_the_group_the_seqno_and_the_gtid() -> None:
     """The XID has the format from which MariaDB recovers its Galera position.
 
-    After a transaction with the expected XID, a real MariaDB 10.11 printed `Recovered position: e17933a0-...:18`.
+    The XID in the assertion was checked against a real MariaDB 10.11. After a transaction with that XID, the
+    server printed `Recovered position: e17933a0-...:18`.
     """
     assert galera.format_xid(GROUP, 18, "166240495-173650443-15") == (
         "X'5753524550586966e17933a0eb6111f188daabb6e70128161200000000000000efa0e8090bb2590a0f00000000000000','',1"

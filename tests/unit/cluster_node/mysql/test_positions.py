@@ -112,7 +112,7 @@ def test_missing_transactions_are_listed_by_their_source() -> None:
 
 @given(LOGS, st.integers(1, 12))
 def test_the_history_up_to_a_position_is_complete(log: list[int], count: int) -> None:
-    """The result ends at the position, and includes each server that wrote before the position but not after."""
+    """The result ends at the position. It includes each server whose last write came before the position."""
     prefix = log[:count]
     earlier = gtid.history_until(history(log), position(prefix))
     assert ",".join(earlier[-1:]) == position(prefix)

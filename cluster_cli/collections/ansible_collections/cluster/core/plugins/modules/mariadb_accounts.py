@@ -26,8 +26,8 @@ description:
 options:
   replication_passwords:
     description:
-      - At most two passwords of C(cluster_replication), the account for replicas that are not nodes of this
-        database.
+      - At most two passwords of the account C(cluster_replication). Replicas outside this database, such as
+        standby nodes or a second site, log in with this account.
       - Empty if there are no such replicas.
     type: list
     elements: str
