@@ -184,7 +184,8 @@ def apply_topology(
     Args:
         removed: The nodes that this command removed from the topology.
         only: The stages (the steps of `cluster up`) to run; empty for all.
-        is_last: Whether the command applies the topology for the last time. The nodes are tested only then.
+        is_last: Whether this is the final step of a command that applies the topology several times. The nodes
+            are tested only after that step.
     """
     workspace = Workspace.open(options.cluster)
     request = Request(

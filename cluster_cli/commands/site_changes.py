@@ -56,8 +56,8 @@ def switch(site: str, **rest: Any) -> None:
 def promote(site: str, **rest: Any) -> None:
     """Make SITE accept the writes, even if the old active site is lost.
 
-    To promote all databases, file shares and caches at a site, give a value
-    of the nodes' `site` field as SITE, such as `west`.
+    SITE is usually a location, such as `west`. The command then promotes all
+    databases, file shares and caches on the nodes that have `site: west`.
 
     You can also promote a single database or share. Each of them has two
     entries in the topology, one per site. Give the name of the entry that

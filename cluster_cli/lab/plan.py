@@ -100,7 +100,7 @@ def step_for(container: Container | None, networks: Iterable[str]) -> Step:
 
     Args:
         container: The node's current container; None if it has none.
-        networks: The engine's names of the networks that the node should have.
+        networks: The names of the container networks that the node should have.
     """
     if container is None:
         return Step.CREATE

@@ -30,7 +30,7 @@ class SourceHistory:
         return self.clock() - self.last_reply_at > SILENT_SECONDS
 
     def avoid(self, address: str) -> None:
-        """Avoid this source for AVOID_SECONDS. Restart the timeout, so the next source gets the full time."""
+        """Avoid this source for AVOID_SECONDS. Give the next source the full SILENT_SECONDS to respond."""
         self.avoided_until[address] = self.clock() + AVOID_SECONDS
         self.last_reply_at = self.clock()
 
@@ -42,7 +42,7 @@ class SourceHistory:
 def best_source(
     current: ReplicaStatus | None, nodes: Mapping[CopySource, State], position: str, history: SourceHistory
 ) -> CopySource | None:
-    """Return the best source, or None if every node lacks a transaction that the copy has already applied.
+    """Return the best source, or None if the copy is ahead of all nodes or has diverged from them.
 
     The current source is kept until it fails. However, if the source is the primary, the copy switches to a
     replica as soon as one is available.

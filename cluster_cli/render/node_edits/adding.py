@@ -54,7 +54,7 @@ def add(text: str, node: str, like: str | None, settings: Settings, *, at_end: b
 
 
 def lacks_node(reference: Reference, node: str) -> bool:
-    """Return whether a reference is in a list or map of names to which the node still has to be added."""
+    """Return whether the list or map that contains this reference does not have the node yet."""
     return not reference.single and not any(
         node in expand(entry.name.scalar) for entry in reference.parent.entries
     )

@@ -46,8 +46,8 @@ MODULES_DIR = "/etc/nginx/modules-enabled/"
 MAX_COVERED_CONNECTIONS = 8000
 LOGS = {"access_log": "/var/log/nginx/access.log", "error_log": "/var/log/nginx/error.log"}
 LOGGING_ADVICE = (
-    "the cluster logs errors to /var/log/nginx; to log more, add this line to the frontends' `config`, "
-    "and change its path to a file in that directory"
+    "by default, only errors are logged; to log more, add this line to the frontends' `config`; "
+    "the log file must be in /var/log/nginx"
 )
 SECRET_KEYWORDS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
 MAY_HAVE_SECRET = "the line is copied to the topology; remove any secret from it before you share that file"

@@ -112,7 +112,7 @@ def test_missing_transactions_are_listed_by_their_source() -> None:
 
 @given(LOGS, st.integers(1, 12))
 def test_the_history_up_to_a_position_is_complete(log: list[int], count: int) -> None:
-    """The result ends at the position. It includes each server whose last write came before the position."""
+    """The history ends at the position, and keeps the last GTID of each server that had stopped writing."""
     prefix = log[:count]
     earlier = gtid.history_until(history(log), position(prefix))
     assert ",".join(earlier[-1:]) == position(prefix)
@@ -179,9 +179,7 @@ def test_transactions_are_lost_if_the_database_continued_without_them() -> None:
     target, diverged, lagging = f"{FIRST}:1-9", f"{FIRST}:1-8,{SECOND}:1", f"{FIRST}:1-8"
     assert positions.is_lost(target, [diverged], [diverged, lagging])
     assert not positions.is_lost(target, [lagging], [lagging]), "a node can still receive the transactions"
-    assert not positions.is_lost(target, [diverged], [diverged, target]), (
-        "a node with old data has the transactions"
-    )
+    assert not positions.is_lost(target, [diverged], [diverged, target]), "one node still has the transactions"
     assert not positions.is_lost(target, [], [diverged])
     assert positions.is_lost("1-1-9", ["1-2-9"], ["1-2-9"]), "MariaDB reused the sequence number"
     assert not positions.is_lost("1-1-9", ["1-1-8"], ["1-1-8"])
