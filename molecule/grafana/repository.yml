@@ -20,7 +20,7 @@
             fail_msg: "{{ ansible_failed_result.msg }}"
             quiet: true
           vars:
-            expected: the package grafana is not available.*Name a repository with it in `monitoring.grafana.repository`
+            expected: the package grafana is not available.*Name a repository that provides it in `monitoring.grafana.repository`
 
     - name: Copy the stand-in for Grafana
       ansible.builtin.copy:
