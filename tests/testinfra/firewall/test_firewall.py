@@ -9,12 +9,14 @@ import files
 import pytest
 import units
 
+from cluster_cli.nodes.collect import collect
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.addresses import LOOPBACK
 
 UNUSED_PORT = 9  # discard (RFC 863); no service uses it, so a node without a firewall refuses the connection
 CONNECT_TIMEOUT = 1.0
 LIST_RULES = "nft -s -t list table inet cluster"
+LIST_SOCKETS = "ss -Hlntup"
 UNITS = {"sshd": "ssh", "chronyd": "chrony"}  # units whose name differs from that of the process
 DHCP = {("udp", 68), ("udp", 546)}  # DHCP clients
 
@@ -24,7 +26,7 @@ COLLECT = {
     "service": units.state("cluster-firewall"),
     "way back": files.content("/run/cluster/firewall/armed"),
     "counters": "nft -j list counters table inet cluster",
-    "sockets": "ss -Hlntup",
+    "sockets": LIST_SOCKETS,
     "applied": files.content("/var/lib/cluster/ledger.json"),
 }
 
@@ -113,15 +115,23 @@ def test_only_declared_ports_are_open(node, observed, pytestconfig):
         (protocol, port) for protocol, _, port in listeners if not listeners[protocol, _, port].is_managed
     }
     undeclared = {
-        f"{protocol} {address}:{port} of {', '.join(sorted(names)) or 'an unknown process'}"
+        (protocol, address, port): names
         for (protocol, address, port), names in listening_sockets(observed["sockets"]).items()
         if (protocol, address, port) not in listeners
         and (protocol, port) not in DHCP | unmanaged
         and (is_lab or not address.startswith("127."))
     }
+    if any(protocol == "udp" for protocol, _, _ in undeclared):  # ss also lists short-lived sockets of UDP clients
+        again = collect(node, {"sockets": LIST_SOCKETS})["sockets"]
+        assert again.rc == 0, again.stderr
+        undeclared = {key: undeclared[key] for key in undeclared.keys() & listening_sockets(again).keys()}
     if undeclared:
+        ports = sorted(
+            f"{protocol} {address}:{port} of {', '.join(sorted(names)) or 'an unknown process'}"
+            for (protocol, address, port), names in undeclared.items()
+        )
         hint = "close it, or declare it under `firewall.open` in the topology"
-        pytest.fail(f"undeclared open port {'; '.join(sorted(undeclared))}: {hint}", pytrace=False)
+        pytest.fail(f"undeclared open port {'; '.join(ports)}: {hint}", pytrace=False)
 
 
 def test_declared_ports_are_in_use(node, observed, pytestconfig):
