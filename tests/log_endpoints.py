@@ -22,9 +22,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-MAX_AGE_NS = (
-    3600 * 10**9
-)  # Loki rejects a line that is more than this many nanoseconds older than the newest line of its stream
+# Loki rejects a line that is more than this many nanoseconds older than the newest line of its stream
+MAX_AGE_NS = 3600 * 10**9
 INDEX = re.compile(r"[a-z0-9][a-z0-9_.-]*")
 LABEL = re.compile(r"[a-zA-Z_][a-zA-Z0-9_]*")
 Response = tuple[int, str]

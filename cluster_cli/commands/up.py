@@ -162,9 +162,8 @@ def command(
         workspace.host(name)
     data_machines.forget_databases(workspace, start_empty)
     is_whole_cluster = not (nodes or only)
-    agreed = remove_nodes or (
-        yes and is_whole_cluster
-    )  # with --node or --only, --yes does not imply --remove-nodes
+    # with --node or --only, --yes does not imply --remove-nodes
+    agreed = remove_nodes or (yes and is_whole_cluster)
     to_remove = nodes_to_remove(
         workspace, short_path(workspace), agreed=agreed, may_ask=is_whole_cluster and output != "json"
     )

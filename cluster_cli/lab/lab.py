@@ -324,9 +324,8 @@ class Lab:
         if step is Step.START:
             result = self.engine.run_unchecked("start", container, timeout=120)
             if result.returncode != 0 and not self.engine.dialect.needs_daemon:
-                self.engine.run_unchecked(
-                    "container", "cleanup", container
-                )  # frees an address that is still reserved
+                # frees an address that is still reserved
+                self.engine.run_unchecked("container", "cleanup", container)
                 result = self.engine.run_unchecked("start", container, timeout=120)
             if result.returncode == 0:
                 return step

@@ -39,10 +39,8 @@ class CommandResult:
 def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
     """Return the ssh command line for a node. It ends with the destination, and has no remote command."""
     host_vars = host.vars
-    args = [
-        "ssh",
-        *(arg for option in options for arg in ("-o", option)),
-    ]  # ssh uses the first value of an option, so the caller's options override the options below
+    # ssh uses the first value of an option, so the caller's options override the options below
+    args = ["ssh", *(arg for option in options for arg in ("-o", option))]
     args += ["-o", path_option("ControlPath", f"{host_vars['ansible_control_path_dir']}/%C")]
     args += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
     args += shlex.split(str(host_vars["ansible_ssh_common_args"]))

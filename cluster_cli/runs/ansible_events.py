@@ -18,9 +18,8 @@ STATUSES: dict[str, TaskStatus] = {
 RawData = dict[str, Any]
 SPEC_TASK = "Validating arguments against arg spec"  # this task appears only in user playbooks
 MAX_DIFF_LENGTH = 20_000
-PROGRESS_LINE = re.compile(
-    r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)"
-)  # see plugin_utils/progress.py
+# see plugin_utils/progress.py
+PROGRESS_LINE = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)")
 RESCUED_MARKER = "the failure is rescued"  # callback/report_rescues.py prints this right after a rescued failure
 
 

@@ -19,10 +19,8 @@ from cluster_cli.base.paths import PACKAGE
 
 ACCELERATE_VARIABLE = "CLUSTER_ACCELERATE"
 NEWEST_SUPPORTED = (2, 21)  # the newest version of ansible-core that Mitogen 0.3.54 supports
-TESTED_VERSIONS = (
-    (2, 19),
-    (2, 21),
-)  # the versions of ansible-core that the strategy `accelerated` was tested with
+# the versions of ansible-core that the strategy `accelerated` was tested with
+TESTED_VERSIONS = ((2, 19), (2, 21))
 BUNDLED_COLLECTIONS = PACKAGE / "collections"
 
 

@@ -20,12 +20,8 @@ from cluster_cli.runs.assertion import describe_assertion
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 OUTCOMES = ("passed", "failed", "skipped")
-DISABLE_SLOW_PLUGINS = (
-    "-p",
-    "no:unraisableexception",
-    "-p",
-    "no:logging",
-)  # these plugins cost as much time as the tests themselves
+# these plugins cost as much time as the tests themselves
+DISABLE_SLOW_PLUGINS = ("-p", "no:unraisableexception", "-p", "no:logging")
 NOTE_PROPERTY = "note"  # the pytest user property in which a passed test can leave a remark
 hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
@@ -188,7 +184,6 @@ def report_message(report: Any) -> str:
     first, *others = message.removeprefix("AssertionError: ").removeprefix("Failed: ").splitlines() or [""]
     lines = [first, *(line.removeprefix("  ") for line in others)]  # pytest indents all but the first line
     lines = [line for line in lines if not line.lstrip().startswith(("+ ", "Use -v"))]
-    custom_lines = list(
-        takewhile(lambda line: not line.startswith("assert "), lines)
-    )  # drop pytest's `assert` part
+    # drop pytest's `assert` part
+    custom_lines = list(takewhile(lambda line: not line.startswith("assert "), lines))
     return describe_assertion("\n".join(custom_lines or lines).strip())[:2000]

@@ -55,9 +55,8 @@ def divert(request: Mapping[str, Any], link: str, veth: str) -> None:
     try:
         run("ip", "link", "add", veth, "mtu", "65535", "type", "veth", "peer", f"{veth}r", "mtu", "65535")
         for interface in (veth, f"{veth}r"):
-            run(
-                "ip", "link", "set", interface, "addrgenmode", "none"
-            )  # keeps the interface from sending its own packets
+            # keeps the interface from sending its own packets
+            run("ip", "link", "set", interface, "addrgenmode", "none")
             run("ip", "link", "set", interface, "up")
         source, sink = packet_socket(f"{veth}r", ETH_P_ALL), packet_socket(link, 0)
         threading.Thread(target=relay, args=(source, sink, request["milliseconds"] / 1000), daemon=True).start()

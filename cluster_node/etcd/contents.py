@@ -25,9 +25,10 @@ def compute_digest(server: Client, at_revision: int) -> tuple[int, str]:
     """Return the number of keys and their digest at a revision. Later changes do not affect the result."""
     total, hasher, start = 0, hashlib.sha256(), encoded(FIRST_KEY)
     while True:
+        # etcd returns the keys in sorted order
         response = server.call(
             "kv/range", TIMEOUT, key=start, range_end=encoded(RANGE_END), revision=at_revision, limit=PAGE_SIZE
-        )  # etcd returns the keys in sorted order
+        )
         for row in response.get("kvs", ()):
             hasher.update(f"{row['key']} {row['mod_revision']} {row.get('value', '')}\n".encode())
             start = base64.b64encode(base64.b64decode(row["key"]) + b"\0").decode()

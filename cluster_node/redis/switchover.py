@@ -50,9 +50,8 @@ def switch_over(settings: Settings, new_primary: str = "") -> str:
         promoted_address = wait_for_promotion(settings, candidates)
         call_server(settings, old_primary, "REPLICAOF", promoted_address, settings.port)
         call_server(settings, old_primary, "CONFIG", "REWRITE")  # keeps the old primary a replica after a restart
-        call_server(
-            settings, old_primary, "CLIENT", "KILL", "TYPE", "normal"
-        )  # clients reconnect to the new primary
+        # clients reconnect to the new primary
+        call_server(settings, old_primary, "CLIENT", "KILL", "TYPE", "normal")
     return promoted_address
 
 

@@ -44,10 +44,8 @@ class Network:
         self._forget_old_probes()
         was_isolated, self.is_isolated = self.is_isolated, self._detect_isolation()
         if was_isolated and not self.is_isolated:
-            self.peer_probes, self.server_probes = (
-                [],
-                [],
-            )  # probes that failed during an outage are not packet loss
+            # probes that failed during an outage are not packet loss
+            self.peer_probes, self.server_probes = ([], [])
             self.rounds = 0  # check the servers now
         if self.is_isolated or has_missed_probes(self.peer_probes):
             self._probe_servers()

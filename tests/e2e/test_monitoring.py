@@ -406,9 +406,8 @@ def test_a_forecast_finds_a_disk_that_fills(lab: Stack) -> None:
     row = filling_disks()[0]
     full_at = time.time() + 10 * 86400
     bounds = [datetime.fromisoformat(row["runs_out"][end]).timestamp() for end in ("earliest", "latest")]
-    assert bounds[0] - 86400 / 2 <= full_at <= bounds[1] + 86400 / 2, (
-        row
-    )  # the margin: noisy values reach the limit a few hours before the trend line does
+    # the margin: noisy values reach the limit a few hours before the trend line does
+    assert bounds[0] - 86400 / 2 <= full_at <= bounds[1] + 86400 / 2, row
     assert cluster("forecast", "-C", lab.folder).code == 1
 
 

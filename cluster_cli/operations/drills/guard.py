@@ -31,10 +31,8 @@ from cluster_cli.operations.drills.undo import Leftover, undo
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 
-RETRY_SECONDS, RETRY_INTERVAL = (
-    50,
-    2,
-)  # how long and how often to retry an undo, because a node may still be booting
+# how long and how often to retry an undo, because a node may still be booting
+RETRY_SECONDS, RETRY_INTERVAL = (50, 2)
 
 
 class Guard:

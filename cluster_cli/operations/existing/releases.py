@@ -11,10 +11,8 @@ from cluster_cli.topology.model import Topology
 SERVER_PACKAGE, GALERA_PACKAGE = "mariadb-server", "mariadb-server-galera"
 TESTED_RELEASES = "Debian 12 and 13"
 TESTED_VERSIONS = "12", "13"
-GTID_START_VERSION = (
-    10,
-    8,
-)  # the first version in which mariadb-binlog can start at a GTID (see the release notes)
+# the first version in which mariadb-binlog can start at a GTID (see the release notes)
+GTID_START_VERSION = (10, 8)
 SEPARATE_GALERA_VERSION = (12, 3)  # the first version with a separate package for Galera
 
 

@@ -97,9 +97,8 @@ def start_seed(live: LiveDatabase, nodes: Sequence[str], seed: str, started_at: 
     live.report(seed, "starting with the copied data")
     run_step(live, seed, "begin", name)
     live.on_all([node for node in nodes if node != seed], lambda node: run_step(live, node, "release", name))
-    run_step(
-        live, seed, "release", name
-    )  # the seed comes last, because this step deletes the note that is needed to continue an interrupted copy
+    # the seed comes last, because this step deletes the note that is needed to continue an interrupted copy
+    run_step(live, seed, "release", name)
 
 
 def wait_until_following(live: LiveDatabase, reports: Reports) -> None:

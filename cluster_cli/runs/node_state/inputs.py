@@ -12,11 +12,8 @@ from cluster_cli.base.paths import PACKAGE, bundled_path
 from cluster_cli.contract.host import Host
 from cluster_cli.runs.node_state.given_files import LocalFiles
 
-COMMON_INPUTS = {
-    "cluster_name",
-    "ansible_user",
-    "ansible_become",
-}  # inputs of every role, because plugins read them
+# inputs of every role, because plugins read them
+COMMON_INPUTS = {"cluster_name", "ansible_user", "ansible_become"}
 NO_DIGESTS: Mapping[str, str] = {}
 SECRETS_VARIABLE = "cluster_secrets"  # not hashed: it is only the secrets' path; their content is hashed instead
 

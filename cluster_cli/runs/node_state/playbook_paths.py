@@ -16,9 +16,8 @@ SOURCE_ARGUMENT = re.compile(
     r"""\b(?:src|script|with_file|with_fileglob|with_filetree|with_first_found)["']?\s*"""
     r"""(?::\s*(?:-\s+)?(?:"([^"\n]*)"|'([^'\n]*)'|([^\s"'][^,}\n]*))|=\s*["']?((?:\{\{.*?\}\}|[^\s"'])+))"""
 )
-GLOB_ITEM = re.compile(
-    r"""^\s*-\s+["']?([^"'\n:]*[*?][^"'\n:]*)""", re.MULTILINE
-)  # in a list, as for with_fileglob
+# in a list, as for with_fileglob
+GLOB_ITEM = re.compile(r"""^\s*-\s+["']?([^"'\n:]*[*?][^"'\n:]*)""", re.MULTILINE)
 # Matches the argument of a lookup that reads files.
 FILE_LOOKUP = re.compile(
     r"""\b(?:lookup|query|q)\(\s*["'](?:[\w.]+\.)?(?:file|fileglob|template|unvault|first_found|ini|csvfile)"""

@@ -32,9 +32,8 @@ from cluster_cli.nodes.systemd import properties
 
 FOLDER = Path("/var/lib/cluster")
 RECORD_FILE = FOLDER / "state.json"
-PREVIOUS_FOLDER = Path(
-    "/run/cluster/previous"
-)  # the old versions of replaced files, kept in case a service fails with the new versions
+# the old versions of replaced files, kept in case a service fails with the new versions
+PREVIOUS_FOLDER = Path("/run/cluster/previous")
 TREES = ("/etc", "/usr/local", "/root/.ssh", "/var/spool/cron")
 WRITTEN_BY_OTHERS = {"/etc/resolv.conf", "/etc/mtab", "/etc/adjtime"}
 PROPERTIES = "Unit.Id", "Unit.ActiveState", "Unit.UnitFileState", "Unit.InvocationID", "Service.Type"
@@ -216,9 +215,8 @@ def database_rows() -> Iterator[object]:
     for path in sorted(SOCKET_FOLDER.glob("*.sock")):
         if path.name != "mysqlx.sock":  # that socket uses another protocol
             options = ["--connect-timeout=5", f"--socket={path}", "--force", "--vertical"]
-            stdout = command_output(
-                *client, *options, f"--execute={DATABASE_QUERIES}"
-            )  # --force skips unsupported statements
+            # --force skips unsupported statements
+            stdout = command_output(*client, *options, f"--execute={DATABASE_QUERIES}")
             yield [path.name, [line.strip() for line in stdout.splitlines() if COMPARED_LINE.fullmatch(line)]]
 
 

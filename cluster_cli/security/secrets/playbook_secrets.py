@@ -47,10 +47,8 @@ def vault_values_by_file(topology: Topology, paths: ClusterPaths) -> Mapping[str
     by_file: dict[str, tuple[str, ...]] = {}
     for path in playbook_files(topology, paths.topology):
         if texts := tuple(vault_values_in(path, paths.name)):
-            by_file[path.name] = (
-                *by_file.get(path.name, ()),
-                *texts,
-            )  # files in different directories can share a name
+            # files in different directories can share a name
+            by_file[path.name] = (*by_file.get(path.name, ()), *texts)
     return by_file
 
 

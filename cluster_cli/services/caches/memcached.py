@@ -22,14 +22,8 @@ UNIT, METRICS_UNIT, METRICS_FILE = (
     "cluster-memcached-metrics",
     "/run/cluster-memcached-metrics/memcached.prom",
 )
-SUPPORTED_FIELDS = {
-    "engine",
-    "nodes",
-    "port",
-    "memory",
-    "accounts",
-    "tls",
-}  # the fields of a cache that apply to memcached
+# the fields of a cache that apply to memcached
+SUPPORTED_FIELDS = {"engine", "nodes", "port", "memory", "accounts", "tls"}
 
 
 def memcached_caches(topology: Topology) -> dict[str, Cache]:

@@ -9,9 +9,8 @@ from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.separate_nodes import shared_node_problems
 
 MIN_SENTINELS, MIN_SERVERS = 3, 2
-RELEASES_WITHOUT_PACKAGE = {
-    "valkey": ("bookworm",)
-}  # for each engine, the Debian releases that have no package of it
+# for each engine, the Debian releases that have no package of it
+RELEASES_WITHOUT_PACKAGE = {"valkey": ("bookworm",)}
 
 
 def check_failover_is_possible(topology: Topology) -> Iterator[Problem]:

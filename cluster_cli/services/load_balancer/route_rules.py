@@ -40,9 +40,8 @@ def backends_are_used(topology: Topology) -> Iterator[Problem]:
         custom_config = "\n".join(
             [balancer.config or "", *(item.config or "" for item in balancer.frontends.values())]
         )
-        used |= {
-            key for key in balancer.backends if key in custom_config.split()
-        }  # such as `use_backend KEY if ...`
+        # such as `use_backend KEY if ...`
+        used |= {key for key in balancer.backends if key in custom_config.split()}
         for key in balancer.backends if used <= set(balancer.backends) else ():
             if key not in used:
                 path = ("load_balancers", name, "backends", key)

@@ -18,10 +18,8 @@ def relay(first: socket.socket, second: socket.socket, is_wanted: Callable[[], b
     """
     first.setblocking(False)
     second.setblocking(False)
-    directions, pending = (
-        ((first, second), (second, first)),
-        {first: b"", second: b""},
-    )  # what each socket has yet to send
+    # what each socket has yet to send
+    directions, pending = (((first, second), (second, first)), {first: b"", second: b""})
     with suppress(OSError, EOFError):  # rsync reports a broken connection itself
         while is_wanted():
             if not any([forward(source, target, pending) for source, target in directions]):  # noqa: C419

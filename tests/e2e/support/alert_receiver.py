@@ -15,14 +15,8 @@ from ..conftest import Stack, lab_folder, running_lab
 from .command import cluster, wait_for
 
 TOKEN = "a-token-for-this-test"
-SUBJECT_LABELS = (
-    "instance",
-    "address",
-    "proxy",
-    "database",
-    "cache",
-    "share",
-)  # labels that identify an alert's subject; if an alert has several of them, the first one is used
+# labels that identify an alert's subject; if an alert has several of them, the first one is used
+SUBJECT_LABELS = ("instance", "address", "proxy", "database", "cache", "share")
 ALERT_TIMEOUT = 60  # seconds; an alert arrives after about five seconds, but the machine may be busy
 
 

@@ -137,9 +137,8 @@ class Backups:
             yield
         finally:
             for name in names:
-                engine.run(
-                    "update", "--cpu-quota", str(UNLIMITED_CORES * PERIOD), name
-                )  # podman 4 cannot remove a limit, so set one that is never reached
+                # podman 4 cannot remove a limit, so set one that is never reached
+                engine.run("update", "--cpu-quota", str(UNLIMITED_CORES * PERIOD), name)
 
     @contextmanager
     def rate_limited(self, megabytes: int) -> Iterator[None]:

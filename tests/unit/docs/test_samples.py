@@ -34,10 +34,8 @@ from tests.paths import ROOT
 
 DOCS = ROOT / "docs"
 PAGES = sorted(DOCS.rglob("*.md"))
-RELEVANT_ERRORS = {
-    "extra_forbidden",
-    "literal_error",
-}  # only these errors count, because a snippet can be incomplete
+# only these errors count, because a snippet can be incomplete
+RELEVANT_ERRORS = {"extra_forbidden", "literal_error"}
 
 
 def samples(page: str, language: str) -> list[str]:

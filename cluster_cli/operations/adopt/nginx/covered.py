@@ -33,13 +33,8 @@ COVERED_LINES = frozenset(
         *("proxy_set_header Connection ", "proxy_set_header Connection $http_connection"),
     ]
 )
-STATIC_FILE_DIRECTIVES = (
-    "root",
-    "index",
-    "default_type",
-    "autoindex",
-    "try_files",
-)  # no effect if requests are forwarded
+# no effect if requests are forwarded
+STATIC_FILE_DIRECTIVES = ("root", "index", "default_type", "autoindex", "try_files")
 MODULES_DIR = "/etc/nginx/modules-enabled/"
 # The topology's `max_connections` is 4000 by default. nginx counts each connection twice: once on the client side
 # and once on the upstream side. So `worker_connections` is covered if it is at most twice that default.

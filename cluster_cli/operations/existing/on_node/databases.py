@@ -40,11 +40,8 @@ NOT_SCHEMAS = re.compile(r"[#.]|cluster-aside$")
 ACCOUNTS = b"cluster-doorbell", b"cluster_replication"
 ACCOUNT_FILES = "mysql/global_priv.MAD", "mysql.ibd"  # where MariaDB and MySQL store their users
 NON_INNODB_SUFFIXES = ".MYI", ".MAI", ".CSV", ".ARZ"
-UNFINISHED_COPY_FILES = (
-    "sst_in_progress",
-    "wsrep_sst_in_progress",
-    "cluster-copy.json",
-)  # files of an incomplete copy
+# files of an incomplete copy
+UNFINISHED_COPY_FILES = ("sst_in_progress", "wsrep_sst_in_progress", "cluster-copy.json")
 CLIENTS = {
     "mariadb": ("mariadb", "--no-defaults", "--skip-ssl"),
     "mysql": ("mysql", "--no-defaults"),

@@ -44,10 +44,8 @@ def test_a_correct_account_is_not_changed() -> None:
 
 def test_permissions_are_corrected() -> None:
     other = {"key": encoded("/"), "range_end": encoded("0"), "permType": "READWRITE"}
-    assert planned_requests(Cluster(KEYS, other), SHOP) == [
-        "auth/role/grant",
-        "auth/role/revoke",
-    ]  # READ is the default
+    # READ is the default
+    assert planned_requests(Cluster(KEYS, other), SHOP) == ["auth/role/grant", "auth/role/revoke"]
 
 
 def test_only_accounts_of_the_cluster_are_removed() -> None:

@@ -111,9 +111,8 @@ def test_an_rsyslog_that_could_not_bind_is_restarted(monkeypatch: pytest.MonkeyP
 
     monkeypatch.setattr(process, "start", start)
     monkeypatch.setattr(rsyslog, "first_shortage", lambda *_: "")
-    monkeypatch.setattr(
-        rsyslog, "is_listening", lambda _: len(starts) > 2
-    )  # rsyslog fails to bind at its first two starts
+    # rsyslog fails to bind at its first two starts
+    monkeypatch.setattr(rsyslog, "is_listening", lambda _: len(starts) > 2)
     monkeypatch.setattr(rsyslog, "INTERVAL", 0.001)
     assert rsyslog.receive(process, StoredLogs({}, 0), 0, report) == 0
     checks = rsyslog.CLOSED_PORT_CHECKS

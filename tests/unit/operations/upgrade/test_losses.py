@@ -35,9 +35,8 @@ def test_only_tested_backups_of_other_nodes_count(second: Any, lost: list[str]) 
 
 def test_a_node_without_backups_loses_none() -> None:
     assert backups_only_on(backup_status(NONE, NONE), "web1") == []
-    assert backups_only_on(backup_status(NONE, NONE, "web1"), "web1") == [
-        "main"
-    ]  # a node that is down might have backups
+    # a node that is down might have backups
+    assert backups_only_on(backup_status(NONE, NONE, "web1"), "web1") == ["main"]
     assert backups_only_on(backup_status(TESTED, TESTED), "db1") == []
 
 

@@ -39,10 +39,11 @@ def test_nginx_counts_only_errors_timeouts_and_status_502_as_failures(tmp_path: 
     The list must stay short, because nginx counts each of these events as a failure of the server, and stops using
     a server that has failed.
     """
+    # "on;" belongs to the backend in TCP mode
     conditions = {line.partition("next_upstream ")[2] for line in config_lines(tmp_path, "nginx", more)} - {
         "",
         "on;",
-    }  # "on;" belongs to the backend in TCP mode
+    }
     assert conditions == {"error timeout http_502;"}
 
 

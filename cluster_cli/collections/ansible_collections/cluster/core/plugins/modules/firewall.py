@@ -271,8 +271,7 @@ def persist(module):
 def systemd_has_read_units(module):
     """Return whether systemd uses the current unit and drop-in, so that a slow daemon-reload is not needed.
 
-    The result is true on a new node. There, systemd has not loaded the units yet, so the query in this function
-    makes it read their files.
+    On a new node the result is always true, because systemd reads a unit's files when the unit is first queried.
     """
     properties = "--property=FragmentPath,DropInPaths,NeedDaemonReload"
     rc, out, err = module.run_command(["systemctl", "show", "--value", properties, SERVICE, "nftables.service"])
