@@ -149,3 +149,17 @@ def test_rules_are_loaded_only_if_something_is_outdated(
     action, diff = firewall.needed_action(Node())
     assert action == ("load" if outdated else "none")
     assert [part["before"] != part["after"] for part in diff] == [True] * bool(outdated)
+
+
+@pytest.mark.parametrize(
+    ("properties", "expected"),
+    [
+        (f"{firewall.UNIT}\n\nno\n\n/lib/nftables.service\n{firewall.DROP_IN}\nno\n", True),
+        (f"{firewall.UNIT}\n\nyes\n\n/lib/nftables.service\n{firewall.DROP_IN}\nno\n", False),
+        (f"{firewall.UNIT}\n\nno\n\n/lib/nftables.service\n\nno\n", False),  # the drop-in was not read
+        ("", False),  # systemctl failed
+    ],
+)
+def test_daemon_reload_is_skipped_only_if_systemd_has_read_both_files(properties, expected):
+    module = SimpleNamespace(run_command=lambda _: (0, properties, ""))
+    assert firewall.systemd_has_read_units(module) is expected
