@@ -6,9 +6,11 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
+from ansible_collections.cluster.core.plugins.plugin_utils.skipped_tasks import is_installed_by_base
 
 from cluster_cli.runs.ansible_settings import collections, strategy
 from tests.paths import ROOT
@@ -25,8 +27,12 @@ PLAY = r"""
     - {include_tasks: missing.yml, when: never is not skipped}
     - copy:
         dest: "{{ playbook_dir }}/{{ inventory_hostname }}.json"
-        content: "{{ [on_one, never, in_loop.results[0].msg, broken is failed, in_yaml, in_file] | to_json }}"
+        content: >-
+          {{ [on_one, never, in_loop.results[0].msg, broken is failed, plugins, in_yaml, in_file] | to_json }}
       vars:
+        # a filter and a test of Jinja, two filters that Ansible replaces, a test of Ansible, and a full name
+        plugins: "{{ [[2, 1] | sort, 1 is odd, [[1], [1]] | unique, [7] | random, 'a' is match('a'), full_name] }}"
+        full_name: "{{ 'a' | ansible.builtin.b64encode }}"
         in_yaml: '{{ "a\tb" }}'
         in_file: "{{ lookup('cluster.core.template', 'tab.j2') }}"
 """
@@ -67,6 +73,23 @@ def test_roles_use_only_the_facts_that_are_gathered():
     texts = [path.read_text(errors="replace") for path in (ROOT / "roles").rglob("*") if path.is_file()]
     used = {name for text in texts for name in re.findall(r"ansible_facts(?:\[.|\.)(\w+)\b(?!\()", text)}
     assert used == GATHERED
+
+
+@pytest.mark.parametrize(
+    ("task_changes", "variables", "expected"),
+    [
+        ({}, {"__base_state": {}, "role_name": "ntp"}, True),
+        ({}, {"role_name": "ntp"}, False),  # `base` did not run
+        ({}, {"__base_state": {}, "role_name": "base"}, False),
+        ({"args": {"name": ["chrony", "socat"]}}, {"__base_state": {}, "role_name": "ntp"}, False),
+        ({"register": "versions"}, {"__base_state": {}, "role_name": "ntp"}, False),  # the role needs the result
+        ({"action": "ansible.builtin.user"}, {"__base_state": {}, "role_name": "ntp"}, False),
+    ],
+)
+def test_a_package_task_is_skipped_only_if_base_has_done_its_work(task_changes, variables, expected):
+    fields = {"action": "cluster.core.packages", "register": None, "args": {"name": ["chrony"]}} | task_changes
+    task = SimpleNamespace(get_loader=lambda: None, **fields)
+    assert is_installed_by_base(task, variables | {"base_packages": ["chrony", "nftables"]}) is expected
 
 
 def test_a_value_is_computed_once_for_all_processes(tmp_path):

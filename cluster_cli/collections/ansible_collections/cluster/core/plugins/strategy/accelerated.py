@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.plugins.strategy.linear import StrategyModule as Linear
-from ansible_collections.cluster.core.plugins.plugin_utils import compile_once, skipped_tasks
+from ansible_collections.cluster.core.plugins.plugin_utils import compile_once, plugin_cache, skipped_tasks
 from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
 from ansible_collections.cluster.core.plugins.plugin_utils.worker_batch import WorkerBatch
 from ansible_mitogen.strategy import StrategyMixin
@@ -22,7 +22,8 @@ name: accelerated
 short_description: Run the roles of the cluster with Mitogen, and with less overhead
 description:
   - Gives the same results as the C(linear) strategy. It is meant for the cluster's roles, not for other playbooks.
-  - Compiles templates and modules only once, and starts no worker for a task whose condition is false.
+  - Compiles templates and modules only once, and searches for plugins only once.
+  - Starts no worker for a task whose condition is false.
   - Skips the package tasks of roles if the C(base) role has just installed their packages.
   - Starts the workers of a task together, after all of them are prepared.
   - Gathers only the facts that the roles use.
@@ -81,6 +82,7 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
 def install_caches() -> None:
     """Install the caches. This runs only once, before Mitogen forks its multiplexer."""
     compile_once.tune_nodes()
+    plugin_cache.fill()
     with suppress(OSError):  # the home directory may be read-only
         cache = CodeCache(str(cache_dir() / "code"))
         compile_once.cache_templates(cache)
