@@ -41,10 +41,9 @@
     __base_node: "{{ __base_state.stdout | from_json }}"
 
 - name: Apply hostname, kernel settings, timezone and locale to the running system
-  ansible.builtin.command:
-    argv: [python3, "-", "{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __base_request | to_json }}"]
-    stdin: "{{ lookup('cluster.core.program', 'preparation.node') }}"
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'preparation.node') }}"
+    arguments: ["{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __base_request | to_json }}"]
   register: __base_apply
   when: (__base_state.stdout | from_json).live | length > 0
-  check_mode: false # in check mode, the program runs too, but only lists what it would change
   changed_when: __base_apply.stdout | length > 0 # the program prints what it changed

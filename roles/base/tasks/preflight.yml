@@ -1,11 +1,9 @@
 ---
 - name: Check disks, clock, packages and settings
-  ansible.builtin.command:
-    argv: [python3, "-", look, "{{ __base_request | to_json }}"]
-    stdin: "{{ lookup('cluster.core.program', 'preparation.node') }}"
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'preparation.node') }}"
+    arguments: [look, "{{ __base_request | to_json }}"]
   register: __base_state
-  check_mode: false
-  changed_when: false # the program only reads
 
 - name: Stop if the checks found a problem
   ansible.builtin.fail:

@@ -40,10 +40,9 @@
       {{ (__hardening_restricted_paths + __hardening_node_state.homes) | map('combine', {'state': 'kept'}) }}
 
 - name: Apply the kernel settings to the running system
-  ansible.builtin.command:
-    argv: [python3, "-", "{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __hardening_request | to_json }}"]
-    stdin: "{{ lookup('cluster.core.program', 'hardening.node') }}"
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'hardening.node') }}"
+    arguments: ["{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __hardening_request | to_json }}"]
   register: __hardening_apply_result
   when: (__hardening_compare_result.stdout | from_json).live | length > 0
-  check_mode: false # runs in check mode too, but then only lists the changes
   changed_when: __hardening_apply_result.stdout | length > 0 # the program prints what it changed

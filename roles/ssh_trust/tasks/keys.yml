@@ -1,8 +1,8 @@
 ---
 - name: Create the node's missing keys
-  ansible.builtin.command:
-    argv: [python3, "-", "{{ __ssh_trust_request | to_json }}"]
-    stdin: "{{ lookup('cluster.core.program', 'ssh_trust.keys') }}"
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'ssh_trust.keys') }}"
+    arguments: ["{{ __ssh_trust_request | to_json }}"]
   vars:
     __ssh_trust_request:
       user: "{{ ssh_trust_user }}"
@@ -10,7 +10,6 @@
       revoked: "{{ ssh_trust_revoked }}"
       over_ssh: "{{ ansible_connection | default('ssh') in ['ssh', 'smart', 'paramiko'] }}"
   register: __ssh_trust_keys
-  check_mode: false # runs in check mode too, but then only reports
   changed_when: (__ssh_trust_keys.stdout | from_json).made | length > 0 # the program lists the keys that it created
 
 - name: Stop if the changes would lock out accounts, or have no effect
