@@ -42,11 +42,13 @@ def with_one_python(inventory: Inventory) -> Inventory:
 
     By default, Mitogen starts one process as the login user. That process starts a second one as root, which runs
     all tasks. This wastes time, because both processes receive and compile the same modules.
+
+    The copy also disables the compression of SSH, because Mitogen compresses modules itself.
     """
     root_vars = {"ansible_become": False, "ansible_python_interpreter": "sudo -n -H /usr/bin/python3"}
     new_vars = ({**host.vars, **(root_vars if host.vars["ansible_become"] else {})} for host in inventory.hosts)
     hosts = (replace(host, vars=variables) for host, variables in zip(inventory.hosts, new_vars, strict=True))
-    return replace(inventory, hosts=tuple(hosts))
+    return replace(inventory, hosts=tuple(hosts)).with_vars({"mitogen_ssh_compression": False})
 
 
 def collections() -> dict[str, str]:

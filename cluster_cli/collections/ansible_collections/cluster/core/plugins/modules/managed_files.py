@@ -269,6 +269,7 @@ def main():
     for item in () if module.check_mode else module.params["files"]:
         if item["folder"] and item["validate"] == PYTHON_VALIDATOR and item["state"] == "present":
             bytecode.update(item["path"])
+    del module.params["files"]  # otherwise Ansible would send all files back with the result
     module.exit_json(changed=bool(changed), paths=changed, diff=diff)
 
 
