@@ -51,7 +51,8 @@ done
 # If authorized_keys already contains the key, the file is not changed, because a role may manage it.
 # If the key is missing, the script replaces authorized_keys. That would lock out any other account that is
 # running `cluster` on this node. So if such a run holds the node's lock, the script exits with 75 instead.
-ACCESS_SCRIPT = r"""id "$4" >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --password '*' "$4"
+ACCESS_SCRIPT = r"""id "$4" >/dev/null 2>&1 ||
+  useradd --create-home --shell /bin/bash --groups sudo --password '*' "$4"
 rule="$4 ALL=(ALL) NOPASSWD: ALL"
 if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then
   (umask 337; rm -f /run/cluster-sudoers; echo "$rule" > /run/cluster-sudoers)

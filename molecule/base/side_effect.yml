@@ -11,7 +11,7 @@
       test "$(hostname)" = {{ base_hostname }} &&
       test "$(cat /proc/sys/net/ipv4/ip_nonlocal_bind)" = 1 &&
       test "$(readlink -f /etc/localtime)" = /usr/share/zoneinfo/Europe/Berlin &&
-      visudo -c && sudo -l -U admin | grep -q NOPASSWD
+      visudo -c && sudo -l -U admin | grep -q NOPASSWD && id -Gn admin | grep -qw sudo
   tasks:
     - name: Repair a node with a wrong name, wrong kernel settings and an invalid sudo rule
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
@@ -19,7 +19,7 @@
         drift_break: >-
           hostname stranger; echo stranger > /etc/hostname; sed -i '/BEGIN cluster/,$d; 1i 10.1.1.1 {{ base_hostname }}' /etc/hosts;
           sysctl -w net.ipv4.ip_nonlocal_bind=0; rm /etc/sysctl.d/90-cluster.conf;
-          echo 'nonsense =' > /etc/sudoers.d/90-cluster
+          echo 'nonsense =' > /etc/sudoers.d/90-cluster; gpasswd --delete admin sudo
 
     - name: Create an account whose name sudo rejects
       ansible.builtin.command:
