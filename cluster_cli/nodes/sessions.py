@@ -4,7 +4,7 @@ The first contact with a node opens a session, which is a Python process that ru
 time, because starting a process takes longer than running most of the programs. Without a session, each program
 runs in a new process.
 
-While Ansible changes a node, the node's session is closed. The next program for the node reopens the session.
+A session is closed during changes that could break it. The next program for the node reopens the session.
 """
 
 import json

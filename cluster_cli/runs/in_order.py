@@ -49,7 +49,7 @@ def converge_in_order(
             run.folder.path,
             emit,
             limit=[*targets, LOCALHOST] if is_user_playbook else targets,
-            untouched=() if is_user_playbook else {host.name for host in inventory.hosts if not host.groups},
+            keep_sessions=not any(map(may_break_sessions, group)),
             check=check,
             debug=debug,
             redact=run.redact,
@@ -70,6 +70,15 @@ def group_stages(stages: Sequence[Stage]) -> Iterator[list[Stage]]:
             yield from ([stage] for stage in group)
         else:
             yield list(group)
+
+
+def may_break_sessions(stage: Stage) -> bool:
+    """Return whether a stage can make the open sessions to the nodes unusable.
+
+    A user's playbook can do anything, and a change of the network can break connections. During the other stages,
+    the sessions stay open, which makes the renewal of locks and the start of the verification faster.
+    """
+    return stage.file is not None or stage.name == "network"
 
 
 def merge_results(first: ConvergeResult, second: ConvergeResult) -> ConvergeResult:

@@ -7,7 +7,7 @@ import sys
 import tempfile
 import time
 from collections import deque
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -74,7 +74,7 @@ def converge(
     emit: Listener,
     *,
     limit: Sequence[str] = (),
-    untouched: Collection[str] = (),
+    keep_sessions: bool = False,
     check: bool = False,
     debug: bool = False,
     redact: Redactor = NO_SECRETS,
@@ -87,14 +87,13 @@ def converge(
     Args:
         folder: The run's directory. The inventory is written there and, with `debug`, also Ansible's output.
         limit: The nodes to run on. If it is empty, all nodes are used.
-        untouched: The nodes on which the stages have no tasks. The SSH sessions to these nodes stay open.
+        keep_sessions: Whether the sessions to the nodes stay open. By default, they are closed while Ansible runs.
         check: Whether to use Ansible's check mode, which changes nothing.
         redact: Removes secrets from output and files.
         user_playbook: The settings for a user playbook. Set this only if that playbook is the only stage.
     """
-    touched = [host for host in inventory.hosts if host.name not in untouched]
     with (
-        sessions.suspended(touched),  # Ansible may restart services that the sessions depend on
+        sessions.suspended(() if keep_sessions else inventory.hosts),
         scratch_folder() as data_dir,
         AnsibleOutput(folder / "ansible.log" if debug else None, redact) as output,
     ):

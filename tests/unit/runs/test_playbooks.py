@@ -129,8 +129,9 @@ def test_ansible_processes_run_in_order_and_stop_after_a_failure(
     calls = []
 
     def fake_converge(
-        _inventory: Inventory, stages: list[Stage], *_: Any, limit: list[str], **_options: Any
+        _inventory: Inventory, stages: list[Stage], *_: Any, limit: list[str], **options: Any
     ) -> ConvergeResult:
+        assert options["keep_sessions"] is (stages[0].file is None)  # a user's playbook might reboot a node
         calls.append(f"{','.join(stage.name for stage in stages)}: {' '.join(limit)}")
         return result if len(calls) == 1 else ConvergeResult(changed=1)
 
