@@ -47,9 +47,7 @@ def group_files(group: str) -> list[Path]:
 def scenarios() -> set[str]:
     """Return the molecule scenarios that `make test` runs."""
     molecule = load_script("molecule")
-    return (
-        set(molecule.scenarios()) - molecule.tested_in_another() - molecule.SECOND_ENGINE - molecule.ONLY_FOR_LABS
-    )
+    return set(molecule.scenarios()) - molecule.skipped_scenarios()
 
 
 def list_test_functions(file: Path) -> set[str]:

@@ -29,15 +29,12 @@ TESTED_IN_SCENARIO = {  # roles that are tested in another role's Molecule scena
     "spare": "replication",  # a spare node has hardly any software
     "standby": "backup",  # it uses the same nodes
 }
-TESTED_END_TO_END = {"sites": "tests/e2e/test_sites.py"}  # only `cluster up` makes the first copy of the data
 
 
 @pytest.mark.parametrize("part", REQUIRED_FILES)
 @pytest.mark.parametrize("role", ROLES)
 def test_every_role_has_the_required_files(role: str, part: str) -> None:
     path = ROOT / part.format(role=TESTED_IN_SCENARIO.get(role, role) if part.startswith("molecule") else role)
-    if part.startswith("molecule") and role in TESTED_END_TO_END:
-        path = ROOT / TESTED_END_TO_END[role]
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"
     assert path.stat().st_size, f"{path.relative_to(ROOT)} is empty"
 
