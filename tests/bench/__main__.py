@@ -26,11 +26,12 @@ from tests.bench.lab import new_nodes, write_topology
 from tests.bench.tools import TOOLS, Cluster, Shell, Tool
 from tests.bench.usage import Usage, measure
 
+PRESENT, MISSING = "first run, packages present", "first run, packages missing"
 # There are two series of runs, and each series starts with new nodes. The outer key says whether the packages are
 # preinstalled. Each inner entry maps the name of a run to the load balancing weight of web1 in that run.
 SERIES = {
-    True: {"first run, packages present": 1, "no change": 1, "one weight changed": 2},
-    False: {"first run, packages missing": 1},
+    True: {PRESENT: 1, "no change": 1, "one weight changed": 2},
+    False: {MISSING: 1},
 }
 KINDS = [kind for runs in SERIES.values() for kind in runs]
 Usages = Mapping[tuple[str, str], Sequence[Usage]]  # by kind of run and tool
@@ -64,8 +65,16 @@ def format_table(usages: Usages, tools: Sequence[type[Tool]]) -> Iterator[str]:
             wall, own = (format_cell(usages, kind, tool, key) for key in ("wall", "own"))
             yield f"  {tool.name:18}{wall:>16}{own:>18}"
     yield "Processor time includes the nodes. The ratio to the shell script is in brackets."
+    yield from format_new_lab(usages)
     if any(usage.busy for samples in usages.values() for usage in samples):
         yield "The machine was busy: other programs used more than a tenth of the processors."
+
+
+def format_new_lab(usages: Usages) -> Iterator[str]:
+    """Yield a comparison of a new lab, whose node image has the packages, with a script that must install them."""
+    if (lab := usages.get((PRESENT, Cluster.name))) and (script := usages.get((MISSING, Shell.name))):
+        ratio = median(usage.wall for usage in lab) / median(usage.wall for usage in script)
+        yield f"With the lab's node image, `cluster up` takes {ratio:.2f} times as long as the script without it."
 
 
 def format_cell(usages: Usages, kind: str, tool: type[Tool], key: str) -> str:
