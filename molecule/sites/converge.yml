@@ -8,7 +8,7 @@
   gather_facts: false
   tags: [molecule-idempotence-notest] # only the first run copies
   tasks:
-    - name: Make the first copy, which the role leaves to `cluster up`
+    - name: Run `cluster up`, because the role does not copy data
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python | dirname }}/cluster"

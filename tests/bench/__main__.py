@@ -74,7 +74,7 @@ def format_new_lab(usages: Usages) -> Iterator[str]:
     """Yield a comparison of a new lab, whose node image has the packages, with a script that must install them."""
     if (lab := usages.get((PRESENT, Cluster.name))) and (script := usages.get((MISSING, Shell.name))):
         ratio = median(usage.wall for usage in lab) / median(usage.wall for usage in script)
-        yield f"With the lab's node image, `cluster up` takes {ratio:.2f} times as long as the script without it."
+        yield f"Ratio of `cluster up` with packages present to the script with packages missing: {ratio:.2f}"
 
 
 def format_cell(usages: Usages, kind: str, tool: type[Tool], key: str) -> str:

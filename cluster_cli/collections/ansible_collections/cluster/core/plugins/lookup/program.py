@@ -41,9 +41,9 @@ EXAMPLES = r"""
     files: "{{ lookup('cluster.core.program', 'logs.receiver', path='/usr/local/lib/cluster/log-receiver') }}"
 
 - name: Run the program once
-  ansible.builtin.command:
-    argv: [python3, "-"]
-    stdin: "{{ lookup('cluster.core.program', 'base.node') }}"
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'hardening.node') }}"
+    arguments: [look, "{{ request | to_json }}"]
 """
 
 RETURN = r"""

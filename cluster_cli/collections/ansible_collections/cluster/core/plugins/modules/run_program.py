@@ -12,8 +12,8 @@ DOCUMENTATION = r"""
 module: run_program
 short_description: Run a short Python program without starting another process
 description:
-  - Gives the same result as piping the program into C(python3 -), but avoids the start of Python, which takes
-    longer than most programs do.
+  - Gives the same result as piping the program into C(python3 -). It is faster, because starting Python takes
+    longer than running a short program.
   - With Mitogen, later tasks run in the same process. So the program must not change the state of the process,
     such as its user, signal handlers or umask. It must also capture the output of the commands that it starts.
   - The program also runs in check mode. Its arguments must then tell it to change nothing.

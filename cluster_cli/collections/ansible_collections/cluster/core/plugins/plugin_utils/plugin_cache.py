@@ -38,8 +38,8 @@ def fill() -> None:
 def cache_jinja_plugins(loader: Any, jinja_names: Collection[str]) -> None:
     """Cache the results of a loader of filters or tests.
 
-    For each use of one of Jinja's own filters or tests, Ansible first loads all of its plugins to look for a
-    replacement. The cache knows which names have none.
+    Before Ansible uses a filter or test that Jinja provides, it searches its own plugins for one with the same
+    name. The cache skips this search if Ansible has no such plugin.
     """
     replaced = {plugin.ansible_name.rpartition(".")[2] for plugin in loader.all()}
     not_replaced, find = set(jinja_names) - replaced, functools.cache(loader.get)
