@@ -9,7 +9,7 @@ import pytest
 from cluster_cli.base.events import Event, StageEnded, StageStarted, TaskEnded, TaskStatus
 from cluster_cli.contract.host import Host
 from cluster_cli.render.inventory import Inventory
-from cluster_cli.render.stages import Stage
+from cluster_cli.render.stages import STAGES, Stage
 from cluster_cli.runs import in_order
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.runner import ConvergeResult, converge
@@ -146,3 +146,7 @@ def test_ansible_processes_run_in_order_and_stop_after_a_failure(
     assert calls == expected
     assert converged.changed == result.changed + len(calls) - 1
     assert (converged.failures, converged.unreachable) == (result.failures, result.unreachable)
+
+
+def test_network_is_the_only_built_in_stage_that_closes_the_sessions() -> None:
+    assert [stage.name for stage in STAGES if in_order.may_break_sessions(stage)] == ["network"]
