@@ -97,9 +97,10 @@ def run_program(argv: list[str], seconds: int) -> Row:
         except SystemExit as exit_request:
             code = exit_request.code if isinstance(exit_request.code, int) else int(exit_request.code is not None)
             print(exit_request.code if isinstance(exit_request.code, str) else "", end="", file=errors)
-        except Exception:  # noqa: BLE001
+        except Exception as error:  # noqa: BLE001
             code = 1
-            sys.excepthook(*sys.exc_info())
+            # Omit the traceback, because users see this text as the reason why a check failed.
+            print(f"{type(error).__name__}: {error}", file=errors)
         finally:
             signal.alarm(0)
             sys.path[:] = path

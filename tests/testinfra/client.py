@@ -74,7 +74,7 @@ def send(node: Any, request: Request) -> Response:
         return client_on_node.send(request)
     outcome = collect(node, {"response": Program(SOURCE, (json.dumps(asdict(request)),))})["response"]
     if outcome.rc != 0:
-        raise OSError(f"{request.address}:{request.port}, tried from {node.name}: {outcome.stderr.strip()[-500:]}")
+        raise OSError(f"{request.address}:{request.port}, tried from {node.name}: {outcome.stderr.strip()}")
     return Response(**json.loads(outcome.stdout))
 
 

@@ -47,7 +47,7 @@ def anonymous_result(outcome) -> str:  # noqa: ANN001
 
 def lines(outcome) -> list[str]:  # noqa: ANN001
     """Return the lines of all pages that the request with a certificate returned."""
-    assert outcome.rc == 0, outcome.stderr[-1000:]
+    assert outcome.rc == 0, outcome.stderr
     return outcome.stdout.split("\n")[1:]
 
 

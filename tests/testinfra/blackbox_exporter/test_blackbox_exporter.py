@@ -76,7 +76,7 @@ def test_clients_get_answers_from_all_frontends(node, observed, applications):
     Frontends of the user's applications are ignored, because the applications might not be installed yet. If such
     a frontend does not answer, the tests of the load balancers report it.
     """
-    assert observed["seen"].rc == 0, observed["seen"].stderr[-1000:]
+    assert observed["seen"].rc == 0, observed["seen"].stderr
     ignored = {
         target["params"]["module"] for target in targets(node) if target["labels"].get("proxy") in applications
     }

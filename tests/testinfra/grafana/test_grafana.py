@@ -47,7 +47,7 @@ COLLECT = {
 
 def responses(observed):
     """Return two responses for each path: the anonymous one and the admin's. Each has a status and a text."""
-    assert observed["asked"].rc == 0, observed["asked"].stderr[-1000:]
+    assert observed["asked"].rc == 0, observed["asked"].stderr
     rows = (json.loads(line) for line in observed["asked"].stdout.splitlines())
     return {path: (anonymous, admin) for path, anonymous, admin in rows}
 

@@ -43,7 +43,7 @@ COLLECT = {
 
 def client_results(observed):
     """Return the results of the client."""
-    assert observed["client"].rc == 0, observed["client"].stderr[-1000:]
+    assert observed["client"].rc == 0, observed["client"].stderr
     return json.loads(observed["client"].stdout)
 
 

@@ -76,7 +76,7 @@ COLLECT = {
 
 def client_result(outcome):
     """Return the result of the client."""
-    assert outcome.rc == 0, outcome.stderr[-1000:]
+    assert outcome.rc == 0, outcome.stderr
     return json.loads(outcome.stdout)
 
 

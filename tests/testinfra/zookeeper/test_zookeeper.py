@@ -1,10 +1,11 @@
 """Tests of ZooKeeper: clients write and read through each member, and keys belong to the accounts."""
 
 import json
-import shlex
 
 import sandbox
 import units
+
+from cluster_cli.nodes.collect import Program
 
 # Writes a key through this member, reads it through all others, and tries requests that lack credentials.
 CLIENT = """
@@ -49,9 +50,7 @@ COLLECT = {
     "service": units.state("cluster-zookeeper", "cluster-zookeeper-members.path"),
     "sandbox": sandbox.question("cluster-zookeeper"),
     "account": units.account("cluster-zookeeper"),
-    # The client needs its own process. The other programs of COLLECT share one process, and have already imported
-    # a different subset of the package cluster_node there.
-    "client": f"python3 -IB -c {shlex.quote(CLIENT)}",
+    "client": Program(CLIENT),
     "status": "python3 -IB /usr/local/lib/cluster/zookeeper status",
     "secrets": "stat -c '%U %G %a' /etc/cluster/zookeeper/settings.json",
 }
@@ -59,7 +58,7 @@ COLLECT = {
 
 def client_results(observed):
     """Return the results of the client."""
-    assert observed["client"].rc == 0, observed["client"].stderr[-1000:]
+    assert observed["client"].rc == 0, observed["client"].stderr
     return json.loads(observed["client"].stdout)
 
 

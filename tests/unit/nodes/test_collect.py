@@ -38,8 +38,7 @@ def test_each_command_and_program_returns_its_own_outcome(node: SimpleNamespace)
     assert outcomes["command"] == Outcome(3, "found\n", "lost\n")
     assert outcomes["program"] == Outcome(0, '["a b", "\'"]\n', "")
     assert outcomes["refusing"] == Outcome(1, "", "no")
-    assert outcomes["broken"].rc == 1
-    assert "no_such_module" in outcomes["broken"].stderr
+    assert outcomes["broken"] == Outcome(1, "", "ModuleNotFoundError: No module named 'no_such_module'\n")
 
 
 def test_identical_commands_run_once(node: SimpleNamespace, tmp_path: Path) -> None:
