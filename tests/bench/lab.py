@@ -15,6 +15,7 @@ from tests.bench.content import run_script
 from tests.bench.tools import BIN, run_checked
 from tests.paths import ROOT
 
+INITIAL_WEIGHT = 1
 # The packages that the node image has in addition to a minimal server. PURGE removes them. openssh-client must
 # stay installed, because the SSH server needs it.
 EXTRA_PACKAGES = sorted({*COMMON_PACKAGES, *SERVER_PACKAGES} - {"openssh-client"})
@@ -41,7 +42,7 @@ def new_nodes(folder: Path, *, with_packages: bool) -> Iterator[Sequence[Host]]:
     Args:
         with_packages: If false, the nodes lack the packages of all services, as newly installed machines do.
     """
-    write_topology(folder, 1)
+    write_topology(folder, INITIAL_WEIGHT)
     run_checked(BIN / "cluster", "up", folder, "--yes", "--only", "lab")
     try:
         hosts = Workspace.open(folder).inventory.hosts
@@ -50,3 +51,9 @@ def new_nodes(folder: Path, *, with_packages: bool) -> Iterator[Sequence[Host]]:
         yield hosts
     finally:
         run_checked(BIN / "cluster", "down", folder, "--yes")
+
+
+def reset_nodes(folder: Path) -> None:
+    """Set up the nodes with the initial weight, and undo any changes by other tools."""
+    write_topology(folder, INITIAL_WEIGHT)
+    run_checked(BIN / "cluster", "up", folder, "--yes", "--no-verify")

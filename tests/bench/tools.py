@@ -94,10 +94,13 @@ class Pyinfra(Tool):
         (node_dir / "content.json").write_text(json.dumps({**lists, "files": files}))
         host_vars = content.host.vars
         options = dict(word.split("=", 1) for word in host_vars["ansible_ssh_common_args"].split() if "=" in word)
+        # pyinfra cannot read a known_hosts file that has lines such as `@cert-authority`.
+        lines = Path(options["UserKnownHostsFile"]).read_text().splitlines(keepends=True)
+        (node_dir / "known_hosts").write_text("".join(line for line in lines if not line.startswith("@")))
         return {
             "ssh_user": host_vars["ansible_user"],
             "ssh_key": host_vars["ansible_ssh_private_key_file"],
-            "ssh_known_hosts_file": options["UserKnownHostsFile"],
+            "ssh_known_hosts_file": str(node_dir / "known_hosts"),
             "ssh_strict_host_key_checking": "yes",
             "ssh_allow_agent": False,
             "content": str(node_dir / "content.json"),
