@@ -7,9 +7,10 @@ import pytest
 import ssh_client
 from cryptography.hazmat.primitives.serialization import load_ssh_public_identity
 
+# With the nodes' usual log level, ssh prints nothing if the server accepts the connection but does not respond.
 LOG_IN = (
     "ssh -n -o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=/dev/null "
-    "-o ControlPath=none -o ConnectTimeout=5 {} hostname 2>&1"
+    "-o ControlPath=none -o ConnectTimeout=10 -o LogLevel=INFO {} hostname"
 )
 
 
@@ -39,9 +40,11 @@ COLLECT = {
 
 
 def test_node_can_log_in_to_the_next_node(node, observed):
-    label = (
-        observed["next"].stdout.strip().lower().partition(".")[0]
-    )  # an existing machine may have a domain and capital letters in its name
+    login = observed["next"]
+    last_line = login.stderr.strip().rpartition("\n")[2]  # the server's banner can precede the error
+    assert login.rc == 0, f"cannot log in to {neighbour(node)}: {last_line}"
+    # An existing machine may have a domain and capital letters in its name.
+    label = login.stdout.strip().lower().partition(".")[0]
     assert label == neighbour(node).partition(".")[0]
 
 
