@@ -37,7 +37,8 @@ def lock_lost_error(refusals: Mapping[str, Mapping[str, Any]]) -> ClusterError:
     return ClusterError(
         "this run lost its lock on the nodes, and was stopped",
         where=f"{owner}, on {owners[owner]}" if owner else "",
-        why="the lock was not renewed (was this machine suspended or offline?), so another run may have started",
+        why="the lock was not renewed in time, so another run may have started. This happens if this machine is "
+        "suspended, or cannot reach any node",
         hint="check `cluster status` for an active run, then run the same command again to continue",
         code=Exit.LOCKED,
     )

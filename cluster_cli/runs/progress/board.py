@@ -26,7 +26,7 @@ EXIT_CODE_TEXTS = {
     4: "nodes unreachable",
     5: "verification failed",
     6: "nothing was changed: services are in use",
-    75: "locked by another run",
+    75: "lock unavailable or lost",
     130: "interrupted",
 }
 

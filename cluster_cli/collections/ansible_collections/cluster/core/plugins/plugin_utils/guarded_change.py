@@ -119,8 +119,8 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
     def unreachable_message(self, caller: str, rollback: int, reason: str) -> str:
         """Return the message for a node that cannot be reached even after the rollback."""
         return (
-            f"the node is unreachable ({describe_connection(caller)}): {reason.strip()}. It should have "
-            f"rolled back {self.NEW_STATE} after {rollback} s. Check whether it is running."
+            f"the node is unreachable ({describe_connection(caller)}): {reason.strip().rstrip('.')}. "
+            f"It should have rolled back {self.NEW_STATE} after {rollback} s. Check whether it is running."
         )
 
 
