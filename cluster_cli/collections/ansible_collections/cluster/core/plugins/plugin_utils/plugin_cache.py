@@ -14,7 +14,7 @@ from ansible_mitogen import planner
 from jinja2.filters import FILTERS
 from jinja2.tests import TESTS
 
-OWN_FILTERS = ("cluster.core.sandbox", "cluster.core.ssha")
+OWN_FILTERS = ("cluster.core.port_check", "cluster.core.sandbox", "cluster.core.ssha")
 # Nearly every worker imports these modules.
 WORKER_IMPORTS = (
     "ansible.module_utils._internal._json._profiles._module_legacy_m2c",
