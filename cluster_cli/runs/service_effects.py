@@ -34,7 +34,7 @@ class CheckModeCorrector:
     """Corrects the results of service tasks in check mode.
 
     Attributes:
-        files: The files that would change, by node.
+        files: The files that would change, by node. Unit files in which only comments would change are left out.
     """
 
     files: dict[str, set[str]] = field(default_factory=dict)
@@ -46,7 +46,8 @@ class CheckModeCorrector:
         if raw.get("event") != "runner_on_ok" or not isinstance(result, dict):
             return raw
         if result.get("changed"):
-            self.files.setdefault(data["host"], set()).update(written_files(result))
+            written = set(written_files(result)).difference(result.get("comments_only") or ())
+            self.files.setdefault(data["host"], set()).update(written)
         elif data.get("task_action") == SERVICE_MODULE and (
             action := self.action(data["host"], module_arguments(result))
         ):

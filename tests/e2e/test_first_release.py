@@ -88,18 +88,25 @@ def sum_of_ids(stack: Stack, node: str, options: str = "") -> int:
     return int(stack.on(node, f"{CLIENT} {options} -e 'SELECT SUM(id) FROM shop.orders'"))
 
 
+def main_processes(stack: Stack) -> list[str]:
+    """Return the main processes of the load balancers and web servers. A restart would replace them."""
+    return [stack.on(node, "systemctl show --property=MainPID haproxy nginx") for node in ("lb1", "lb2")]
+
+
 def test_everything_that_the_first_release_stored_is_still_readable(
     old: Stack, first_release: Path, tmp_path: Path
 ) -> None:
     folder, commands = old.folder, ("secrets show database_main.shop", "certs authority")
     before = [run(folder, command, first_release).out for command in commands]
     machine_ids = {node: old.on(node, "cat /etc/machine-id") for node in old.workspace.topology.nodes}
+    running = main_processes(old)
     for command in ("validate", "history --verify --nodes", "report", "backups"):
         run(folder, command)
     assert cluster("plan", folder, timeout=600).code == 3  # changes are pending
     with Load(ADDRESS, pause=0.2) as load:
         upgraded = run(folder, "up")
-    print(f"up took {upgraded.seconds:.0f} s: {sum(load.good.values())} pages, {len(load.bad)} failed")
+    print(f"up took {upgraded.seconds:.0f} s: {sum(load.good.values())} pages, failures: {load.bad}")
+    assert main_processes(old) == running
     assert {node: old.on(node, "cat /etc/machine-id") for node in machine_ids} == machine_ids
     assert [run(folder, command).out for command in commands] == before
     assert [sum_of_ids(old, node) for node in ("db1", "db2", "db3")] == [500500] * 3

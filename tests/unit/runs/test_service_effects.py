@@ -50,3 +50,20 @@ def test_each_effect_has_its_own_text() -> None:
     stopped = event(STOP_MODULE, True, {"names": ["keepalived", "haproxy"]})["event_data"]["res"]
     assert describe_effect(STOP_MODULE, stopped) == "stop keepalived, haproxy"
     assert describe_effect("ansible.builtin.user", {"changed": True}) == ""
+
+
+def test_changed_comments_in_a_unit_file_restart_nothing() -> None:
+    paths = HAPROXY["restart_config"]
+    corrector = CheckModeCorrector()
+    corrector(
+        event(
+            "cluster.core.managed_files",
+            True,
+            {},
+            paths=paths,
+            comments_only=paths,
+            diff=[{"after_header": paths[0]}],
+        )
+    )
+    unchanged = event(SERVICE_MODULE, False, HAPROXY, action="none")
+    assert corrector(unchanged) == unchanged

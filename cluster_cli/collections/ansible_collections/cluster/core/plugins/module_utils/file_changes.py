@@ -1,9 +1,12 @@
-"""Detect changes of files by their checksums and times."""
+"""Detect changes of files by their checksums and times.
+
+A run that replaces only the comments of a unit file does not count as a change (see unit_comments.py).
+"""
 
 import hashlib
 import os
 
-from ansible_collections.cluster.core.plugins.module_utils import folders
+from ansible_collections.cluster.core.plugins.module_utils import folders, unit_comments
 
 
 def files_below(path):
@@ -16,7 +19,9 @@ def checksum(paths):
     digest = hashlib.sha256()
     for path in (name for root in paths for name in files_below(root)):
         digest.update(path.encode() + b"\0")
-        if os.path.isfile(path):
+        if saved := unit_comments.saved_version(path):
+            digest.update(bytes.fromhex(saved["digest"]))
+        elif os.path.isfile(path):
             with open(path, "rb") as handle:
                 digest.update(hashlib.sha256(handle.read()).digest())
     return digest.hexdigest()
@@ -30,4 +35,10 @@ def last_change_time(paths, with_folders=False):
     temporary files also change the time of a directory.
     """
     names = [name for root in paths for name in files_below(root)] + (list(paths) if with_folders else [])
-    return max((os.stat(name).st_ctime for name in names if os.path.exists(name)), default=0)
+    return max((change_time(name) for name in names if os.path.exists(name)), default=0)
+
+
+def change_time(path):
+    """Return the time of the last change of a file or directory."""
+    saved = unit_comments.saved_version(path)
+    return saved["changed_at"] if saved else os.stat(path).st_ctime

@@ -16,6 +16,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     ledger,
     ports,
     previous_files,
+    unit_comments,
 )
 
 DOCUMENTATION = r"""
@@ -27,6 +28,7 @@ description:
   - When a file is replaced for the first time, its original is kept on the node for M(cluster.core.undo).
   - The digest of each file is recorded on the node, so that manual changes can be detected.
   - The previous versions are kept in /run until M(cluster.core.service_config) has applied the new ones.
+  - If only the comments of a systemd unit file change, M(cluster.core.service_config) leaves the service running.
   - A target that is a mount point, such as /etc/hosts in a container, is written in place.
   - Python modules for which C(folder) is set are compiled, so that their program starts faster.
 options:
@@ -79,6 +81,11 @@ EXAMPLES = r"""
 RETURN = r"""
 paths:
   description: The files that were changed, or would be in check mode.
+  type: list
+  elements: str
+  returned: always
+comments_only:
+  description: The unit files among C(paths) in which only the comments differ.
   type: list
   elements: str
   returned: always
@@ -232,6 +239,24 @@ def find_changes(module):
             yield item, before
 
 
+def find_comment_changes(changes):
+    """Return the unit files in which only the comments change, each with its version before the change."""
+    return {
+        item["path"]: unit_comments.version_of_settings(item["path"])
+        for item, before in changes
+        if item["state"] == "present"
+        and unit_comments.only_comments_differ(item["path"], before, wanted_text(item))
+    }
+
+
+def record_comment_changes(module, versions):
+    """Record that the services of these unit files need no restart, and make systemd read the files."""
+    for path, version in versions.items():
+        unit_comments.save_version(path, version)
+    if versions:
+        module.run_command(["systemctl", "daemon-reload"])
+
+
 def main():
     module = AnsibleModule(
         argument_spec={"files": {"type": "list", "elements": "dict", "required": True, "options": FILE_OPTIONS}},
@@ -244,6 +269,7 @@ def main():
     changes = list(find_changes(module))
     changed = [item["path"] for item, before in changes]
     diff = [make_diff(item, before) for item, before in changes]
+    comment_changes = find_comment_changes(changes)
     if not module.check_mode:
         with ports.free_ports(module, changed):
             staged = [(item, stage(module, item)) for item, before in changes if item["state"] == "present"]
@@ -256,6 +282,7 @@ def main():
                 os.unlink(item["path"])
         for folder in {item["folder"] for item, _before in changes if item["folder"]}:
             folders.remove_empty(folder)
+        record_comment_changes(module, comment_changes)
         file_digests.record_digests(
             {item["path"]: digest(item) for item in module.params["files"] if item["state"] != "kept"}
         )
@@ -270,7 +297,7 @@ def main():
         if item["folder"] and item["validate"] == PYTHON_VALIDATOR and item["state"] == "present":
             bytecode.update(item["path"])
     del module.params["files"]  # otherwise Ansible would send all files back with the result
-    module.exit_json(changed=bool(changed), paths=changed, diff=diff)
+    module.exit_json(changed=bool(changed), paths=changed, comments_only=list(comment_changes), diff=diff)
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
     start_time,
     systemctl,
 )
+from ansible_collections.cluster.core.plugins.module_utils.unit_comments import UNIT_FOLDER
 
 DOCUMENTATION = r"""
 module: service_config
@@ -124,7 +125,6 @@ restart_omitted:
 """
 
 RECORDS = "/run/cluster/applied"
-UNIT_FOLDER = "/etc/systemd/system/"
 DISRUPTIVE_ACTIONS = ("reload", "restart")
 BEFORE_SECONDS = 2  # time limit of the health check that runs before a change; enough for a healthy service
 OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still respond briefly

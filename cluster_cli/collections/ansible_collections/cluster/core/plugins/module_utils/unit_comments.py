@@ -1,0 +1,62 @@
+"""Keep a change of the comments in a systemd unit file from restarting the service.
+
+When only the comments of a unit file are replaced, the digest and change time of its earlier version are saved.
+They stand in for the file's own values until the file changes again. They are stored in /run, because all services
+read the current files after a reboot.
+"""
+
+import hashlib
+import json
+import os
+
+from ansible_collections.cluster.core.plugins.module_utils.ledger import write_json
+
+UNIT_FOLDER = "/etc/systemd/system/"
+FOLDER = "/run/cluster/unit-comments"
+
+
+def only_comments_differ(path, before, after):
+    """Return whether `path` is a unit file, and two texts of it have the same settings. None means no file."""
+    return path.startswith(UNIT_FOLDER) and None not in (before, after) and settings(before) == settings(after)
+
+
+def settings(text):
+    """Return the lines of a unit file that are not comments (systemd.syntax(7))."""
+    return [line for line in text.split("\n") if not line.lstrip(" \t").startswith(("#", ";"))]
+
+
+def version_of_settings(path):
+    """Return the digest and change time of a unit file, ignoring earlier replacements of its comments."""
+    if saved := saved_version(path):
+        return saved
+    with open(path, "rb") as handle:
+        return {"digest": hashlib.sha256(handle.read()).hexdigest(), "changed_at": os.stat(path).st_ctime}
+
+
+def save_version(path, version):
+    """Let `version` stand in for a unit file whose comments were just replaced."""
+    os.makedirs(os.path.dirname(record_path(path)), mode=0o755, exist_ok=True)
+    write_json(record_path(path), {"version": version, "valid_for": identity(path)})
+
+
+def saved_version(path):
+    """Return the version that stands in for a file, or None if there is none or the file has changed since."""
+    if not path.startswith(UNIT_FOLDER):
+        return None
+    try:
+        with open(record_path(path), encoding="utf-8") as handle:
+            record = json.load(handle)
+        return record["version"] if record["valid_for"] == identity(path) else None
+    except (OSError, ValueError):
+        return None
+
+
+def identity(path):
+    """Return values that change whenever a file is written or replaced."""
+    info = os.stat(path)
+    return [info.st_ino, info.st_size, info.st_ctime_ns]
+
+
+def record_path(path):
+    """Return the path at which the earlier version of a unit file is described."""
+    return os.path.join(FOLDER, path.removeprefix(UNIT_FOLDER))
