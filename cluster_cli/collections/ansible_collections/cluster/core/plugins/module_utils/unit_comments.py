@@ -1,8 +1,7 @@
-"""Keep a change of the comments in a systemd unit file from restarting the service.
+"""Avoid restarting a service if only the comments in its unit file change.
 
-When only the comments of a unit file are replaced, the digest and change time of its earlier version are saved.
-They stand in for the file's own values until the file changes again. They are stored in /run, because all services
-read the current files after a reboot.
+In that case, the digest and change time of the old file are saved. Change detection uses the saved values until
+the file changes again. They are stored in /run, because all services read the current files after a reboot.
 """
 
 import hashlib
@@ -16,7 +15,7 @@ FOLDER = "/run/cluster/unit-comments"
 
 
 def only_comments_differ(path, before, after):
-    """Return whether `path` is a unit file, and two texts of it have the same settings. None means no file."""
+    """Return whether `path` is a unit file whose old and new text have the same settings. None means no file."""
     return path.startswith(UNIT_FOLDER) and None not in (before, after) and settings(before) == settings(after)
 
 
@@ -26,7 +25,7 @@ def settings(text):
 
 
 def version_of_settings(path):
-    """Return the digest and change time of a unit file, ignoring earlier replacements of its comments."""
+    """Return the saved digest and change time of a unit file, or the current ones if none are saved."""
     if saved := saved_version(path):
         return saved
     with open(path, "rb") as handle:
@@ -34,13 +33,13 @@ def version_of_settings(path):
 
 
 def save_version(path, version):
-    """Let `version` stand in for a unit file whose comments were just replaced."""
+    """Save the old digest and change time of a unit file whose comments were just replaced."""
     os.makedirs(os.path.dirname(record_path(path)), mode=0o755, exist_ok=True)
     write_json(record_path(path), {"version": version, "valid_for": identity(path)})
 
 
 def saved_version(path):
-    """Return the version that stands in for a file, or None if there is none or the file has changed since."""
+    """Return a file's saved digest and change time, or None if none are saved or the file has changed since."""
     if not path.startswith(UNIT_FOLDER):
         return None
     try:
@@ -58,5 +57,5 @@ def identity(path):
 
 
 def record_path(path):
-    """Return the path at which the earlier version of a unit file is described."""
+    """Return the path of the file that holds the saved values."""
     return os.path.join(FOLDER, path.removeprefix(UNIT_FOLDER))
