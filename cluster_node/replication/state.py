@@ -14,6 +14,7 @@ from cluster_node.replication.engines import engine
 from cluster_node.replication.settings import read_settings
 
 SYSTEM_SCHEMAS = {"information_schema", "mysql", "performance_schema", "sys"}
+HEALTH_CHECK_LINK = "/etc/systemd/system/multi-user.target.wants/cluster-doorbell.service"
 
 
 def node_state() -> dict[str, Any]:
@@ -23,6 +24,7 @@ def node_state() -> dict[str, Any]:
         "fenced": os.path.exists(engine().fence),
         "blank": paths.is_empty() or os.path.exists(paths.incomplete_copy_file()),
         "held": paths.is_held(),
+        "has_health_check": os.path.lexists(HEALTH_CHECK_LINK),
     }
     try:
         return {**state, **server_state(service.connect(seconds=5)), "running": True}

@@ -10,7 +10,7 @@ import pytest
 
 from .conftest import running_lab
 from .support.data_tier import GROUP_REPLICATION, REPLICATION, Database, only_in_drills
-from .support.observed import assert_converged, running_clients, with_current_nodes
+from .support.observed import Clients, assert_converged, running_clients, with_current_nodes
 from .support.removed import leaving_no_trace
 
 pytestmark = only_in_drills
@@ -59,9 +59,25 @@ def database(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFa
         yield Database(stack, ADDRESS, tmp_path_factory.mktemp("records"), mode)
 
 
+def add_nodes_and_restart_the_others(database: Database, clients: Clients) -> None:
+    """Add two nodes, and in the same run change a setting that needs a restart.
+
+    The load balancers get the new nodes only after the restarts, so an old node must take over the writes.
+    """
+    path, old_writer = database.stack.folder / "topology.yml", database.writer()
+    path.write_text(path.read_text().replace("settings: {", "settings: {back_log: 90, "))
+    assert clients.run("node", "add", "db4", "db5", "--like", "db3") == 0
+    assert {database.asked(node, "SELECT @@back_log").strip() for node in database.nodes} == {"90"}
+    assert database.writer() in database.others(old_writer)
+
+
 def test_nodes_are_added_drained_replaced_and_removed(database: Database) -> None:
     with leaving_no_trace(database.stack), running_clients(database) as clients:
-        for change in ("add db4 db5 --like db3", "drain db5", "undrain db5", f"replace {database.writer()}"):
+        add_nodes_and_restart_the_others(database, clients)
+        for change in ("drain db5", "undrain db5", f"replace {database.writer()}"):
             assert clients.run("node", *change.split()) == 0
+        before = with_current_nodes(database).invocation_ids()
         assert clients.run("node", "remove", *database.others(database.writer())[:2]) == 0
+    after = with_current_nodes(database).invocation_ids()
+    assert after.items() <= before.items(), "a change of the members restarted a server"
     assert_converged(with_current_nodes(database))

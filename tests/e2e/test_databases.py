@@ -601,12 +601,6 @@ def test_sysbench_continues_after_the_writer_is_killed(database: Database) -> No
     database.settle()
 
 
-def invocation_ids(database: Database) -> dict[str, str]:
-    """Return the systemd invocation ID of each server. The ID changes with every restart."""
-    show = f"systemctl show --value -p InvocationID {database.mode.unit}"
-    return {node: database.stack.on(node, show).strip() for node in database.nodes}
-
-
 def set_settings(stack: Stack, names: Iterable[str], **settings: int | str) -> None:
     """Change the settings of the named databases in the topology."""
     path = stack.folder / "topology.yml"
@@ -624,21 +618,21 @@ def test_dynamic_settings_are_applied_without_a_restart(lab: Stack, tmp_path: Pa
     databases = [Database(lab, VIP, tmp_path, mode) for mode in MODES]
     for database in databases:
         database.settle()
-    before = [invocation_ids(database) for database in databases]
+    before = [database.invocation_ids() for database in databases]
     set_settings(lab, [database.mode.database for database in databases], max_connections=77)
     done = cluster("up", lab.folder, "--only", "database", timeout=600)
     assert done.code == 0, done
     for database in databases:
         values = {database.asked(node, "SELECT @@max_connections").strip() for node in database.nodes}
         assert values == {"77"}, database.mode.name
-    assert [invocation_ids(database) for database in databases] == before
+    assert [database.invocation_ids() for database in databases] == before
 
 
 @only_in_drills
 def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: Database) -> None:
     """The other servers keep running, `up` names the setting and the node, and the node is rolled back."""
     database.settle()
-    path, before = database.stack.folder / "topology.yml", invocation_ids(database)
+    path, before = database.stack.folder / "topology.yml", database.invocation_ids()
     text = path.read_text()
     try:
         set_settings(
@@ -648,7 +642,7 @@ def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: 
     finally:
         path.write_text(text)
     assert done.code == 1, done
-    restarted = [name for name, run_id in invocation_ids(database).items() if run_id != before[name]]
+    restarted = [name for name, run_id in database.invocation_ids().items() if run_id != before[name]]
     assert len(restarted) == 1, done
     assert re.search(
         rf"error: {restarted[0]}: .*\n.*\n.*does not work with the new innodb_page_size:", done.err
@@ -658,7 +652,7 @@ def test_a_setting_that_breaks_the_server_is_applied_to_only_one_node(database: 
 
 @only_in_drills
 def test_a_setting_that_needs_a_restart_loses_nothing(database: Database) -> None:
-    before = invocation_ids(database)
+    before = database.invocation_ids()
     show_start_time = f"systemctl show --value -p ActiveEnterTimestampMonotonic {database.mode.unit}"
 
     def fault(ledger: Ledger) -> None:
@@ -679,7 +673,7 @@ def test_a_setting_that_needs_a_restart_loses_nothing(database: Database) -> Non
     verdict = database.write_during_fault("rolling restart for a setting", fault)
     set_settings(database.stack, [database.mode.database], max_connections=77)
     assert verdict.good, verdict.summary
-    assert not set(invocation_ids(database).values()) & set(before.values())
+    assert not set(database.invocation_ids().values()) & set(before.values())
 
 
 @only_in_drills
@@ -690,7 +684,7 @@ def test_up_updates_the_other_nodes_while_the_first_is_unreachable(database: Dat
     if database.writer() == first:
         database.cli("switchover")
     database.settle()
-    before = invocation_ids(database)
+    before = database.invocation_ids()
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
@@ -708,7 +702,7 @@ def test_up_updates_the_other_nodes_while_the_first_is_unreachable(database: Dat
         wait_for_recovery(database, first)
 
     assert database.write_during_fault("up while the first node is dead", fault).good
-    after = invocation_ids(database)
+    after = database.invocation_ids()
     assert [after[node] for node in others] == [before[node] for node in others]
 
 
@@ -721,8 +715,8 @@ def test_certificates_and_passwords_change_while_clients_write(database: Databas
             assert done.code == 0, done
         ledger.run(1)
 
-    before = invocation_ids(database)
+    before = database.invocation_ids()
     verdict = database.write_during_fault("certificates renewed, the password rotated", fault)
     database.read_credentials()
     assert verdict.good, verdict.summary
-    assert invocation_ids(database) == before
+    assert database.invocation_ids() == before

@@ -189,6 +189,24 @@ def test_each_site_can_move_its_primary(sites):
 
 
 @only_in_drills
+def test_the_primaries_of_both_sites_hand_over_before_they_restart(sites):
+    if sites.mode != "group_replication":
+        pytest.skip("the test is about MySQL groups")
+    path = sites.stack.folder / "topology.yml"
+    path.write_text(path.read_text().replace("\n  main:\n", "\n  main:\n    settings: {back_log: 90}\n"))
+    with sites.ledger("east") as ledger:
+        done = cluster("up", sites.stack.folder, "--only", "database", "--no-verify", timeout=900)
+        ledger.wait_for(ROWS, 60)
+    verdict = sites.verdict(ledger)
+    print(f"restart of both sites: longest gap {verdict.gap:.2f} s, {verdict.summary}")
+    assert done.code == 0, done
+    assert "no other node took over" not in done.out + done.err
+    assert {sites.sql(node, "SELECT @@back_log").strip() for node in ("east1", "west1")} == {"90"}
+    assert verdict.good, verdict.summary
+    assert verdict.gap <= GAP_SECONDS
+
+
+@only_in_drills
 def test_the_other_site_keeps_replicating_when_the_primary_dies(sites):
     with sites.ledger("east") as ledger:
         node = sites.stack.status()["databases"]["main"]["primary"]

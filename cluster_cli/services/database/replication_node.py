@@ -26,6 +26,7 @@ class NodeState:
         foreign: Whether it has schemas, but has never belonged to one of the cluster's databases.
         fenced: Whether it is fenced, that is, deliberately kept from accepting writes.
         held: Whether an operator stopped it from applying changes.
+        has_health_check: Whether its health check for load balancers is set up. A new node has none yet.
         read_only: Whether its server is read-only.
         master: Whether it acknowledges a write only after a replica has received it.
         site_primary: Whether it is the primary at one site of a two-site database. Such a primary accepts writes
@@ -56,6 +57,7 @@ class NodeState:
     foreign: bool = False
     fenced: bool = False
     held: bool = False
+    has_health_check: bool = False
     read_only: bool = True
     master: bool = False
     site_primary: bool = False

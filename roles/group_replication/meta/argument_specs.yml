@@ -25,7 +25,7 @@ argument_specs:
       group_replication_members:
         type: list
         elements: str
-        description: Addresses of all members of the group.
+        description: Addresses of all members of the group, in the order of the nodes.
       group_replication_site:
         type: str
         description: Name of this site, if the database has two sites. If this is set, only the role `sites` makes the primary writable.

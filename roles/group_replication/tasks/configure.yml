@@ -32,6 +32,8 @@
       - path: "{{ __group_replication_settings_file }}"
         content: "{{ lookup('cluster.core.template', 'settings.cnf.j2') }}"
         validate: mysqld --defaults-file=%s --user=mysql --validate-config
+      - path: "{{ __group_replication_seeds_file }}"
+        content: "{{ lookup('cluster.core.template', 'seeds.cnf.j2') }}"
       - path: /etc/mysql/conf.d/93-site.cnf
         content: "{{ lookup('cluster.core.template', 'site.cnf.j2') }}"
         state: "{{ 'present' if group_replication_site else 'absent' }}"

@@ -11,12 +11,15 @@
     members: "{{ group_replication_nodes }}"
     account: "{{ group_replication_account.name }}"
     passwords: "{{ lookup('cluster.core.secret', group_replication_account.secret, valid=true) }}"
-    config: "{{ __group_replication_restart_config }}"
+    seeds: "{{ __group_replication_seeds }}"
+    config:
+      - "{{ __group_replication_config_file }}"
+      - "{{ __group_replication_settings_file }}"
+      - "{{ __group_replication_seeds_file }}"
+      - "{{ __group_replication_drop_in }}"
     join: "{{ __group_replication_join_service }}"
     site: "{{ group_replication_site }}"
-  vars:
-    __group_replication_restart_config:
-      ["{{ __group_replication_config_file }}", "{{ __group_replication_settings_file }}", "{{ __group_replication_drop_in }}"]
+  register: __group_replication_result
 
 - name: Apply settings that do not need a restart
   cluster.core.server_settings:
@@ -38,3 +41,4 @@
     timeout: 600
     roll_back: false # no rollback is needed, because cluster.core.settings_trial has already tested the new settings
     in_use: "{{ __group_replication_is_primary }}"
+    before_restart: "{{ lookup('cluster.core.template', 'switch-over.sh.j2') }}"

@@ -4,9 +4,10 @@ __group_replication_packages: [mysql-client, mysql-server, python3-pymysql, tzda
 # Whether MySQL is installed. This is false only in check mode, before the first real run.
 __group_replication_installed: "{{ not ansible_check_mode or __group_replication_packages_result['missing'] | length == 0 }}"
 
-# MySQL reads the files of this directory in the order of their names. The prefix zz- puts these two files after mysqld.cnf.
+# MySQL reads the files of this directory in the order of their names. The prefix zz- puts these files after mysqld.cnf.
 __group_replication_config_file: /etc/mysql/mysql.conf.d/zz-cluster.cnf
 __group_replication_settings_file: /etc/mysql/mysql.conf.d/zz-settings.cnf
+__group_replication_seeds_file: /etc/mysql/mysql.conf.d/zz-seeds.cnf
 __group_replication_pending_file: /var/lib/cluster/mysql-settings
 __group_replication_drop_in: /etc/systemd/system/mysql.service.d/50-cluster.conf
 # MySQL needs the root and the intermediate certificates in one file. The command below creates that file.
@@ -19,7 +20,7 @@ __group_replication_join_service: cluster-group-join
 __group_replication_join_unit: "/etc/systemd/system/{{ __group_replication_join_service }}.service"
 
 __group_replication_seeds: >-
-  {{ group_replication_members | map('regex_replace', '$', ':' ~ group_replication_port) | list }}
+  {{ group_replication_members | map('regex_replace', '$', ':' ~ group_replication_port) | join(',') }}
 
 __group_replication_member_state: >-
   mysql --no-defaults -BNe "SELECT member_state, member_role FROM performance_schema.replication_group_members

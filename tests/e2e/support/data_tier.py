@@ -186,6 +186,11 @@ class Database:
         """Run SQL on a node and return the output, which is empty if the server does not respond."""
         return self.peek.run(node, [*self.mode.client.split(), "-e", sql]).stdout
 
+    def invocation_ids(self) -> dict[str, str]:
+        """Return the systemd invocation ID of each server. The ID changes with every restart."""
+        show = f"systemctl show --value -p InvocationID {self.mode.unit}"
+        return {node: self.stack.on(node, show).strip() for node in self.nodes}
+
     def nodes_in_sync(self) -> bool:
         """Return whether all nodes accept reads and have the same position."""
         with ThreadPoolExecutor() as pool:

@@ -32,8 +32,10 @@ def test_the_server_runs_and_starts_at_boot(observed):
     assert observed["service"].stdout.split() == ["active", "enabled"]
 
 
-def test_server_rejoins_its_group_by_itself(observed):
+def test_server_rejoins_its_group_by_itself(node, observed):
     assert observed["join"].stdout.split() == ["active", "enabled"]
+    seeds = parse_show(observed["variables"])["group_replication_group_seeds"].split(",")
+    assert {seed.rpartition(":")[0] for seed in seeds} == set(node.vars["group_replication_members"])
 
 
 def test_all_nodes_are_in_the_group(node, observed):

@@ -215,6 +215,11 @@ def test_the_most_advanced_replica_takes_over() -> None:
     assert (result.old, result.new) == ("db1", "db3")
 
 
+def test_a_node_that_the_balancers_do_not_know_yet_is_the_last_choice() -> None:
+    states = {"db1": primary(9), "db2": replica(9), "db3": replica(7, has_health_check=True)}
+    assert choose_successor(states, MEMBERS).new == "db3"
+
+
 def test_a_switchover_needs_healthy_replicas() -> None:
     result = choose_successor({"db1": primary(), "db2": replica(), "db3": replica(io="No")}, MEMBERS)
     assert (result.new, result.why) == ("", "replication from db1 does not work on db3")

@@ -37,6 +37,9 @@ class Node:
         if prefix in ("systemctl reload", "systemctl restart"):
             self.calls.append(prefix.split()[1])
             self.used = self.config.read_text()
+        if prefix.startswith("hand over"):
+            self.calls.append(prefix)
+            return int("in vain" in prefix), "", "refused"
         if prefix == "check":
             return int("invalid" in self.config.read_text()), "", "syntax error"
         if prefix == "parts":
@@ -184,3 +187,19 @@ def test_there_is_no_wait_for_old_processes_if_they_fail_the_check(
     monkeypatch.setattr(service_config.time, "sleep", pauses.append)
     node.used = "another mark"
     assert (node.change("good 2"), pauses) == ("", [])
+
+
+@pytest.mark.parametrize(("action", "calls"), [("restart", ["hand over", "restart"]), ("reload", ["reload"])])
+def test_another_node_takes_over_before_a_restart(node: Node, action: str, calls: list[str]) -> None:
+    node.params["before_restart"] = "hand over"
+    service = service_config.Service(node)
+    service.change(action)
+    assert (node.calls, service.note) == (calls, "")
+
+
+def test_a_failed_handover_is_reported_and_does_not_prevent_the_restart(node: Node) -> None:
+    node.params["before_restart"] = "hand over in vain"
+    service = service_config.Service(node)
+    service.change("restart")
+    assert node.calls[-1] == "restart"
+    assert service.note == "web was restarted although no other node took over: refused"

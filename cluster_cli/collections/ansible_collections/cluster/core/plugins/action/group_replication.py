@@ -37,6 +37,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             [Member(*member) for member in own_result["look"].pop("members")]
         )
         states = self._exchange_states(messages, own_result["look"])
+        without_health_check = [name for name, state in states.items() if not state.has_health_check]
+        return self._follow_plan(messages, states, own_result) | {"without_health_check": without_health_check}
+
+    def _follow_plan(
+        self, messages: NodeMessages, states: dict[str, NodeState], own_result: dict[str, Any]
+    ) -> dict[str, Any]:
+        """Compute the plan, and do what it assigns to this node. An online member returns `own_result`."""
         decision = plan_bootstrap(states, self.members)
         if decision.refused:
             return {"failed": True, "msg": decision.refused}

@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
+from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note
 
 DISRUPTIVE_ACTIONS = ("reload", "restart")  # actions that can affect clients
 
@@ -80,6 +81,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
             finally:
                 messages.publish(outcome)
+            if result.get("note"):
+                show_note(messages.node, result["note"])
             return result
 
 

@@ -9,7 +9,7 @@ import time
 import uuid
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server
+from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, quote_string
 from ansible_collections.cluster.core.plugins.module_utils.recovery_account import RecoveryAccount
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW, START_PROPERTY, start_time
 
@@ -21,7 +21,7 @@ description:
   - If the group is down, it is started by a node that has every transaction that any other node has. This happens
     only if every node responded. The action plugin of the same name compares the nodes.
   - A stopped server is started. A server with an outdated configuration is restarted, but only if it is in no
-    group. Members of the group are not changed.
+    group. Members of the group keep running.
   - The systemd unit named in C(join) makes the node join the group, now and after each start of the server.
     This module waits for that unit.
   - Passwords are passed to the client over standard input.
@@ -35,6 +35,9 @@ options:
     type: list
     elements: str
     required: true
+  seeds:
+    description: The value of C(group_replication_group_seeds). If given, it is set on the running server.
+    type: str
   config: {description: Configuration files of the server., type: list, elements: path, default: []}
   join: {description: The systemd unit that joins the group., type: str, default: cluster-group-join}
   timeout: {description: Time limit in seconds for a joining node to synchronize., type: int, default: 3600}
@@ -63,6 +66,10 @@ EXAMPLES = r"""
 
 RETURN = r"""
 look: {description: State of the node., type: dict, returned: always}
+without_health_check:
+  description: The nodes whose health check is not set up yet. Load balancers send no writes to these nodes.
+  type: list
+  returned: on success
 """
 
 UNIT, DATA = "mysql", "/var/lib/mysql"
@@ -78,6 +85,7 @@ SELECT received_transaction_set FROM performance_schema.replication_connection_s
 READ_ONLY_QUERY = """SELECT @@GLOBAL.super_read_only;
 SELECT enabled FROM mysql.replication_group_member_actions
   WHERE name = 'mysql_disable_super_read_only_if_primary'"""
+HEALTH_CHECK_LINK = "/etc/systemd/system/multi-user.target.wants/cluster-doorbell.service"
 SITE_SETTINGS = "/etc/cluster/sites.json"
 ANY_TABLE_QUERY = f"SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN {SYSTEM_SCHEMAS} LIMIT 1"
 KEEP_READ_ONLY = """SET GLOBAL super_read_only = OFF;
@@ -222,6 +230,14 @@ class Node:
         """Create the account that nodes use for recovery, and configure this node to use it."""
         self.changed |= RecoveryAccount(self.module, self.server).ensure(is_member=state in MEMBER_STATES)
 
+    def ensure_seeds(self):
+        """Tell the running server which members to contact the next time that it joins the group."""
+        seeds = self.params["seeds"]
+        if seeds and self.server.query("SELECT @@GLOBAL.group_replication_group_seeds") != [[seeds]]:
+            self.changed = True
+            if not self.module.check_mode:
+                self.server.query(f"SET GLOBAL group_replication_group_seeds = {quote_string(seeds)}")
+
     def bootstrap(self):
         """Start the group on this node. The action plugin has already compared all nodes.
 
@@ -318,6 +334,7 @@ def main():
             "group": {"type": "str", "required": True},
             "account": {"type": "str", "required": True},
             "passwords": {"type": "list", "elements": "str", "required": True, "no_log": True},
+            "seeds": {"type": "str"},
             "config": {"type": "list", "elements": "path", "default": []},
             "join": {"type": "str", "default": "cluster-group-join"},
             "timeout": {"type": "int", "default": 3600},
@@ -328,15 +345,17 @@ def main():
         supports_check_mode=True,
     )
     node, step = Node(module), module.params["step"]
-    state = node.read_state()
+    state = node.read_state() | {"has_health_check": os.path.lexists(HEALTH_CHECK_LINK)}
     if step == "look" or module.check_mode:
         if state["state"] == "ONLINE":
             node.ensure_account(state["state"])
+            node.ensure_seeds()
         module.exit_json(changed=node.changed, look=state)
     if step == "begin":
         node.bootstrap()
     else:
         node.join()
+    node.ensure_seeds()
     module.exit_json(changed=True, look=node.read_state())
 
 

@@ -90,6 +90,11 @@ options:
       - If it succeeds, a needed restart is omitted, and C(restart_omitted) is true. Let another node take over,
         then run the task again.
     type: str
+  before_restart:
+    description:
+      - Shell command that lets another node take over. It runs right before the service is restarted.
+      - If it fails, the service is restarted anyway, and C(note) has the reason.
+    type: str
   look: {description: Only return the needed action. Set by the action plugin., type: bool, default: false}
   put_back:
     description: Only restore the previous files, after a failure on another node. Set by the action plugin.
@@ -118,6 +123,10 @@ usage:
   description: The current client load of the node; 0 if no client uses it.
   type: int
   returned: for C(look=true)
+note:
+  description: Why C(before_restart) failed; empty if it did not fail. The action plugin shows this text.
+  type: str
+  returned: if the service was changed
 restart_omitted:
   description: Whether a restart is needed, but was omitted because of C(keep_running_if).
   type: bool
@@ -146,6 +155,7 @@ class Service:
         self.name = self.params["service"]
         self.record_path = os.path.join(RECORDS, f"{self.name}.json")
         self.is_active_command = f"systemctl is-active --quiet {self.name}"
+        self.note = ""
         self.refresh()
 
     def refresh(self):
@@ -275,8 +285,18 @@ class Service:
             return ""
         if action == "start":
             systemctl(self.module, "reset-failed", self.name)
+        if action == "restart":
+            self.prepare_restart()
         error = self.call_systemd(action)
         return error and f"systemctl {action} {self.name} failed: {error}"
+
+    def prepare_restart(self):
+        """Run the command `before_restart`. If it fails, keep the reason as a note for the user."""
+        if command := self.params.get("before_restart"):
+            rc, out, err = self.module.run_command(command, use_unsafe_shell=True)
+            if rc:
+                reason = err.strip() or f"exit code {rc}"
+                self.note = f"{self.name} was restarted although no other node took over: {reason}"
 
     def call_systemd(self, action):
         """Start, reload or restart the service. Return the error; empty if there is none."""
@@ -414,6 +434,7 @@ def main():
             "start_last": {"type": "bool", "default": False},
             "in_use": {"type": "str", "aliases": ["carries"]},
             "keep_running_if": {"type": "str"},
+            "before_restart": {"type": "str"},
             "roll_back": {"type": "bool", "default": True},
             "helpers": paths,
             "look": {"type": "bool", "default": False},
@@ -440,7 +461,7 @@ def main():
             changed=action != "none" and not read_only, action=action, running=service.running, usage=usage
         )
     service.change(action)
-    module.exit_json(changed=True, action=action)
+    module.exit_json(changed=True, action=action, note=service.note)
 
 
 if __name__ == "__main__":

@@ -25,6 +25,7 @@ class NodeState:
         has: The GTID set of its executed and received transactions.
         new: Whether it has no user data and has never been in this group.
         foreign: Whether it has user data but was never in this group. Such data may have no GTIDs.
+        has_health_check: Whether its health check for load balancers is set up. A new node has none yet.
     """
 
     state: str = ""
@@ -32,6 +33,7 @@ class NodeState:
     has: str = ""
     new: bool = False
     foreign: bool = False
+    has_health_check: bool = False
 
     @property
     def transactions(self) -> GtidSet:

@@ -27,7 +27,10 @@ class Successor:
 
 
 def choose_successor(states: Mapping[str, NodeState], members: Sequence[str]) -> Successor:
-    """Return the replica that takes over if the primary has to restart. All replicas must be healthy."""
+    """Return the replica that takes over if the primary has to restart. All replicas must be healthy.
+
+    A node that this run adds is the last choice, because the load balancers do not send writes to it yet.
+    """
     writers = [name for name in members if name in states and states[name].acts_as_primary]
     if len(writers) != 1:
         return Successor(why="several nodes accept writes" if writers else "no node accepts writes")
@@ -41,7 +44,7 @@ def choose_successor(states: Mapping[str, NodeState], members: Sequence[str]) ->
     }
     if not lag:
         return Successor(old, why=f"{', '.join(others)} replicates with a delay")
-    new = min(lag, key=lambda name: (lag[name], members.index(name)))
+    new = min(lag, key=lambda name: (not states[name].has_health_check, lag[name], members.index(name)))
     if lag[new] > MAX_LAG:
         return Successor(old, why=f"{new} still has to apply {lag[new]} transactions")
     return Successor(old, new)
