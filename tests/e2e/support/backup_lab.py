@@ -1,11 +1,10 @@
 """Helpers for the backup node of a lab. They make and restore backups, and damage the node's repository."""
 
 import base64
-import io
 import json
 import os
 import shlex
-import tarfile
+import subprocess
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -222,8 +221,8 @@ class Backups:
         with self.timers_stopped():
             packed = self.stack.on(self.node, f"tar -c -C {self.store} . | base64 -w 0", 300)
         folder.mkdir()
-        with tarfile.open(fileobj=io.BytesIO(base64.b64decode(packed))) as tar:
-            tar.extractall(folder, filter="data")
+        # The module tarfile is not used, because it has no safe extraction in Debian 12's Python.
+        subprocess.run(["tar", "-x", "--no-same-owner", "-C", folder], input=base64.b64decode(packed), check=True)
         return str(folder)
 
     def restic(self, command: str) -> str:
