@@ -14,7 +14,12 @@ FAILED tests/e2e/test_up.py::test_two[a b] - assert 1 == 2
   +1
 FAILED tests/e2e/test_up.py::test_three - AssertionError: Done(out='{"error": {"what": "db3 is down"}}')
 ERROR tests/e2e/test_logs.py::test_four - RuntimeError: no lab
-============== 2 failed, 1 passed, 1 skipped, 1 error in 3.10s ===============
+FAILED tests/e2e/test_up.py::test_five - AssertionError: Done(code=5, out='', err="    0.1s  contact  Connect
+  error: app: check failed: test_port
+    where: role web
+    why:   port 80 is closed
+  ", seconds=3.0)
+============== 3 failed, 1 passed, 1 skipped, 1 error in 3.10s ===============
 
 FAILED in 4 s
 """
@@ -45,6 +50,7 @@ def failures(monkeypatch: pytest.MonkeyPatch) -> Callable[[str, str], list[str]]
                 "up: test_up.py::test_two[a b]: assert 1 == 2",
                 "up: test_up.py::test_three: db3 is down",
                 "up: test_logs.py::test_four: RuntimeError: no lab",
+                "up: test_up.py::test_five: app: check failed: test_port: port 80 is closed",
             ],
         ),
         (ANSIBLE, ["up: Check that the node is as before (b): differs: ['x']"]),
