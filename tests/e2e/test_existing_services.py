@@ -13,6 +13,7 @@ from .support.lean import DRILL
 from .support.machines import Machines, install_command
 
 SUBNET = "10.89.158.0/24"
+MASTER_SOCKET = "/run/haproxy-master.sock"
 TOPOLOGY = """
 time: {servers: [edge]}
 load_balancers:
@@ -85,6 +86,7 @@ def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path:
     assert "old" not in fetch_page(used, "edge", 80)
     rerun = cluster("up", tmp_path, "--only", "load_balancer", "--no-verify")
     assert rerun.code == 0, rerun
+    check_access_to_master_socket(used, tmp_path)
 
     down = cluster("down", tmp_path, "--yes")
     assert down.code == 0, down
@@ -94,6 +96,16 @@ def test_services_in_use_need_consent_and_are_restored(used: Machines, tmp_path:
         new = snapshot.take(used.engine, f"{used.name}-{name}")
         unexplained = [line for line in snapshot.differences(old, new) if not is_listed(line, down.out)]
         assert not unexplained, "\n".join([name, *unexplained, down.out])
+
+
+def check_access_to_master_socket(hosts: Machines, topology: Path) -> None:
+    """Check that `verify` rejects haproxy's master socket only if other accounts can connect to it."""
+    connect = f"runuser -u nobody -- socat /dev/null unix-connect:{MASTER_SOCKET}"
+    for mode, is_open in (("757", True), ("755", False)):  # 755 is the mode after a reload
+        assert hosts.run("edge", f"chmod {mode} {MASTER_SOCKET}").returncode == 0
+        assert (hosts.run("edge", connect).returncode == 0) is is_open
+        verified = cluster("verify", topology, "--role", "haproxy")
+        assert verified.code == (5 if is_open else 0), verified
 
 
 def is_listed(line: str, output: str) -> bool:

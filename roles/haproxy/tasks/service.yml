@@ -8,9 +8,7 @@
     restart_config: ["{{ __haproxy_sandbox }}"]
     restart_existing: false
     check: "{{ __haproxy_check }} /etc/haproxy/haproxy.cfg"
-    # The sandbox drop-in restricts access to the master socket. If haproxy was running before this role first configured it, the
-    # drop-in takes effect only at the next start. To protect the socket until then, `healthy` also runs chmod.
-    healthy: "{{ __haproxy_healthy }} && { chmod -f o= /run/haproxy-master.sock || true; }"
+    healthy: "{{ __haproxy_healthy }}"
     parts: "{{ __haproxy_server_states }}"
     helpers: ["{{ __haproxy_wait_script }}", "{{ __haproxy_close_script }}"]
     in_use: "{{ __haproxy_in_use }}"

@@ -3,6 +3,7 @@
 import csv
 import io
 import shlex
+import stat
 from functools import partial
 
 import frontends
@@ -118,6 +119,12 @@ def test_statistics_need_the_password(asked):
 
 
 def test_admin_sockets_are_closed_to_other_accounts(observed):
-    modes = [line.split()[0] for line in observed["admin sockets"].stdout.splitlines()]
-    assert modes
-    assert [mode for mode in modes if not mode.endswith("0")] == []
+    """Other accounts cannot write to the admin sockets, so they cannot connect (unix(7)).
+
+    The other permissions have no effect on a socket. If haproxy was running before the first `up`, it keeps its
+    umask until it restarts, and creates the master socket with mode 755 at every reload.
+    """
+    sockets = [line.split() for line in observed["admin sockets"].stdout.splitlines()]
+    assert sockets
+    open_sockets = [f"{path} (mode {mode})" for mode, path in sockets if int(mode, 8) & stat.S_IWOTH]
+    assert not open_sockets, f"every account can connect to {' and '.join(open_sockets)}"
