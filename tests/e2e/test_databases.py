@@ -680,6 +680,8 @@ def test_a_setting_that_needs_a_restart_loses_nothing(database: Database) -> Non
 def test_up_updates_the_other_nodes_while_the_first_is_unreachable(database: Database) -> None:
     """The other nodes are updated, no server restarts, and the writer stays the same."""
     database.ensure_healthy()
+    # An earlier test may have left a setting in the topology that needs a restart.
+    database.retry_command("up", database.stack.folder, "--only", "database")
     first, *others = database.nodes
     if database.writer() == first:
         database.cli("switchover")
@@ -688,7 +690,7 @@ def test_up_updates_the_other_nodes_while_the_first_is_unreachable(database: Dat
 
     def fault(ledger: Ledger) -> None:
         writer = database.writer()
-        args = ("up", database.stack.folder, "--only", "database", "-o", "json")
+        args = ("up", database.stack.folder, "--only", "database", "--full", "-o", "json")
         try:  # cut the link only in stage `database`, because the earlier stage `lab` would restore it
             done = call_at_stage(
                 "database", args, lambda: database.stack.lab.set_link(first, up=False), timeout=900
