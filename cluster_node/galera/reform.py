@@ -10,7 +10,7 @@ The node resumes its server when the other nodes have stopped waiting. A node do
 than the members of the latest view. In that case, the group does not restart until an operator runs
 `cluster recover`, which starts the group from that node's data.
 
-Usage: galera-reform CONFIG
+Usage: galera-reform CONFIG ...   the configuration files of the server
 """
 
 import os
@@ -44,7 +44,7 @@ class WaitingState(NamedTuple):
 
 def main() -> None:
     """Exchange reports, and pause the server as long as necessary. Exit when the server accepts clients."""
-    config = Path(sys.argv[1]).read_text(encoding="utf-8")
+    config = "\n".join(Path(name).read_text(encoding="utf-8") for name in sys.argv[1:])
     members = read_option(config, "wsrep_cluster_address").removeprefix("gcomm://").split(",")
     peers, pause = Peers(read_option(config, "wsrep_node_address"), members), ServerPauser()
     while not accepts_clients():

@@ -1,21 +1,26 @@
-"""Nodes are added and removed while clients read and write, in the modes replication and group_replication.
+"""Nodes are added and removed while clients read and write, in each mode of a database.
 
-The database nodes also run Memcached. Galera is tested in test_release_upgrade.py.
+The database nodes also run Memcached.
 """
 
+import time
 from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
 
+from cluster_node.drill.ledger import Ledger
+
 from .conftest import running_lab
-from .support.data_tier import GROUP_REPLICATION, REPLICATION, Database, only_in_drills
+from .support.command import cluster
+from .support.data_tier import GALERA, GROUP_REPLICATION, REPLICATION, Database, only_in_drills
 from .support.observed import Clients, assert_converged, running_clients, with_current_nodes
 from .support.removed import leaving_no_trace
 
 pytestmark = only_in_drills
 
 ADDRESS = "10.89.214.100"
+CUT_SECONDS = 40  # long enough for the group to forget a member
 TOPOLOGY = """\
 name: e2e-members
 provider: podman
@@ -46,7 +51,7 @@ databases:
     accounts: {{shop: {{schemas: [shop], rights: owner}}}}
     settings: {{innodb_buffer_pool_size: 128M}}
 """
-ENGINES = {REPLICATION: ("mariadb", "trixie"), GROUP_REPLICATION: ("mysql", "sid")}
+ENGINES = {GALERA: ("mariadb", "trixie"), REPLICATION: ("mariadb", "trixie"), GROUP_REPLICATION: ("mysql", "sid")}
 
 
 @pytest.fixture(params=ENGINES, ids=lambda mode: mode.name)
@@ -81,3 +86,22 @@ def test_nodes_are_added_drained_replaced_and_removed(database: Database) -> Non
     after = with_current_nodes(database).invocation_ids()
     assert after.items() <= before.items(), "a change of the members restarted a server"
     assert_converged(with_current_nodes(database))
+
+
+@pytest.mark.parametrize("database", [GALERA], ids=["galera"], indirect=True)
+def test_a_server_finds_members_that_joined_after_it_started(database: Database) -> None:
+    """db1 rejoins after a cut link, although all the other members that it knew at its start are gone."""
+    before = database.invocation_ids()["db1"]
+    for change in ("add db4 db5 --like db3", "remove db2 db3"):
+        done = cluster("node", *change.split(), "-C", database.stack.folder, "--yes", timeout=900)
+        assert done.code == 0, done
+    database = with_current_nodes(database)
+
+    def fault(ledger: Ledger) -> None:
+        database.stack.lab.set_link("db1", up=False)
+        time.sleep(CUT_SECONDS)
+        ledger.wait_for(200, 60)
+        database.stack.lab.set_link("db1", up=True)
+
+    assert database.write_during_fault("link cut after a change of the members", fault).good
+    assert database.invocation_ids()["db1"] == before

@@ -37,6 +37,11 @@
          + ([] if galera_site else __galera_unused_site_files) }}
   vars:
     __galera_files:
+      # Only these two files name the other members. A change in them does not restart the server.
+      - path: "{{ __galera_members_file }}"
+        content: "{{ lookup('cluster.core.template', 'members.cnf.j2') }}"
+      - path: "{{ __galera_other_nodes_file }}"
+        content: "{{ lookup('cluster.core.template', 'other-nodes.env.j2') }}"
       - path: "{{ __galera_config_file }}"
         content: "{{ lookup('cluster.core.template', 'cluster.cnf.j2') }}"
         validate: sh -c 'mariadbd --defaults-file="$0" --user=mysql --wsrep-provider=none --help --verbose >/dev/null' %s

@@ -50,4 +50,5 @@
     timeout: 600
     roll_back: false # no rollback is needed, because cluster.core.settings_trial has already tested the new settings
     in_use: "{{ __galera_in_use }}"
+    before_restart: "{{ lookup('cluster.core.template', 'hand-over.sh.j2') }}"
   when: __galera_installed

@@ -5,6 +5,8 @@ __galera_packages: [galera-4, mariadb-backup, mariadb-client, mariadb-server, so
 __galera_installed: "{{ not ansible_check_mode or __galera_packages_result['missing'] | length == 0 }}"
 
 __galera_config_file: /etc/mysql/mariadb.conf.d/90-cluster.cnf
+__galera_members_file: /etc/mysql/mariadb.conf.d/90-members.cnf
+__galera_other_nodes_file: /etc/cluster/galera-other-nodes.env
 __galera_settings_file: /etc/mysql/mariadb.conf.d/91-settings.cnf
 __galera_check_config: sh -c 'mariadbd --defaults-file="$0" --user=mysql --help --verbose >/dev/null' %s
 __galera_pending_file: /var/lib/cluster/mariadb-settings
