@@ -25,8 +25,10 @@ def fitted(tmp_path: Path) -> Iterator[tuple[brake.StopController, list[str]]]:
         messages.append(event.text if isinstance(event, Step) else "")
 
     handler = brake.StopController(tmp_path / "stop", emit)
+    before = signal.signal(signal.SIGHUP, signal.SIG_DFL)  # under nohup, the handler would leave SIGHUP ignored
     with handler.handling_signals():
         yield handler, messages
+    signal.signal(signal.SIGHUP, before)
 
 
 def test_the_first_ctrl_c_stops_after_the_task_and_the_second_stops_at_once(
