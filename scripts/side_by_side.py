@@ -28,6 +28,7 @@ JOBS = int(os.environ.get("JOBS", "3"))
 running: dict[str, subprocess.Popen[str]] = {}
 started: set[str] = set()
 stopping = threading.Event()
+taking_a_job = threading.Lock()
 
 
 @dataclass(frozen=True)
@@ -39,12 +40,14 @@ class Job:
         minutes: The approximate duration of the test.
         run: Runs the test, and returns whether it passed.
         end: Stops the test's process, and removes the test's nodes.
+        busy: Whether the test keeps a processor busy. Other tests often wait, for example for a failover.
     """
 
     name: str
     minutes: int
     run: Callable[[], bool]
     end: Callable[[subprocess.Popen[str]], None]
+    busy: bool = False
 
 
 def say(name: str, text: str) -> None:
@@ -123,11 +126,26 @@ def run_all(jobs: Sequence[Job]) -> int:
             return 130
 
 
+def work_through(pending: list[Job], *, prefer_busy: bool) -> list[Job]:
+    """Take jobs from a shared list and run them, until the list is empty. Return the jobs that failed."""
+    failed = []
+    while not stopping.is_set():
+        with taking_a_job:
+            if not pending:
+                break
+            job = next((job for job in pending if job.busy == prefer_busy), pending[0])
+            pending.remove(job)
+        if not job.run():
+            failed.append(job)
+    return failed
+
+
 def all_passed(jobs: Sequence[Job], pool: ThreadPoolExecutor) -> bool:
     """Return whether every job passed, either on the first attempt or when it was rerun alone."""
-    start_time = time.monotonic()
-    futures = [pool.submit(job.run) for job in jobs]
-    failed = [job for job, future in zip(jobs, futures, strict=True) if not future.result()]
+    start_time, pending = time.monotonic(), list(jobs)
+    # One worker prefers busy jobs. They use the processors while the jobs of the other workers wait.
+    workers = [pool.submit(work_through, pending, prefer_busy=number == 0) for number in range(JOBS)]
+    failed = [job for worker in workers for job in worker.result()]
     may_rerun = len(failed) <= MAX_REPEATED and len(jobs) > 1
     passed_alone = [job.name for job in failed if may_rerun and pool.submit(job.run).result()]
     if passed_alone:

@@ -1,6 +1,7 @@
 """Tests for the queue that runs long tests: the order of jobs, reruns, and the exit code."""
 
 import importlib
+from functools import partial
 
 import pytest
 
@@ -28,3 +29,12 @@ def test_long_jobs_start_first_and_a_few_failures_are_rerun_at_the_end(monkeypat
 
     jobs = [queue.Job(name, minutes, lambda name=name: run(name), print) for minutes, name in enumerate(outcomes)]
     assert (queue.run_all(jobs), "".join(ran)) == (code, order)
+
+
+@pytest.mark.parametrize(("prefer_busy", "order"), [(True, "bdac"), (False, "acbd")])
+def test_a_worker_takes_its_preferred_jobs_first(monkeypatch, prefer_busy, order):
+    monkeypatch.syspath_prepend(ROOT / "scripts")
+    queue, ran = importlib.import_module("side_by_side"), []
+    jobs = [queue.Job(name, 1, partial(ran.append, name), print, busy=name in "bd") for name in "abcd"]
+    queue.work_through(jobs, prefer_busy=prefer_busy)
+    assert "".join(ran) == order
