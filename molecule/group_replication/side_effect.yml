@@ -23,8 +23,10 @@
         drift_break: |
           if {{ primary }}; then mysql -e 'GRANT DROP ON shop.* TO reader; ALTER USER writer REQUIRE NONE'; fi
           [ "$(hostname)" != db2 ] || { echo 'nonsense = 1' >> {{ config }}; systemctl stop mysql; }
+        # The other members apply a change a moment after the primary. With `BEFORE`, a query waits until they have.
         drift_works: >-
-          {{ works }} && ! mysql -BNe 'SHOW GRANTS FOR reader' | grep -w DROP &&
+          {{ works }} && mysql -e "SET group_replication_consistency = 'BEFORE'; SELECT COUNT(*) FROM mysql.user" &&
+          ! mysql -BNe 'SHOW GRANTS FOR reader' | grep -w DROP &&
           mysql -BNe 'SHOW CREATE USER writer' | grep -w SSL
 
     - name: Restore a node that lost its data by cloning another member
