@@ -110,7 +110,10 @@ def follow(
 
 
 def run_all(jobs: Sequence[Job]) -> int:
-    """Run jobs in parallel, the longest first. Return the exit code. On Ctrl-C, stop the running jobs first."""
+    """Run jobs in parallel, and return the exit code. On Ctrl-C, stop the running jobs first.
+
+    Each worker takes the longest job of the kind that it prefers.
+    """
     for signum in (signal.SIGINT, signal.SIGTERM):
         signal.signal(signum, signal.default_int_handler)
     with ThreadPoolExecutor(JOBS) as pool:
@@ -143,7 +146,7 @@ def work_through(pending: list[Job], *, prefer_busy: bool) -> list[Job]:
 def all_passed(jobs: Sequence[Job], pool: ThreadPoolExecutor) -> bool:
     """Return whether every job passed, either on the first attempt or when it was rerun alone."""
     start_time, pending = time.monotonic(), list(jobs)
-    # One worker prefers busy jobs. They use the processors while the jobs of the other workers wait.
+    # One worker prefers busy jobs, so that the processors have work while the other jobs wait.
     workers = [pool.submit(work_through, pending, prefer_busy=number == 0) for number in range(JOBS)]
     failed = [job for worker in workers for job in worker.result()]
     may_rerun = len(failed) <= MAX_REPEATED and len(jobs) > 1

@@ -23,7 +23,7 @@
         drift_break: |
           if {{ primary }}; then mysql -e 'GRANT DROP ON shop.* TO reader; ALTER USER writer REQUIRE NONE'; fi
           [ "$(hostname)" != db2 ] || { echo 'nonsense = 1' >> {{ config }}; systemctl stop mysql; }
-        # The other members apply a change a moment after the primary. With `BEFORE`, a query waits until they have.
+        # The other members apply a change a moment after the primary. `BEFORE` makes a query wait for that change.
         drift_works: >-
           {{ works }} && mysql -e "SET group_replication_consistency = 'BEFORE'; SELECT COUNT(*) FROM mysql.user" &&
           ! mysql -BNe 'SHOW GRANTS FOR reader' | grep -w DROP &&

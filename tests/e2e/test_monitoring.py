@@ -168,7 +168,7 @@ def test_every_alert_rule_passes_its_cases(lab: Stack, tmp_path: Path) -> None:
         text = base64.b64encode(zlib.compress(path.read_bytes(), 9)).decode()
         unpack = f'import base64, zlib; print(zlib.decompress(base64.b64decode("{text}")).decode())'
         lab.on("mon1", f"mkdir -p /root/rules && python3 -c '{unpack}' > /root/rules/{path.name}")
-    # Fewer garbage collections, and one thread. Each case preallocates files, which is slow in a tmpfs.
+    # promtool is faster with fewer garbage collections, one thread, and its files outside the tmpfs /tmp.
     promtool = "GOGC=800 GOMAXPROCS=1 TMPDIR=/var/tmp promtool"
     output = lab.on("mon1", f"cd /root/rules && {{ {promtool} test rules tests-*.yml 2>&1 || echo FAILED; }}", 300)
     assert "FAILED" not in output, output[-4000:]
