@@ -72,6 +72,7 @@ class Shell:
 def main(request: dict[str, Any]) -> None:
     """Run the request's commands and programs. Print the exit code, stdout and stderr of each, keyed by name."""
     sys.dont_write_bytecode = True  # `cluster up` would mistake bytecode files for manual changes
+    time.tzset()  # the node's time zone might have changed since this process started
     remaining, seconds = dict(request["commands"]), request["seconds"]
     shell = Shell(remaining) if remaining else None
     outcomes = {name: run_program(argv, seconds) for name, argv in request["programs"].items()}

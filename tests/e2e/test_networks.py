@@ -21,6 +21,7 @@ networks:
   management: {subnet: 10.89.72.0/24}
   service: {subnet: 10.89.73.0/24, nodes: [lb1, lb2]}
 nodes: {lb1: {}, lb2: {}, web1: {}}
+system: {timezone: Asia/Tokyo} # the verification of the first `up` must see the new zone
 time: {servers: [lb1]}
 load_balancers:
   edge:
