@@ -6,6 +6,7 @@ Mitogen reuses one Python process per node instead of starting a process per tas
 from __future__ import annotations
 
 import os
+import sys
 from dataclasses import replace
 from importlib.metadata import PackageNotFoundError, version
 from importlib.util import find_spec
@@ -22,6 +23,11 @@ NEWEST_SUPPORTED = (2, 21)  # the newest version of ansible-core that Mitogen 0.
 # the versions of ansible-core that the strategy `accelerated` was tested with
 TESTED_VERSIONS = ((2, 19), (2, 21))
 BUNDLED_COLLECTIONS = PACKAGE / "collections"
+OWN_STRATEGY = "cluster.core.accelerated"
+# To save time, skip the task in which Ansible checks the variables of each role. That task has the tag `always`.
+# The checks make up a fifth of all tasks. They are not needed, because the variables come from a valid topology.
+# Facts are still gathered, because the task that gathers them has the tags of its play instead of `always`.
+WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 
 
 def strategy() -> dict[str, str]:
@@ -33,8 +39,15 @@ def strategy() -> dict[str, str]:
         or package_version("ansible-core") > NEWEST_SUPPORTED
     ):
         return {}
-    name = "cluster.core.accelerated" if package_version("ansible-core") in TESTED_VERSIONS else "mitogen_linear"
+    name = OWN_STRATEGY if package_version("ansible-core") in TESTED_VERSIONS else "mitogen_linear"
     return {"ANSIBLE_STRATEGY_PLUGINS": str(folder), "ANSIBLE_STRATEGY": name}
+
+
+def launcher() -> list[str]:
+    """Return the prefix of the command line that makes `ansible-playbook` start faster, or [] if there is none."""
+    if strategy().get("ANSIBLE_STRATEGY") != OWN_STRATEGY:
+        return []
+    return [sys.executable, "-P", "-m", "cluster_cli.runs.quick_start"]
 
 
 def with_one_python(inventory: Inventory) -> Inventory:

@@ -22,7 +22,13 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.inventory_file import format_inventory
 from cluster_cli.render.stages import STAGES_THAT_MAY_FAIL, Stage
 from cluster_cli.runs.ansible_events import Translator, failed_hosts
-from cluster_cli.runs.ansible_settings import collections, strategy, with_one_python
+from cluster_cli.runs.ansible_settings import (
+    WITHOUT_ARGUMENT_CHECKS,
+    collections,
+    launcher,
+    strategy,
+    with_one_python,
+)
 from cluster_cli.runs.leftovers import RUN_FOLDER_VARIABLE, SupervisedCommand
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.service_effects import CheckModeCorrector
@@ -31,10 +37,6 @@ from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
 MAX_OUTPUT_LINES = 200
-# To save time, skip the task in which Ansible checks the variables of each role. That task has the tag `always`.
-# The checks make up a fifth of all tasks. They are not needed, because the variables come from a valid topology.
-# Facts are still gathered, because the task that gathers them has the tags of its play instead of `always`.
-WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 ONE_INVENTORY_PLUGIN = {"ANSIBLE_INVENTORY_ENABLED": "yaml"}  # also reads JSON; loading more plugins takes time
 
 
@@ -209,7 +211,7 @@ def run_ansible(
         cancel_callback=cancelled,
         quiet=True,
     )
-    runner.config.command = supervised.command(runner.config.command)
+    runner.config.command = supervised.command([*([] if stages[0].file else launcher()), *runner.config.command])
     with supervised:
         runner.run()
     return runner

@@ -1,4 +1,4 @@
-"""The strategy `accelerated` gives the same results as Ansible's `linear`. The test runs Ansible three times."""
+"""The strategy `accelerated` gives the same results as Ansible's `linear`. The tests run Ansible four times."""
 
 import json
 import os
@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
 from ansible_collections.cluster.core.plugins.plugin_utils.skipped_tasks import is_installed_by_base
 
-from cluster_cli.runs.ansible_settings import collections, strategy
+from cluster_cli.runs.ansible_settings import collections, launcher, strategy
 from tests.paths import ROOT
 
 PLAY = r"""
@@ -40,10 +40,10 @@ PLAY = r"""
 GATHERED = {"default_ipv4", "distribution_major_version", "hostname", "virtualization_role", "virtualization_type"}
 
 
-def run_playbook(folder, strategy_name, forks=5):
+def run_playbook(folder, strategy_name, forks=5, prefix=()):
     settings = strategy() | collections() | {"ANSIBLE_STRATEGY": strategy_name, "XDG_CACHE_HOME": str(folder)}
     args = [Path(sys.executable).parent / "ansible-playbook", "-i", "a,b", "-c", "local", folder / "play.yml"]
-    args.append(f"--forks={forks}")
+    args = [*prefix, *args, f"--forks={forks}"]
     process = subprocess.run(args, capture_output=True, text=True, timeout=300, env=os.environ | settings)
     assert process.returncode == 0, process.stdout + process.stderr
     files = [folder / "a.json", folder / "b.json"]
@@ -58,6 +58,7 @@ def test_results_match_the_linear_strategy(tmp_path):
 
     The playbook uses the same Jinja expression in YAML and in a template file. A backslash means different things
     in these two places, so the strategy must not reuse the code that it compiled for one place in the other.
+    The last run starts Ansible as `cluster` does.
     """
     assert strategy()["ANSIBLE_STRATEGY"] == "cluster.core.accelerated", "this ansible-core is not in TESTED"
     (tmp_path / "play.yml").write_text(PLAY)
@@ -66,7 +67,7 @@ def test_results_match_the_linear_strategy(tmp_path):
     assert expected[0][0][-2:] == [r"a\tb", "a\tb"]
     assert run_playbook(tmp_path, "cluster.core.accelerated") == expected
     assert list((tmp_path / "cluster/code").iterdir())
-    assert run_playbook(tmp_path, "cluster.core.accelerated", forks=1) == expected
+    assert run_playbook(tmp_path, "cluster.core.accelerated", forks=1, prefix=launcher()) == expected
 
 
 def test_roles_use_only_the_facts_that_are_gathered():
@@ -116,3 +117,14 @@ def test_code_is_compiled_without_a_directory_and_without_future_imports(tmp_pat
     names = {}
     exec(CodeCache(str(tmp_path / "missing/code")).compile("def f(a: int): pass", "file", "exec"), names)
     assert names["f"].__annotations__ == {"a": int}
+
+
+def test_a_killed_worker_ends_the_run_with_an_error(tmp_path):
+    """The strategy must not wait forever for the worker's result. The test takes about two seconds."""
+    task = {"debug": {"msg": "{{ lookup('pipe', 'kill -9 $PPID') }}"}}
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]))
+    args = [Path(sys.executable).parent / "ansible-playbook", "-i", "a,", "-c", "local", tmp_path / "play.yml"]
+    settings = os.environ | strategy() | collections()
+    process = subprocess.run(args, capture_output=True, text=True, timeout=120, env=settings)
+    assert process.returncode == 1
+    assert "a worker process of Ansible died" in process.stderr

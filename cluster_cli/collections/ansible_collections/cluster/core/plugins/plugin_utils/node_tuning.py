@@ -14,7 +14,7 @@ FOLDER = "/run/cluster-code"
 def tune(cache_class: Any) -> None:
     """Cache compiled modules until the node reboots, and start programs with vfork(2)."""
     gc.set_threshold(100_000)  # most objects come from imports and are never garbage
-    mitogen.core.compile = cache_class(FOLDER).compile
+    mitogen.core.compile = cache_class(FOLDER).compile  # for imports
     original = subprocess.Popen.__init__
 
     def start(process: Any, *arguments: Any, **options: Any) -> None:
@@ -23,6 +23,9 @@ def tune(cache_class: Any) -> None:
         original(process, *arguments, **options)
 
     subprocess.Popen.__init__ = start  # type: ignore[assignment, method-assign]
+    import ansible_mitogen.target  # imported late, so that the import uses the cache; it imports `runner`
+
+    ansible_mitogen.runner.compile = mitogen.core.compile  # for Ansible modules
 
 
 def is_noop_preexec(function: Any) -> bool:

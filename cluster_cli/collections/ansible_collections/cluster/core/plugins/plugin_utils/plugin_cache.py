@@ -11,6 +11,7 @@ from typing import Any
 from ansible.collections.list import list_collection_dirs
 from ansible.plugins.loader import action_loader, filter_loader, test_loader
 from ansible_mitogen import planner
+from ansible_mitogen.mixins import ActionModuleMixin
 from jinja2.filters import FILTERS
 from jinja2.tests import TESTS
 
@@ -44,6 +45,15 @@ def cache_jinja_plugins(loader: Any, jinja_names: Collection[str]) -> None:
     replaced = {plugin.ansible_name.rpartition(".")[2] for plugin in loader.all()}
     not_replaced, find = set(jinja_names) - replaced, functools.cache(loader.get)
     loader.get = lambda name: None if name in not_replaced else find(name)
+
+
+def cache_type_check() -> None:
+    """Run a type check that Mitogen needs in every worker, so that the workers inherit Python's cached result.
+
+    Without a cached result, the check visits all subclasses of the mixin, and Mitogen creates some for each task.
+    Imports can invalidate the result, so call this function for each worker.
+    """
+    isinstance(None, ActionModuleMixin)
 
 
 def cache_collection_paths() -> None:

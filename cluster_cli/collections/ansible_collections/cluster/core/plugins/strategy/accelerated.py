@@ -7,9 +7,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.strategy.linear import StrategyModule as Linear
 from ansible_collections.cluster.core.plugins.plugin_utils import compile_once, plugin_cache, skipped_tasks
 from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
+from ansible_collections.cluster.core.plugins.plugin_utils.result_queue import ResultQueue
 from ansible_collections.cluster.core.plugins.plugin_utils.worker_batch import WorkerBatch
 from ansible_mitogen.strategy import StrategyMixin
 
@@ -26,10 +28,13 @@ description:
   - Starts no worker for a task whose condition is false.
   - Skips the package tasks of roles if the C(base) role has just installed their packages.
   - Starts the workers of a task together, after all of them are prepared.
+  - Sleeps until a result arrives, instead of polling.
   - Gathers only the facts that the roles use.
   - Uses internals of Ansible and Mitogen, so C(cluster) selects this strategy only with tested versions of both.
 author: the cluster maintainers
 """
+
+WORKER_CHECK_SECONDS = 0.25  # time between checks for workers that died without a result
 
 
 class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
@@ -38,6 +43,7 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
     def __init__(self, tqm: Any) -> None:
         super().__init__(tqm)
         self._batch = WorkerBatch()
+        self._results = ResultQueue()
 
     def run(self, iterator: Any, play_context: Any, result: int = 0) -> Any:
         """Run a play."""
@@ -61,6 +67,7 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
         """Add a worker to the batch. If Ansible might have to wait for a free slot, start the batch first."""
         if task.throttle or not self._batch.is_free(self._workers[self._cur_worker % len(self._workers)]):
             self._batch.start()
+        plugin_cache.cache_type_check()
         with self._batch.collecting():
             super()._queue_task(host, task, task_vars, play_context)
         if self.debugger_active or task.debugger:  # the debugger can queue a task after the batch has started
@@ -69,7 +76,13 @@ class StrategyModule(StrategyMixin, Linear):  # type: ignore[misc]
     def _wait_on_pending_results(self, iterator: Any) -> Any:
         """Start the batch, and wait for its results. Ansible calls this when a task is queued for all nodes."""
         self._batch.start()
-        return super()._wait_on_pending_results(iterator)
+        results = []
+        while self._pending_results > 0 and not self._tqm._terminated:
+            self._results.wait(WORKER_CHECK_SECONDS)
+            if self._tqm.has_dead_workers():
+                raise AnsibleError("a worker process of Ansible died before it finished its task")
+            results += self._process_pending_results(iterator)
+        return results
 
     @functools.cached_property
     def _inventory_uses_facts(self) -> bool:
