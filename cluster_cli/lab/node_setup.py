@@ -32,11 +32,12 @@ only_a_database_starts() {
     $2 ~ /^(mariadb|mysql)\.service$/ { waits = 1; next } { other = 1 } END { exit !waits || other }'
 }
 while :; do
-  state=$(systemctl is-system-running 2>/dev/null || true)
+  state=$(timeout 1 systemctl is-system-running --wait 2>/dev/null || true)
   case $state in running|degraded) break ;; esac
   if systemctl -q is-active ssh && only_a_database_starts; then break; fi
   if [ "$(date +%s)" -ge $end ]; then
-    echo "systemd is still '$state' after $3 s: $(systemctl list-jobs --no-legend | head -3)" >&2; exit 9
+    echo "systemd is still '${state:-starting}' after $3 s: $(systemctl list-jobs --no-legend | head -3)" >&2
+    exit 9
   fi
   sleep 0.1
 done

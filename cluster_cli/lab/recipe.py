@@ -1,6 +1,7 @@
 """Define the node image: a minimal Debian server with systemd, SSH and the packages that most roles need."""
 
 import hashlib
+import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -52,6 +53,12 @@ DPKG_OPTIONS = (
     "path-include=/usr/share/doc/*/copyright",
     "path-exclude=/usr/share/man/*",
     "path-exclude=/usr/share/locale/*",
+)
+# This argument of mmdebstrap sets DPKG_OPTIONS, and removes the excluded files of the packages that are already
+# extracted. It is faster than --dpkgopt, with which mmdebstrap starts a Python program to filter each package.
+DPKG_OPTIONS_HOOK = (
+    f"--extract-hook=printf '%s\\n' {shlex.join(DPKG_OPTIONS)}"
+    ' >"$1/etc/dpkg/dpkg.cfg.d/90-node" && cd "${1:?}/usr/share" && rm -rf doc/* man/* locale/*'
 )
 
 # Both builders (mmdebstrap and the container engine) run this script in the image, as root, after the packages

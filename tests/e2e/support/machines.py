@@ -30,7 +30,7 @@ from cluster_cli.lab import network
 from cluster_cli.lab.apt_sources import apt_options, host_sources
 from cluster_cli.lab.command import ProcessResult
 from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS
+from cluster_cli.lab.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS_HOOK
 
 LABEL = "io.cluster.machines"
 USER = "admin"
@@ -121,7 +121,7 @@ def ensure_image(engine: Engine, suite: str) -> str:
             finish.write_text(SETUP_SCRIPT)
             argv = [
                 *("mmdebstrap", "--variant=important", f"--include={','.join(PACKAGES)}", "--skip=cleanup/apt"),
-                *(f"--dpkgopt={option}" for option in DPKG_OPTIONS),
+                DPKG_OPTIONS_HOOK,
                 *(f'--aptopt={key} "{value}"' for key, value in sorted(apt_options().items())),
                 f'--customize-hook=chroot "$1" sh < {finish}',
                 *(suite, str(rootfs), *sources),
