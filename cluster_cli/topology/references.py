@@ -28,20 +28,20 @@ def marked_values(value: Any, annotation: Any, mark: object, path: FieldPath) ->
 
     `annotation` is the type of `value`.
     """
-    annotation = without_none(annotation)
-    if value is None or not has_mark(annotation, mark):
+    if value is None:
         return
+    annotation = without_none(annotation)
     if get_origin(annotation) is Annotated and mark in annotation.__metadata__:
         yield path, value
     elif isinstance(value, Model):
-        for name, inner in field_types(type(value)).items():
+        for name, inner in marked_fields(type(value), mark).items():
             yield from marked_values(getattr(value, name), inner, mark, (*path, name))
-    elif isinstance(value, dict):
+    elif isinstance(value, dict) and has_mark(annotation, mark):
         key_type, value_type = inner_types(annotation)
         for key, item in value.items():
             yield from marked_values(key, key_type, mark, (*path, key))
             yield from marked_values(item, value_type, mark, (*path, key))
-    elif isinstance(value, tuple):
+    elif isinstance(value, tuple) and has_mark(annotation, mark):
         for index, item in enumerate(value):
             yield from marked_values(item, inner_types(annotation)[0], mark, (*path, index))
 
@@ -49,19 +49,16 @@ def marked_values(value: Any, annotation: Any, mark: object, path: FieldPath) ->
 def has_mark(annotation: Any, mark: object) -> bool:
     """Return whether a type, or a type inside it, has `mark` in its `Annotated` metadata."""
     if isinstance(annotation, type) and issubclass(annotation, Model):
-        return model_has_mark(annotation, mark)
+        return bool(marked_fields(annotation, mark))
     if get_origin(annotation) is Annotated:
         return mark in annotation.__metadata__ or has_mark(annotation.__origin__, mark)
     return any(has_mark(inner, mark) for inner in get_args(annotation))
 
 
 @cache
-def model_has_mark(model: type[Model], mark: object) -> bool:
-    """Return whether the type of any field of a model, or of a model nested in it, has the marker `mark`.
-
-    The result is cached, because a nested model is checked again for each model that contains it.
-    """
-    return any(has_mark(annotation, mark) for annotation in field_types(model).values())
+def marked_fields(model: type[Model], mark: object) -> dict[str, Any]:
+    """Return the types of those fields of a model that have the marker `mark`, directly or in a nested type."""
+    return {name: annotation for name, annotation in field_types(model).items() if has_mark(annotation, mark)}
 
 
 @cache
