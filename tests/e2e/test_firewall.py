@@ -15,11 +15,10 @@ import pytest
 from .conftest import Stack
 from .support.command import CHECKOUT, Done, cluster, wait_for
 from .support.data_tier import DRILL, only_in_drills
-from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared_ports, open_ports
+from .support.scan import EVERY_TCP_PORT, SOME_UDP_PORTS, Scanner, declared_ports, open_ports, outside_scanner
 from .support.small_lab import ADDRESSES, NETWORK, VIP
 
 NODES = {name: Scanner(IPv4Address(address), name) for name, address in ADDRESSES.items()}
-OUTSIDER = Scanner(IPv4Address("10.89.65.200"))
 ROLLBACK_SECONDS = 5
 LIST_RULES = "nft -s -t list table inet cluster"
 
@@ -35,6 +34,13 @@ def expect_unchanged_firewall(lab: Stack) -> Iterator[None]:
     )
     for node in NODES:
         assert lab.on(node, f"{show_leftovers} || true") == ""
+
+
+@pytest.fixture
+def outsider(lab: Stack) -> Iterator[Scanner]:
+    """Return a scanner that does not belong to the cluster."""
+    with outside_scanner(lab, IPv4Address("10.89.65.200")) as scanner:
+        yield scanner
 
 
 def apply_firewall(lab: Stack, *options: str) -> Done:
@@ -67,12 +73,12 @@ def test_a_scan_from_a_node_finds_exactly_the_declared_ports(lab: Stack, source:
         assert found == expected, f"the open {protocol} ports from {source} to {target} differ from the topology"
 
 
-def test_only_frontends_are_open_to_outsiders(lab: Stack) -> None:
+def test_only_frontends_are_open_to_outsiders(lab: Stack, outsider: Scanner) -> None:
     low_ports = range(1, 10000)  # they include all ports that the topology uses
-    assert open_ports(lab, OUTSIDER, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT if DRILL else low_ports) == set()
-    assert open_ports(lab, OUTSIDER, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
-    assert open_ports(lab, OUTSIDER, VIP, "tcp", low_ports) == {80, 8081}
-    assert open_ports(lab, OUTSIDER, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
+    assert open_ports(lab, outsider, ADDRESSES["web1"], "tcp", EVERY_TCP_PORT if DRILL else low_ports) == set()
+    assert open_ports(lab, outsider, ADDRESSES["lb1"], "tcp", EVERY_TCP_PORT) == {80}
+    assert open_ports(lab, outsider, VIP, "tcp", low_ports) == {80, 8081}
+    assert open_ports(lab, outsider, ADDRESSES["lb1"], "udp", SOME_UDP_PORTS) == set()
 
 
 def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
@@ -93,10 +99,10 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
     wait_for("nginx to listen again", lambda: ":80 " in lab.on("web1", "ss -Hltn"), 10)
 
 
-def test_dropped_packets_are_counted(lab: Stack) -> None:
+def test_dropped_packets_are_counted(lab: Stack, outsider: Scanner) -> None:
     count = "nft list counter inet cluster dropped | sed -n 's/.*packets \\([0-9]*\\).*/\\1/p'"
     before = int(lab.on("web1", count))
-    open_ports(lab, OUTSIDER, ADDRESSES["web1"], "tcp", (23, 3306))
+    open_ports(lab, outsider, ADDRESSES["web1"], "tcp", (23, 3306))
     assert int(lab.on("web1", count)) >= before + 2
 
 

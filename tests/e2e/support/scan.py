@@ -1,6 +1,8 @@
 """Port scans in a lab, from a node or from an unused address."""
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from ipaddress import IPv4Address
 
@@ -49,10 +51,28 @@ print(json.dumps(sorted(found)))
 
 @dataclass(frozen=True)
 class Scanner:
-    """The source of a scan. If `node` is empty, a temporary container scans from the unused `address`."""
+    """The source of a scan. `node` is the name of its container, without the lab's name."""
 
     address: IPv4Address
-    node: str = ""
+    node: str
+
+
+@contextmanager
+def outside_scanner(stack: Stack, address: IPv4Address) -> Iterator[Scanner]:
+    """Run a container that is not a node, at an unused address of the lab.
+
+    The container runs until it is removed, because podman 4.3 can hang for 20 s at the end of `podman run --rm`.
+    """
+    engine, name = stack.lab.engine, f"{stack.lab.name}-outsider"
+    any_node = f"{stack.lab.name}-{next(iter(stack.workspace.topology.nodes))}"
+    template = "{{.Image}} {{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}"
+    image, network, *_ = engine.run("inspect", "--format", template, any_node).split()
+    flags = ["--detach", "--replace", "--name", name, "--network", network, "--ip", str(address)]
+    try:
+        engine.run("run", *flags, *engine.node_flags(), image, "sleep", "infinity")
+        yield Scanner(address, "outsider")
+    finally:
+        engine.remove([name])
 
 
 def open_ports(
@@ -60,18 +80,7 @@ def open_ports(
 ) -> set[int]:
     """Return the ports of the target that respond."""
     argv, stdin = ["python3", "-c", PROGRAM], json.dumps([target, protocol, list(ports)])
-    if scanner.node:
-        result = stack.lab.exec(scanner.node, argv, stdin=stdin, timeout=300)
-    else:
-        engine, any_node = stack.lab.engine, next(iter(stack.workspace.topology.nodes))
-        container = f"{stack.lab.name}-{any_node}"
-        image = engine.run("inspect", "--format", "{{.Image}}", container).strip()
-        network = engine.run(
-            "inspect", "--format", "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}", container
-        )
-        flags = ["--rm", "--interactive", "--network", network.split()[0], "--ip", str(scanner.address)]
-        flags += engine.node_flags()
-        result = engine.run_unchecked("run", *flags, image, *argv, stdin=stdin, timeout=300)
+    result = stack.lab.exec(scanner.node, argv, stdin=stdin, timeout=300)
     assert result.returncode == 0, result
     return set(json.loads(result.stdout))
 
