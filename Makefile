@@ -47,7 +47,7 @@ e2e: proofs
 	@scripts/e2e
 
 test: setup
-	@scripts/test
+	@$(BIN)/python scripts/long_slices scripts/test
 
 defects: proofs
 	@$(BIN)/python -m tests.defects $(GROUP)
