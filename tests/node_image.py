@@ -24,12 +24,18 @@ from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
 STANDARD_SUFFIX = "-usual"  # added to the standard image's name while the extended image replaces it
+TEST_PACKAGES = ("locales", "pebble")  # packages that several nodes of one test would otherwise install
+# The name prefixes of the systemd units for hardware, consoles and disks.
+UNUSED_UNITS = (
+    "initrd|modprobe@|getty|kmod-|proc-sys-fs-|dev-hugepages|sys-kernel-|(crypt|verity|integrity)setup|e2scrub|"
+    "systemd-(pcr|fsck|binfmt|firstboot|initctl|pstore|random-seed|repart|sysext|update-utmp|modules-load)"
+)
 # This script installs the packages in the image. The reasons for its other steps:
 # - Services are disabled until a role configures them.
 # - overlayfs cannot rename directories that come from the image. So each node makes its own copy of the new
 #   directories in /var/lib at its first boot.
-# - logind and SysV scripts are disabled, because they cause a third of the cost of each daemon-reload, and no role
-#   needs them. The images of other Debian releases are not extended, so both stay enabled there.
+# - logind, systemd's generators and UNUSED_UNITS are disabled, because they cause half of the cost of each
+#   daemon-reload, and no role needs them. The images of other Debian releases are not extended, and keep them.
 # - Two steps make the image a fifth smaller: the desktop libraries that ZooKeeper's package depends on are
 #   omitted, and MariaDB's initial redo log is small.
 # - gsyncd is removed, because no role uses it, and glusterd would otherwise run it many times at each start.
@@ -54,7 +60,10 @@ add || { apt-get update && add; }
 rm -f /usr/sbin/policy-rc.d /etc/mysql/conf.d/small.cnf /var/cache/apt/archives/*.deb
 enabled | comm -13 /tmp/enabled - | xargs --no-run-if-empty systemctl --root=/ disable
 systemctl mask systemd-logind.service
-ln -s /dev/null /etc/systemd/system-generators/systemd-sysv-generator
+for generator in systemd-sysv systemd-fstab rpc-pipefs; do
+  ln -s /dev/null /etc/systemd/system-generators/$generator-generator
+done
+find /lib/systemd/system /etc/systemd/system -regextype egrep -regex '.*/(UNUSED_UNITS)[^/]*' -not -type d -delete
 rm -f /usr/lib/*/glusterfs/gsyncd
 mkdir -p /etc/systemd/system.conf.d
 printf '[Manager]\nDefaultEnvironment=JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1\n' \
@@ -140,7 +149,8 @@ def main(args: list[str]) -> int:
         restore_standard_image(engine, standard.reference)
         if args != ["restore"]:
             name = ensure_image(engine, standard, print)
-            extended = build_layer(engine, name, INSTALL.replace("PACKAGES", " ".join(scenario_packages())))
+            script = INSTALL.replace("PACKAGES", " ".join([*scenario_packages(), *TEST_PACKAGES]))
+            extended = build_layer(engine, name, script.replace("UNUSED_UNITS", UNUSED_UNITS))
             engine.run("tag", name, name + STANDARD_SUFFIX)
             engine.run("tag", extended, name)
     except ClusterError as error:

@@ -11,15 +11,11 @@
     sender: /etc/cluster/logs/sender.conf
     receiver: /etc/cluster/logs/receiver.conf
   tasks:
-    - name: Repair a stopped sender with an invalid configuration
-      ansible.builtin.include_tasks: ../shared/tasks/repair.yml
-      vars:
-        drift_break: "echo 'nonsense(' > {{ sender }}; systemctl stop cluster-log-sender"
-
-    - name: Repair a receiver that accepts logs from any certificate
+    - name: Repair a stopped sender with an invalid configuration, and a receiver that accepts logs from any certificate
       ansible.builtin.include_tasks: ../shared/tasks/repair.yml
       vars:
         drift_break: >-
+          echo 'nonsense(' > {{ sender }}; systemctl stop cluster-log-sender;
           test ! -e {{ receiver }} ||
           { sed -i 's/tls.authMode="name"/tls.authMode="certvalid"/' {{ receiver }}; systemctl restart cluster-log-receiver;
           echo '{}' >/etc/cluster/logs/shipping/settings.json; systemctl restart cluster-log-shipper; }

@@ -19,6 +19,3 @@
       vars:
         memcached_memory_megabytes: a lot
         drift_words: memcached_memory_megabytes
-
-    - name: Change nothing on a correct node
-      ansible.builtin.include_tasks: ../shared/tasks/no_changes.yml

@@ -14,7 +14,7 @@ import yaml
 
 from .support import machines
 from .support.command import Done, cluster
-from .support.data_tier import only_in_drills
+from .support.data_tier import DRILL, only_in_drills
 
 SUBNET = "10.89.152.0/24"
 STAGES = tuple(word for stage in ("base", "certificates", "database") for word in ("--only", stage))
@@ -100,7 +100,7 @@ class Site:
     def install_servers(self, schemas: Mapping[str, str], *, running: bool = True) -> None:
         """Install a server with rows on some machines. `schemas` maps each machine to the name of its schema."""
         name, stop = self.server.name, "" if running else f"; systemctl stop {self.server.name}"
-        install = machines.install_command(f"--install-recommends {name}-server")
+        install = machines.install_command(f"{'--install-recommends' if DRILL else ''} {name}-server")
         with ThreadPoolExecutor() as pool:
             commands = [
                 f'{install} && {name} -e "{self.server.fill_sql.format(schema)}"{stop}'
