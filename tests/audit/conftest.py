@@ -1,5 +1,5 @@
 """Fixtures from the end-to-end tests."""
 
-from tests.e2e.conftest import own_places
+from tests.e2e.conftest import no_abandoned_labs, own_places
 
-__all__ = ["own_places"]
+__all__ = ["no_abandoned_labs", "own_places"]

@@ -16,6 +16,7 @@ from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.render.workspace import Workspace
 
 from .support import small_lab
+from .support.abandoned import lab_session
 from .support.command import CHECKOUT, Done, cluster, wait_for
 from .support.lean import with_slow_vrrp, without_hardening
 from .support.peek import NODE_DOWN, NodeExecutor
@@ -88,6 +89,13 @@ def own_places(tmp_path_factory: pytest.TempPathFactory) -> None:
     for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME"):
         os.environ[name] = str(root / name.lower())
     os.environ.pop("CLUSTER_TOPOLOGY", None)
+
+
+@pytest.fixture(scope="session", autouse=True)
+def no_abandoned_labs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Remove the labs that killed test sessions left behind."""
+    with lab_session(tmp_path_factory.getbasetemp()):
+        yield
 
 
 def pytest_runtest_logreport(report: pytest.TestReport) -> None:
