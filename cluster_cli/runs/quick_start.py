@@ -8,12 +8,17 @@ strategy cannot skip this work, because Ansible loads strategies later.
 
 import atexit
 import gc
+import inspect
 import sys
+from contextlib import suppress
 from functools import partial
-from types import ModuleType
+from pathlib import Path
+from types import ModuleType, SimpleNamespace
 from typing import Any
 
+from cluster_cli.base.paths import cache_dir
 from cluster_cli.runs.ansible_settings import BUNDLED_COLLECTIONS, WITHOUT_ARGUMENT_CHECKS
+from cluster_cli.runs.code_cache import CodeCache
 
 
 def main() -> None:
@@ -21,13 +26,36 @@ def main() -> None:
     gc.set_threshold(100_000)  # most objects come from imports and are never garbage
     atexit.register(gc.freeze)  # skips the garbage collection at exit
     del sys.argv[0]
+    with suppress(OSError):  # the home directory may be read-only
+        cache_own_files(CodeCache(str(cache_dir() / "code")))
     from ansible.cli import playbook
 
+    inspect_stack_without_sources()
     list_only_bundled_collection()
     preload_only_used_plugins()
     if WITHOUT_ARGUMENT_CHECKS in sys.argv:
         skip_argument_specs()
     playbook.main()
+
+
+def cache_own_files(cache: CodeCache) -> None:
+    """Cache the files that Ansible parses at every start: its settings, its plugin routes and plugin code."""
+    from ansible.config.manager import ConfigManager
+    from ansible.utils.collection_loader import _collection_finder as finder
+
+    read_settings, parse_routes = ConfigManager._read_config_yaml_file, finder._meta_yml_to_dict
+    ConfigManager._read_config_yaml_file = lambda manager, path: cache.get(
+        ("settings", Path(path).read_bytes()), partial(read_settings, manager, path)
+    )
+    finder._meta_yml_to_dict = lambda text, name: cache.get(("routes", text), partial(parse_routes, text, name))
+    finder.compile = cache.compile
+
+
+def inspect_stack_without_sources() -> None:
+    """Keep Ansible from reading source files when it looks for the origin of a deprecation warning."""
+    from ansible.module_utils._internal import _stack
+
+    _stack._inspect = SimpleNamespace(stack=partial(inspect.stack, 0))
 
 
 def list_only_bundled_collection() -> None:

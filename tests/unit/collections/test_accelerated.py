@@ -9,10 +9,10 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
 from ansible_collections.cluster.core.plugins.plugin_utils.skipped_tasks import is_installed_by_base
 
 from cluster_cli.runs.ansible_settings import collections, launcher, strategy
+from cluster_cli.runs.code_cache import CodeCache
 from tests.paths import ROOT
 
 PLAY = r"""

@@ -12,8 +12,10 @@ import mitogen.master
 import mitogen.minify
 from ansible import constants, release
 from ansible._internal._templating import _jinja_bits
-from ansible_collections.cluster.core.plugins.plugin_utils import code_cache, node_tuning
+from ansible_collections.cluster.core.plugins.plugin_utils import node_tuning
 from ansible_mitogen import module_finder, services
+
+from cluster_cli.runs import code_cache
 
 NODE_BOOTSTRAP = """
 for source in sources:
@@ -49,7 +51,7 @@ def cache_import_scans(cache: code_cache.CodeCache) -> None:
 def tune_nodes() -> None:
     """Run node_tuning.py in each new connection. If that code fails, the connection still works."""
     original = services.ContextService._send_module_forwards
-    sources = [Path(module.__file__).read_text() for module in (code_cache, node_tuning)]
+    sources = [Path(str(module.__file__)).read_text() for module in (code_cache, node_tuning)]
 
     def with_cache(service: Any, context: Any) -> None:
         if context.name.startswith("ssh."):

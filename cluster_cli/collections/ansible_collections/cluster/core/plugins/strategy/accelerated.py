@@ -10,13 +10,13 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.strategy.linear import StrategyModule as Linear
 from ansible_collections.cluster.core.plugins.plugin_utils import compile_once, plugin_cache, skipped_tasks
-from ansible_collections.cluster.core.plugins.plugin_utils.code_cache import CodeCache
 from ansible_collections.cluster.core.plugins.plugin_utils.result_queue import ResultQueue
 from ansible_collections.cluster.core.plugins.plugin_utils.worker_batch import WorkerBatch
 from ansible_mitogen.strategy import StrategyMixin
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
+from cluster_cli.runs.code_cache import CodeCache
 from cluster_cli.security.secrets.store import Secrets
 
 DOCUMENTATION = r"""
