@@ -3,11 +3,8 @@
 # pattern that the error must match. The default pattern matches the error of a failed configuration check.
 - name: Record the files and the service
   ansible.builtin.shell:
-    cmd: |
-      {{ drift_show_files }}
-      {{ drift_show_service }}
-  register: drift_before
-  changed_when: false # it reads only
+    cmd: ( {{ drift_show_files }}; {{ drift_show_service }} ) >{{ drift_record }}
+  changed_when: false # it changes no service
 
 - name: Apply the role with wrong variables
   block:
@@ -25,16 +22,7 @@
         fail_msg: "{{ ansible_failed_result.msg }}"
         quiet: true
 
-- name: Record the files and the service again
+- name: Check that neither the files nor the service have changed # noqa: risky-shell-pipe
   ansible.builtin.shell:
-    cmd: |
-      {{ drift_show_files }}
-      {{ drift_show_service }}
-  register: drift_after
+    cmd: ( {{ drift_show_files }}; {{ drift_show_service }} ) | diff {{ drift_record }} -
   changed_when: false # it reads only
-
-- name: Check that nothing has changed
-  ansible.builtin.assert:
-    that: drift_after.stdout == drift_before.stdout
-    fail_msg: "differs: {{ drift_before.stdout_lines | symmetric_difference(drift_after.stdout_lines) }}"
-    quiet: true

@@ -13,6 +13,9 @@ drift_show_service: >-
   {{ 'systemctl show -p ActiveState,MainPID,InvocationID,StateChangeTimestampMonotonic ' ~ drift_unit
      if drift_unit else 'true' }}
 
+# The file on the node that stores the output of these commands for a later comparison.
+drift_record: /run/drift-record
+
 # Shell command that requests the URL given as its argument, and fails if the request fails.
 # It uses Python, because the nodes have no curl.
 drift_get: python3 -c 'import sys, urllib.request; urllib.request.urlopen(sys.argv[1], timeout=3)'

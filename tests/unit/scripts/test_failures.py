@@ -26,7 +26,7 @@ FAILED in 4 s
 ANSIBLE = """TASK [Refuse an invalid size] ****
 fatal: [a]: FAILED! => {"changed": false, "msg": "an expected error"}
 TASK [Check that the node is as before] ****
-fatal: [b]: FAILED! => {"changed": false, "msg": "differs: ['x']", "rc": 1}
+fatal: [b]: FAILED! => {"changed": false, "msg": "non-zero return code", "stderr": "", "stdout": "> x"}
 CRITICAL Ansible return code was 2
 
 FAILED in 9 s, 0 tests
@@ -53,7 +53,7 @@ def failures(monkeypatch: pytest.MonkeyPatch) -> Callable[[str, str], list[str]]
                 "up: test_up.py::test_five: app: check failed: test_port: port 80 is closed",
             ],
         ),
-        (ANSIBLE, ["up: Check that the node is as before (b): differs: ['x']"]),
+        (ANSIBLE, ["up: Check that the node is as before (b): non-zero return code: > x"]),
         ("x.py:1:2: F401\nFound 1 error\nFAILED\n", ["up: x.py:1:2: F401", "up: Found 1 error"]),
         (PYTEST.replace("\nFAILED in", "\nPASSED in"), []),
         ("interrupted\n", []),
