@@ -49,10 +49,16 @@ class Stack:
         return cluster("status", self.folder, "-o", "json").json
 
     def holder(self, address: str) -> str:
-        """Return the node that holds a virtual IP."""
-        holders = self.status()["virtual_ips"][address]["holders"]
-        assert len(holders) == 1, f"{address} is not held by exactly one node: {holders}"
-        return str(holders[0])
+        """Return the node that holds a virtual IP. If the address is moving, wait until it has arrived."""
+        show, nodes = ["ip", "-oneline", "address", "show", "to", address], self.workspace.topology.nodes
+        holders: list[str] = []
+
+        def has_one_holder() -> bool:
+            holders[:] = [node for node in nodes if self.peek.run(node, show).stdout]
+            return len(holders) == 1
+
+        wait_for(f"exactly one node to hold {address}", has_one_holder, 3)
+        return holders[0]
 
     def settle(self, seconds: float = 60) -> None:
         """Wait until `cluster status` reports no problem."""

@@ -450,9 +450,11 @@ def test_a_real_browser_renders_the_page(browser: Browser, tmp_path: Path) -> No
             120,
         )
         screenshot = chromium.screenshot(address, tmp_path / "page.png")
+        chromium.remove_client_certificate()
+        refused = chromium.dom(address)
     assert screenshot.startswith(b"\x89PNG")
     assert len(screenshot) > 20_000
-    assert "data-node" not in chromium.dom(address)
+    assert "data-node" not in refused
 
 
 @only_in_drills

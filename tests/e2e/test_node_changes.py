@@ -16,7 +16,7 @@ def test_node_changes_fail_no_request(four_nodes: Stack) -> None:
         assert done.json["up"]["verify"]["failed"] == 0
 
     stack.settle()
-    (virtual_ip,) = stack.status()["virtual_ips"]
+    virtual_ip = str(stack.workspace.topology.load_balancers["edge"].virtual_ips[0].address)
     with Load(virtual_ip, clients=2, pause=0.1) as load:
         change("drain")
         load.good.clear()

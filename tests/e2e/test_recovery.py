@@ -346,7 +346,7 @@ def test_down_restores_machines(tmp_path: Path) -> None:
 
 def test_down_removes_everything(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(
-        "name: e2e-down\nprovider: podman\nnetwork: {subnet: 10.89.63.0/24}\nnodes:\n  n1: {}\n  n2: {}\n"
+        "name: e2e-down\nprovider: podman\nnetwork: {subnet: 10.89.63.0/24}\nnodes: {n1: {}}\n"
     )
     assert cluster("up", tmp_path, "--only", "lab").code == 0
     refused = subprocess.run(

@@ -13,7 +13,7 @@ def package_versions(stack: Stack) -> str:
 def test_clients_notice_neither_updates_nor_a_new_machine(four_nodes: Stack) -> None:
     stack = four_nodes
     stack.settle()
-    (virtual_ip,) = stack.status()["virtual_ips"]
+    virtual_ip = str(stack.workspace.topology.load_balancers["edge"].virtual_ips[0].address)
     stack.on("web1", WITHOUT_DEBIAN + install_script("1") + offer_script("2"))
     with Load(virtual_ip, clients=2, pause=0.1) as load:
         done = cluster("upgrade", FIRST, "-n", "web1", "-C", stack.folder, "-y", "-o", "json")

@@ -13,7 +13,13 @@ import pytest
 
 # This policy makes Chromium select the client certificate without asking the user.
 POLICY = Path("/etc/chromium/policies/managed/cluster-e2e.json")
+STORE = ".pki/nssdb"  # the certificates and keys, relative to the home directory
 TIMEOUT = 120
+FLAGS = (
+    *("--headless", "--no-sandbox", "--disable-gpu", "--no-proxy-server", "--timeout=30000"),
+    # These flags turn off the features that would contact other hosts.
+    *("--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"),
+)
 
 
 @dataclass(frozen=True)
@@ -24,9 +30,8 @@ class Chromium:
 
     def run(self, *args: str) -> str:
         """Run Chromium and return its output. Raises CalledProcessError."""
-        flags = ("--headless", "--no-sandbox", "--disable-gpu", "--no-proxy-server", "--timeout=30000")
         result = subprocess.run(
-            ["chromium", *flags, f"--user-data-dir={self.home}/profile", *args],
+            ["chromium", *FLAGS, f"--user-data-dir={self.home}/profile", *args],
             env={**os.environ, "HOME": str(self.home)},
             capture_output=True,
             text=True,
@@ -38,6 +43,10 @@ class Chromium:
     def dom(self, address: str) -> str:
         """Return the HTML of a page after its scripts have run."""
         return self.run("--dump-dom", address)
+
+    def remove_client_certificate(self) -> None:
+        """Delete all private keys, so that the browser has no certificate to present."""
+        (self.home / STORE / "key4.db").unlink()
 
     def screenshot(self, address: str, path: Path) -> bytes:
         """Return a screenshot of the page as PNG."""
@@ -57,7 +66,7 @@ def chromium(home: Path, bundle: Path, passphrase: str, root: str, addresses: li
     """
     if missing := [name for name in ("chromium", "certutil", "pk12util") if not shutil.which(name)]:
         pytest.fail(f"this machine has no {', '.join(missing)}: scripts/setup browser")
-    store, authority, passphrase_file = home / ".pki/nssdb", home / "root.pem", home / "passphrase"
+    store, authority, passphrase_file = home / STORE, home / "root.pem", home / "passphrase"
     store.mkdir(parents=True)
     authority.write_text(root)
     passphrase_file.write_text(passphrase)

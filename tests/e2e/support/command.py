@@ -17,6 +17,7 @@ from tests.fork_server import CLUSTER
 from .lean import DRILL
 
 CHECKOUT = Path(__file__).resolve().parents[3]
+MAX_PAUSE_SECONDS = 3
 
 
 @dataclass(frozen=True)
@@ -121,11 +122,16 @@ def interrupt(seconds: float, *args: str | Path) -> None:
 
 
 def wait_for(description: str, condition: Callable[[], object], seconds: float, every: float = 0.1) -> float:
-    """Wait until a condition is true, and return the seconds waited. Fails the test after `seconds`."""
-    start_time = time.monotonic()
+    """Wait until a condition is true, and return the seconds waited. Fails the test after `seconds`.
+
+    `every` is the pause between two checks. In `make test`, the pause is at least as long as the last check, up to
+    MAX_PAUSE_SECONDS, so that expensive checks leave processor time for the work that they wait for.
+    """
+    start_time = check_time = time.monotonic()
     while not condition():
         assert time.monotonic() - start_time < seconds, (
             f"timed out after {seconds:g} s while waiting for: {description}"
         )
-        time.sleep(every)
+        time.sleep(max(every, 0 if DRILL else min(time.monotonic() - check_time, MAX_PAUSE_SECONDS)))
+        check_time = time.monotonic()
     return time.monotonic() - start_time
