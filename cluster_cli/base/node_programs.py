@@ -74,9 +74,8 @@ def program_files(program: str) -> dict[str, str]:
     """Return the content of each file of a program. The keys are paths relative to the program's directory."""
     module_names = program_modules(program)
     paths = {source_path(name) for module in module_names for name in (module, *parent_packages(module))}
-    texts = {
-        str(path.relative_to(bundled_path(PACKAGE).parent)): path.read_text("utf-8") for path in sorted(paths)
-    }
+    root = bundled_path(PACKAGE).parent
+    texts = {str(path.relative_to(root)): path.read_text("utf-8") for path in sorted(paths)}
     return {"__main__.py": MAIN_TEMPLATE.format(module=module_names[0]), **texts}
 
 
@@ -112,12 +111,14 @@ def parent_packages(module: str) -> Iterator[str]:
         yield module
 
 
+@cache
 def module_exists(module: str) -> bool:
     """Return whether a module or package with this name exists."""
     path = bundled_path(PACKAGE).parent.joinpath(*module.split("."))
     return path.is_dir() or path.with_suffix(".py").is_file()
 
 
+@cache
 def source_path(module: str) -> Path:
     """Return the file of a module or package. Raise ClusterError if there is none."""
     path = bundled_path(PACKAGE).parent.joinpath(*module.split("."))

@@ -8,8 +8,8 @@ strategy cannot skip this work, because Ansible loads strategies later.
 
 import atexit
 import gc
-import inspect
 import sys
+import traceback
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -30,7 +30,8 @@ def main() -> None:
         cache_own_files(CodeCache(str(cache_dir() / "code")))
     from ansible.cli import playbook
 
-    inspect_stack_without_sources()
+    inspect_stack_quickly()
+    parse_instead_of_copying()
     list_only_bundled_collection()
     preload_only_used_plugins()
     if WITHOUT_ARGUMENT_CHECKS in sys.argv:
@@ -51,11 +52,29 @@ def cache_own_files(cache: CodeCache) -> None:
     finder.compile = cache.compile
 
 
-def inspect_stack_without_sources() -> None:
-    """Keep Ansible from reading source files when it looks for the origin of a deprecation warning."""
+def inspect_stack_quickly() -> None:
+    """Replace `inspect.stack`, with which Ansible finds the origin of a warning. The original is slow."""
     from ansible.module_utils._internal import _stack
 
-    _stack._inspect = SimpleNamespace(stack=partial(inspect.stack, 0))
+    def stack() -> list[SimpleNamespace]:
+        frames = traceback.walk_stack(sys._getframe(1))
+        return [SimpleNamespace(frame=frame, filename=frame.f_code.co_filename) for frame, _ in frames]
+
+    _stack._inspect = SimpleNamespace(stack=stack)
+
+
+def parse_instead_of_copying() -> None:
+    """Parse a YAML file each time it is needed, which is faster than Ansible's deep copy of a cached result."""
+    from ansible.parsing.dataloader import DataLoader
+
+    load = DataLoader.load_from_file
+
+    def load_from_file(
+        loader: Any, file_name: str, cache: str = "all", unsafe: bool = False, **options: Any
+    ) -> Any:
+        return load(loader, file_name, cache=cache if unsafe else "none", unsafe=True, **options)
+
+    DataLoader.load_from_file = load_from_file
 
 
 def list_only_bundled_collection() -> None:
