@@ -38,7 +38,7 @@ lint: setup
 	@scripts/lint
 
 unit: forecasts
-	@$(BIN)/pytest -q tests/unit tests/golden
+	@$(BIN)/pytest -q -n auto tests/unit tests/golden
 
 molecule: setup
 	@scripts/molecule

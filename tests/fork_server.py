@@ -25,7 +25,8 @@ from typing import NoReturn
 from tests.paths import ROOT
 
 CLUSTER = Path(sys.executable).parent / "cluster"
-LIBRARIES = ("ansible_runner.interface", "cryptography.x509", "pytest")  # commands import them on demand
+# Commands import these libraries on demand.
+LIBRARIES = ("ansible.parsing.vault", "ansible_runner.interface", "cryptography.x509", "pytest")
 
 
 def run(args: Sequence[object], env: Mapping[str, str], timeout: float = 600) -> subprocess.CompletedProcess[str]:
@@ -79,16 +80,19 @@ def serve() -> None:
 
 
 def preload() -> None:
-    """Import all commands. Also parse a topology, because parsing loads the services and builds the validators."""
+    """Import all commands, and compile the report's templates. Parse a topology, which builds the validators."""
     os.environ["PYDANTIC_DISABLE_PLUGINS"] = "__all__"  # as in `main`
     from cluster_cli import commands
     from cluster_cli.render.load import parse
+    from cluster_cli.runs.report.html import template_environment
     from cluster_cli.topology import templates
 
     modules = pkgutil.walk_packages(commands.__path__, f"{commands.__name__}.")
     for name in (*(module.name for module in modules), *LIBRARIES):
         importlib.import_module(name)
     parse(templates.render_template("full", "demo"))
+    for name in ("report.html.j2", "report.css"):
+        template_environment().get_template(name)
     gc.freeze()
 
 

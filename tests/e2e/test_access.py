@@ -216,7 +216,7 @@ def test_logins_and_commands_arrive_at_both_collectors(lab: Stack, keys: Path) -
 
 
 def test_no_record_is_lost_while_a_collector_is_down(lab: Stack) -> None:
-    mark, total = f"mark-{time.time_ns()}", 3000  # more than an rsyslog queue holds by default: 1000
+    mark, total = f"mark-{time.time_ns()}", 1500  # more than an rsyslog queue holds by default: 1000
     lab.on("lb1", "systemctl stop syslog.socket rsyslog")
     lab.on("web1", f"for i in $(seq {total}); do echo {mark} $i; done | logger -p authpriv.notice -t cluster-test")
     lab.on("lb1", "systemctl start syslog.socket rsyslog")

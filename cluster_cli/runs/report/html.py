@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping
 from datetime import datetime
+from functools import cache
 from typing import Any
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
@@ -30,6 +31,7 @@ def to_html(report: Mapping[str, Any]) -> str:
     )
 
 
+@cache
 def template_environment() -> Environment:
     """Return the Jinja environment for report templates."""
     environment = Environment(
