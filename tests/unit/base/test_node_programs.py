@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -32,7 +33,8 @@ def package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
     monkeypatch.setattr(node_programs, "bundled_path", lambda name: tmp_path / "checkout" / name)
-    node_programs.program_modules.cache_clear()
+    for name in ("program_modules", "module_exists", "source_path"):  # use separate caches for this package
+        monkeypatch.setattr(node_programs, name, cache(getattr(node_programs, name).__wrapped__))
 
 
 def install_and_run(program: str, path: Path) -> subprocess.CompletedProcess[str]:
