@@ -92,7 +92,7 @@ class Lab:
                 its data. If `may_delete` is false, NodesWithDataError is raised for such nodes.
         """
         plan.validate_addresses(nodes, self.subnets)
-        containers = self._existing_containers()
+        containers, existing_networks = self._containers_and_networks()
         foreign = plan.foreign_containers(containers.values(), self.topology_path)
         plan.refuse_foreign(self.name, foreign)
         if foreign:
@@ -111,7 +111,7 @@ class Lab:
             notify(
                 "", f"reusing the nodes of {path}, which no longer exists; for new nodes, run `cluster down` first"
             )
-        bridges, containers = self._ensure_networks(containers, notify, may_delete=may_delete)
+        bridges, containers = self._ensure_networks(existing_networks, containers, notify, may_delete=may_delete)
         for name in sorted(set(containers) - {node.name for node in nodes}):
             notify(name, "no longer in the topology")
 
@@ -154,7 +154,8 @@ class Lab:
             if not report.links_up:
                 notify(node.name, "a network link was down; enabling it")
                 self.set_link(node.name, up=True)
-            wait_for_sshd(self.engine, self._container_name(node.name), node.name, node.ssh_address)
+            if step is not Step.KEEP or not report.links_up:  # the stage `contact` tests all other nodes
+                wait_for_sshd(self.engine, self._container_name(node.name), node.name, node.ssh_address)
             if report.failed_units:
                 notify(node.name, f"started with failed units: {', '.join(report.failed_units)}")
             return NodeState(
@@ -260,6 +261,12 @@ class Lab:
         containers = self.engine.containers(f"{plan.LAB_LABEL}={self.name}")
         return {container.labels.get(plan.NODE_LABEL, container.name): container for container in containers}
 
+    def _containers_and_networks(self) -> tuple[dict[str, Container], dict[str, network.Bridge]]:
+        """Return the existing containers by node, and the networks by purpose. The two queries run in parallel."""
+        with ThreadPoolExecutor(1) as pool:
+            networks = pool.submit(network.find_networks, self.engine, self.name)
+            return self._existing_containers(), networks.result()
+
     def _container_name(self, node: str) -> str:
         return f"{self.name}-{node}"
 
@@ -269,13 +276,17 @@ class Lab:
         return {name: container for name, container in containers.items() if name not in names}
 
     def _ensure_networks(
-        self, containers: dict[str, Container], notify: Notify, *, may_delete: bool
+        self,
+        existing: Mapping[str, network.Bridge],
+        containers: dict[str, Container],
+        notify: Notify,
+        *,
+        may_delete: bool,
     ) -> tuple[dict[str, str], dict[str, Container]]:
         """Create the networks if necessary. Return their names in the engine, and the remaining containers.
 
         If the existing networks differ from the topology, the containers are removed. This requires `may_delete`.
         """
-        existing = network.find_networks(self.engine, self.name)
         existing_subnets = {purpose: bridge.subnets for purpose, bridge in existing.items()}
         if containers and existing_subnets == {
             purpose: (str(subnet),) for purpose, subnet in self.subnets.items()

@@ -37,3 +37,4 @@ def run_program(program: str) -> "tuple[int, str, str]":
 
 if __name__ == "__main__":
     main()
+    os._exit(0)  # skips the slow cleanup of modules; all replies have been flushed

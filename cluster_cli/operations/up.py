@@ -17,7 +17,6 @@ from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
-from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies
 from cluster_cli.operations.sites.shares import wait_for_shares
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
 from cluster_cli.runs.in_order import converge_in_order, merge_results
@@ -95,18 +94,20 @@ def up(
     """
     workspace = run.workspace
     make_secrets(run)
+    if verifying:
+        preload_test_modules()
     if workspace.topology.is_lab or LAB in only:  # start_nodes raises an error if the cluster is not a lab
         with run.stage(LAB, TITLES[LAB]):
             start_nodes(workspace, lambda node, text: run.emit(Step(LAB, text, node)), may_delete=may_delete)
     outcome = Outcome()
-    if verifying:
-        preload_test_modules()
     reachable = contact_all(run, outcome, nodes)
     if is_lab_only(only):
         return outcome
     stages = stages_for(set(workspace.render().groups()), tuple(only), workspace.stages)
     has_sites = "sites" in {stage.name for stage in stages}
     if has_sites:
+        from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies  # slow to import
+
         finish_copies(run, reachable)
     inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
     replace_services(run, inspection.replaced, consent)

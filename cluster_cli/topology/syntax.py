@@ -28,9 +28,7 @@ from cluster_cli.topology.problems import FieldPath, Problem, format_key
 
 MAX_DEPTH = 32
 MAX_VALUES = 100_000  # values are counted after aliases are expanded
-NON_PRINTABLE = re.compile(
-    "[^\n\t\x20-\x7e\xa0-\u2027\u202f-\ud7ff\ue000-\ufefe\uff00-\ufffd\U00010000-\U0010ffff]"
-)
+NON_PRINTABLE = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\ud800-\udfff\ufeff\ufffe\uffff]")
 KEYWORDS = {"null": None, "~": None, "": None, "true": True, "false": False}
 SPELLINGS = {
     spelling: value for word, value in KEYWORDS.items() for spelling in (word, word.title(), word.upper())

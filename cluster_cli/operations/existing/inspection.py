@@ -27,13 +27,14 @@ PRECHECKS = {service.name: service.precheck for service in SERVICES if service.p
 PROGRAM_DIR = Path(__file__).parent / "on_node"
 TIMEOUT_SECONDS = 90
 RUN_ALL = """
-import contextlib, io, json, sys, traceback
+import contextlib, io, json, sys
 def run(source, arguments):
     sys.argv, out = ["-c", *arguments], io.StringIO()
     try:
         with contextlib.redirect_stdout(out):
             exec(compile(source, "program", "exec"), {{"__name__": "__main__"}})
     except Exception:
+        import traceback
         return [1, "", traceback.format_exc()]
     return [0, out.getvalue(), ""]
 json.dump({{name: run(*program) for name, program in json.loads({programs!r}).items()}}, sys.stdout)

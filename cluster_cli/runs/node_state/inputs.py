@@ -2,8 +2,9 @@
 
 import hashlib
 import json
+import os
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from threading import Thread
 from typing import Any
@@ -81,11 +82,22 @@ def program_digest() -> bytes:
     for root in dict.fromkeys(
         (PACKAGE, bundled_path("cluster_node"), bundled_path("roles"), bundled_path("playbooks"))
     ):
-        for path in sorted(root.rglob("*")):
-            if path.is_file() and path.suffix != ".pyc":
-                hasher.update(f"{path.relative_to(root)}\0".encode())
-                hasher.update(path.read_bytes())
+        for name, content in source_files(str(root)):
+            hasher.update(os.fsencode(name) + b"\0" + content)
     return hasher.digest()
+
+
+def source_files(folder: str, prefix: str = "") -> Iterator[tuple[str, bytes]]:
+    """Yield the relative path and the content of each file below a directory, sorted by path. Skip bytecode.
+
+    This function avoids pathlib, whose objects take longer to create than the files take to read.
+    """
+    for entry in sorted(os.scandir(folder), key=lambda entry: entry.name):
+        if entry.is_file():
+            with open(entry, "rb", buffering=0) as file:  # noqa: PTH123
+                yield prefix + entry.name, file.read()
+        elif entry.is_dir(follow_symlinks=False) and entry.name != "__pycache__":
+            yield from source_files(entry.path, f"{prefix}{entry.name}/")
 
 
 @cache
