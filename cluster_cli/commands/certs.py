@@ -129,9 +129,9 @@ def authority(cluster: Path) -> None:
     cluster certs authority -C shop > root.pem
     curl --cacert root.pem https://10.0.0.100/
     """
+    from cluster_cli.base.certificates import fingerprint, read_chain
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
-    from cluster_cli.services.certificates.reading import fingerprint, read_chain
 
     tls_authority = tls_authority_of(Workspace.open(cluster))
     is_new = not tls_authority.exists()
@@ -170,6 +170,7 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
     """
     from datetime import timedelta
 
+    from cluster_cli.base.certificates import now
     from cluster_cli.base.current_user import current_session
     from cluster_cli.commands.show.passphrase import read_passphrase
     from cluster_cli.render.page import page_urls
@@ -178,7 +179,6 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
     from cluster_cli.security.certificates.browser import pkcs12_bundle
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
     from cluster_cli.security.certificates.offline_root import refuse_to_overwrite, write_key_file
-    from cluster_cli.services.certificates.reading import now
 
     workspace = Workspace.open(cluster)
     authority = tls_authority_of(workspace)

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from cluster_cli.base.certificates import covers, describe, now, read_chain
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.contract.certificate_files import frontend_certificate
@@ -13,7 +14,6 @@ from cluster_cli.security.certificates.acme_account import account_key
 from cluster_cli.security.certificates.acme_order import AcmeService, order_certificate
 from cluster_cli.security.certificates.external import ExternalCertificate, acme_certificate, acme_secret_name
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import covers, describe, now, read_chain
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.walks import server_certificates

@@ -4,13 +4,13 @@ from collections.abc import Iterator, Mapping
 from math import ceil
 from typing import Any
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.declarations import RestartableUnit
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.by_node import balancer_of
-from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.load_balancers import LoadBalancer, VirtualIp
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.virtual_ips import prefix_length, virtual_router_id, vrrp_network

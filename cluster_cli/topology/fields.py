@@ -11,6 +11,8 @@ from pydantic import BeforeValidator, Field, GetCoreSchemaHandler, GetJsonSchema
 from pydantic.json_schema import JsonSchemaValue
 from pydantic_core import CoreSchema, core_schema
 
+from cluster_cli.base.addresses import is_address
+
 DURATION = re.compile(r"(\d{1,9}(?:\.\d{1,6})?)(ms|s|m|h|d)", re.ASCII)
 RANGE_REGEX = r"\[([0-9]+|[a-z]):([0-9]+|[a-z])(:[0-9]+)?\]"
 UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
@@ -366,12 +368,3 @@ def host_port(address: object, port: int) -> str:
 def validate_name(value: str) -> str:
     """Return the value if it is a valid name (a DNS label, RFC 1123). Raises ValueError otherwise."""
     return NAME.check(value)
-
-
-def is_address(value: str) -> bool:
-    """Return whether the text is an IP address rather than a host name."""
-    try:
-        ip_address(value)
-    except ValueError:
-        return False
-    return True

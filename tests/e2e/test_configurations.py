@@ -17,7 +17,7 @@ from threading import Thread
 import pytest
 from cryptography.x509 import load_der_x509_certificate
 
-from cluster_cli.services.certificates.reading import describe
+from cluster_cli.base.certificates import describe
 
 from .conftest import Stack, running_lab
 from .support import application, protocols

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from cluster_cli.base.certificates import to_pem
 from cluster_cli.contract.secret_names import TLS_ISSUING
 from cluster_cli.security.certificates.acme_order import signing_request
 from cluster_cli.security.certificates.authority import (
@@ -23,7 +24,6 @@ from cluster_cli.security.certificates.authority import (
     sign,
 )
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import to_pem
 
 from .conftest import Stack, running_lab
 from .support.client import Load, TlsSettings

@@ -11,11 +11,11 @@ from typing import Any
 
 from cryptography.x509 import Certificate, load_der_x509_certificate
 
+from cluster_cli.base.certificates import describe, read_chain, to_pem
 from cluster_cli.contract.secret_names import TLS_ISSUING
 from cluster_cli.security.certificates.authority import Authority
 from cluster_cli.security.certificates.external import acme_certificate, certificate_from_files
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import describe, read_chain, to_pem
 
 CERT_DIR = "/etc/cluster/certificates"
 

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from datetime import timedelta
 from functools import partial
 
+from cluster_cli.base.certificates import now, to_pem
 from cluster_cli.databases.live import LiveDatabase
 from cluster_cli.databases.shell import find_writer
 from cluster_cli.operations.bench import sysbench
@@ -19,7 +20,6 @@ from cluster_cli.runs.run import Run
 from cluster_cli.security.certificates.authority import private_key_pem
 from cluster_cli.security.certificates.client import client_certificate
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
-from cluster_cli.services.certificates.reading import now, to_pem
 
 CERTIFICATE_LIFETIME = timedelta(hours=1)
 

@@ -8,12 +8,12 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding
 
+from cluster_cli.base.certificates import now, split_names
 from cluster_cli.contract.certificate_files import folder
 from cluster_cli.contract.host import Host
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.certificates.authority import Terms, private_key_pem, sign
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
-from cluster_cli.services.certificates.reading import now, split_names
 
 LIFETIME, AGE = timedelta(days=1), timedelta(days=2)
 

@@ -5,12 +5,12 @@ from collections.abc import Iterable, Sequence
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.adopt.source import Sourced
 from cluster_cli.operations.adopt.yaml_text import to_yaml
 from cluster_cli.operations.machine_lists.machine import ListedMachine
 from cluster_cli.topology.base import DEFAULT_USER
-from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.model import Ssh
 
 DEFAULT_PREFIX_LENGTH = 24

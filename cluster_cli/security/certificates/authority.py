@@ -19,8 +19,7 @@ from cryptography.hazmat.primitives.serialization import (
 )
 from cryptography.x509.oid import NameOID
 
-from cluster_cli.base.errors import ClusterError
-from cluster_cli.services.certificates.reading import (
+from cluster_cli.base.certificates import (
     PURPOSES,
     CertificateInfo,
     derive_public_key,
@@ -30,6 +29,7 @@ from cluster_cli.services.certificates.reading import (
     read_chain,
     to_pem,
 )
+from cluster_cli.base.errors import ClusterError
 
 CLOCK_SKEW = timedelta(minutes=5)
 ROOT_LIFETIME = timedelta(days=3652)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.base.certificates import now
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import topology_error
@@ -11,7 +12,6 @@ from cluster_cli.security.certificates.authority import Scope
 from cluster_cli.security.certificates.external import certificate_from_files, certificate_problems
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import now
 from cluster_cli.services.certificates.status import certificate_rows, parse_output
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.problems import Problem

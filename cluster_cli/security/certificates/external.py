@@ -7,10 +7,7 @@ from pathlib import Path
 
 from cryptography import x509
 
-from cluster_cli.base.errors import ClusterError
-from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.security.secrets.vault import Vault, VaultKey
-from cluster_cli.services.certificates.reading import (
+from cluster_cli.base.certificates import (
     covers,
     derive_public_key,
     describe,
@@ -18,6 +15,9 @@ from cluster_cli.services.certificates.reading import (
     is_signed_by,
     read_chain,
 )
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.security.secrets.store import Secrets
+from cluster_cli.security.secrets.vault import Vault, VaultKey
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
 

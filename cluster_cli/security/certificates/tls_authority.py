@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
+from cluster_cli.base.certificates import describe, now, to_pem
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.secret_names import TLS_ISSUING, TLS_ROOT
 from cluster_cli.security.certificates.authority import (
@@ -21,7 +22,6 @@ from cluster_cli.security.certificates.authority import (
     unusable_reason,
 )
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import describe, now, to_pem
 
 Values = Mapping[str, str]
 

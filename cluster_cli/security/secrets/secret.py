@@ -1,15 +1,18 @@
-"""Define the stored form of a secret, which has one value, or two values during a rotation."""
+"""Define the stored form of a secret, which has one value, or two values during a rotation.
 
+Every Ansible process imports this module, so it avoids pydantic, which is slow to import.
+"""
+
+from dataclasses import dataclass, field, fields, replace
 from datetime import datetime
-from typing import Annotated, Any, Literal
-
-from pydantic import BaseModel, ConfigDict, Field
+from typing import Any, Literal
 
 Step = Literal["accept", "use", "drop"]
 STEPS: tuple[Step, ...] = ("accept", "use", "drop")
 
 
-class Secret(BaseModel):
+@dataclass(frozen=True, kw_only=True)
+class Secret:
     """The value of a secret, and the state of its rotation.
 
     Attributes:
@@ -22,13 +25,23 @@ class Secret(BaseModel):
             value, which is no longer accepted but is kept until no node has it.
     """
 
-    model_config = ConfigDict(extra="forbid", frozen=True, strict=True, hide_input_in_errors=True)
-
-    value: Annotated[str, Field(min_length=1, repr=False)]
+    value: str = field(repr=False)
     made: str = ""
-    number: Annotated[int, Field(ge=1)] = 1
+    number: int = 1
     step: Step | None = None
-    other: Annotated[str, Field(repr=False)] = ""
+    other: str = field(default="", repr=False)
+
+    def __post_init__(self) -> None:
+        """Raise ValueError if a field is invalid. The message contains no values."""
+        is_valid = {
+            "value": isinstance(self.value, str) and self.value != "",
+            "made": isinstance(self.made, str),
+            "number": type(self.number) is int and self.number >= 1,
+            "step": self.step in (None, *STEPS),
+            "other": isinstance(self.other, str),
+        }
+        if invalid := [name for name, valid in is_valid.items() if not valid]:
+            raise ValueError(f"invalid secret: check {', '.join(invalid)}")
 
     @property
     def accepted_values(self) -> dict[int, str]:
@@ -45,19 +58,23 @@ class Secret(BaseModel):
         """Return the secret after the next step of a rotation. Only the first step uses `new_value`."""
         timestamp = now.isoformat(timespec="seconds")
         if self.step is None:
-            return self.model_copy(update={"step": "accept", "other": new_value})
+            return replace(self, step="accept", other=new_value)
         if self.step == "accept":
-            changed = {"value": self.other, "other": self.value, "number": self.number + 1, "made": timestamp}
-            return self.model_copy(update={"step": "use", **changed})
+            return replace(
+                self, step="use", value=self.other, other=self.value, number=self.number + 1, made=timestamp
+            )
         if self.step == "use":
-            return self.model_copy(update={"step": "drop"})
-        return self.model_copy(update={"step": None, "other": ""})
+            return replace(self, step="drop")
+        return replace(self, step=None, other="")
 
     def to_dict(self) -> dict[str, Any]:
         """Return the fields to store. Fields that have their default value are left out."""
-        return self.model_dump(exclude_defaults=True)
+        return {item.name: value for item in fields(self) if (value := getattr(self, item.name)) != item.default}
 
 
 def parse_secret(stored: Any) -> Secret:
     """Parse a stored secret, which is a map or just the value. Raises ValueError if it is neither."""
-    return Secret.model_validate({"value": stored} if isinstance(stored, str) else stored)
+    try:
+        return Secret(value=stored) if isinstance(stored, str) else Secret(**stored)
+    except TypeError:
+        raise ValueError("invalid secret: expected a string, or a map with `value` and no unknown keys") from None

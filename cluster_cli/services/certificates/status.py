@@ -31,7 +31,7 @@ def certificate_rows(host: Host, chains: Mapping[str, str], now: datetime) -> Ro
 
 def certificate_row(node: str, name: str, chain: str, now: datetime) -> dict[str, Any]:
     """Return the content of a certificate, with a warning if it is missing or expires soon."""
-    from cluster_cli.services.certificates.reading import describe, fingerprint, read_chain
+    from cluster_cli.base.certificates import describe, fingerprint, read_chain
 
     try:
         certificate = read_chain(chain)[0]

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.services.load_balancer.backend_variables import etc_hosts_names, is_drained, weight
 from cluster_cli.topology.backends import Backend
-from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.sources import nodes_by_name

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.contract.connection import Access
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.cache import cached_per_topology
-from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.health_page import health_path, managed_health_path
 from cluster_cli.topology.model import Topology

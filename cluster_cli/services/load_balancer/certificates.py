@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Literal
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.contract.certificate_files import folder, frontend_certificate
 from cluster_cli.contract.declarations import Certificate
 from cluster_cli.topology.by_node import balancer_of
-from cluster_cli.topology.fields import is_address
 from cluster_cli.topology.frontends import Frontend, ServerCertificate
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import virtual_names

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.topology.fields import is_address
+from cluster_cli.base.addresses import is_address
 from cluster_cli.topology.frontends import Frontend, ServerCertificate
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean

@@ -9,10 +9,10 @@ import frontends
 import pytest
 import tls
 
+from cluster_cli.base.certificates import describe, fingerprint, is_key_of, read_chain, split_names
 from cluster_cli.contract.secret_names import TLS_ISSUING
 from cluster_cli.security.certificates.authority import CLOCK_SKEW, Authority, Terms, renewal_reason
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import describe, fingerprint, is_key_of, read_chain, split_names
 
 CERT_DIR = "/etc/cluster/certificates"
 COLLECT = {

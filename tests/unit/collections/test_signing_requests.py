@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
+from cluster_cli.base.certificates import derive_public_key, is_key_of, read_chain
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import signing_requests
 from cluster_cli.security.certificates.authority import new_issuing_ca, new_root_ca, sign
-from cluster_cli.services.certificates.reading import derive_public_key, is_key_of, read_chain
 from tests.unit.security.certificates.test_authority import NOW, SCOPE, TERMS
 
 

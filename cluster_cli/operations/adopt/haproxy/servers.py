@@ -4,10 +4,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.operations.adopt.haproxy.sections import Line
 from cluster_cli.operations.adopt.names import unique_names
 from cluster_cli.operations.adopt.source import Sourced
-from cluster_cli.topology.fields import duration_text, is_address, milliseconds
+from cluster_cli.topology.fields import duration_text, milliseconds
 
 # These parameters of a `server` line are followed by a value, and have a topology field.
 SETTINGS = ("inter", "fall", "rise", "weight", "port")

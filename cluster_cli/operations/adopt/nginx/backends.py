@@ -5,11 +5,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.operations.adopt.names import valid_name
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.nginx.locations import location_settings
 from cluster_cli.operations.adopt.source import CopyError, ReviewNote, Sourced, source_lines, strip_sources
-from cluster_cli.topology.fields import is_address
 
 TARGET = re.compile(r"(?:(?P<scheme>https?)://)?(?P<host>\[[^]]+\]|[^:/]+)(?::(?P<port>\d+))?(?P<uri>/.*)?")
 BALANCE_METHODS = {

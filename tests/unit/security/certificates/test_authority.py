@@ -11,6 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
+from cluster_cli.base.certificates import describe, read_chain, to_pem
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.security.certificates.authority import (
     ISSUING_LIFETIME,
@@ -25,7 +26,6 @@ from cluster_cli.security.certificates.authority import (
     sign,
     unusable_reason,
 )
-from cluster_cli.services.certificates.reading import describe, read_chain, to_pem
 
 NOW = datetime(2026, 3, 1, 12, 0, tzinfo=UTC)
 DAY = timedelta(days=1)

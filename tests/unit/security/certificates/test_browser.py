@@ -7,9 +7,9 @@ from cryptography import x509
 from cryptography.hazmat.primitives.serialization.pkcs12 import load_key_and_certificates
 from cryptography.x509.verification import PolicyBuilder, Store, VerificationError
 
+from cluster_cli.base.certificates import common_name, describe, is_signed_by
 from cluster_cli.security.certificates.authority import Scope, new_issuing_ca, new_root_ca
 from cluster_cli.security.certificates.browser import pkcs12_bundle
-from cluster_cli.services.certificates.reading import common_name, describe, is_signed_by
 
 NOW = datetime.now(UTC).replace(microsecond=0)
 ROOT = new_root_ca("shop", NOW)

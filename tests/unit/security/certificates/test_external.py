@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from cluster_cli.base.certificates import covers, describe, read_chain, to_pem
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.security.certificates.authority import Authority, Scope, Terms, new_issuing_ca, new_root_ca, sign
 from cluster_cli.security.certificates.external import (
@@ -13,7 +14,6 @@ from cluster_cli.security.certificates.external import (
     certificate_problems,
 )
 from cluster_cli.security.secrets.vault import VaultKey, encrypt
-from cluster_cli.services.certificates.reading import covers, describe, read_chain, to_pem
 from tests.unit.security.certificates.test_authority import KEY, private_key_pem, request
 
 NOW = datetime(2026, 3, 1, tzinfo=UTC)

@@ -7,6 +7,7 @@ import pytest
 from cluster_cli.security.secrets.secret import STEPS, Secret, parse_secret
 
 NOW = datetime(2026, 11, 20, 10, 0, tzinfo=UTC)
+WRONG_FIELDS = (("stp", "use"), ("step", "hidden"), ("number", 0), ("number", True), ("made", 7), ("other", None))
 OLD = Secret(value="old", made="2025-01-01T00:00:00+00:00")
 
 
@@ -58,11 +59,24 @@ def test_a_plain_text_is_a_secret_without_a_date() -> None:
     assert parse_secret("hidden") == Secret(value="hidden")
 
 
-@pytest.mark.parametrize("plain", [7, None, [], {}, {"value": ""}, {"value": "x", "stp": "use"}, {"value": 7}])
+@pytest.mark.parametrize(
+    "plain",
+    [
+        7,
+        None,
+        [],
+        {},
+        {"value": ""},
+        {"value": 7},
+        {"value": ["hidden"]},
+        {"hidden": "x"},
+        *({"value": "hidden", key: wrong} for key, wrong in WRONG_FIELDS),
+    ],
+)
 def test_the_error_for_an_invalid_secret_does_not_show_its_value(plain: object) -> None:
-    with pytest.raises(ValueError, match="validation error") as caught:
+    with pytest.raises(ValueError, match="invalid secret") as caught:
         parse_secret(plain)
-    assert "input_value" not in str(caught.value)
+    assert "hidden" not in str(caught.value)
 
 
 def test_repr_contains_no_value() -> None:

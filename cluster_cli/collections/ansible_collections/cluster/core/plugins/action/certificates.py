@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from cluster_cli.base.certificates import describe, now, read_chain, split_names, to_pem
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.security.certificates.authority import Authority, Scope, Terms, expiry_time, renewal_reason, sign
 from cluster_cli.security.certificates.external import (
@@ -19,7 +20,6 @@ from cluster_cli.security.certificates.external import (
 )
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.reading import describe, now, read_chain, split_names, to_pem
 
 FOLDER = "/etc/cluster/certificates"
 DEFAULTS = {"names": [], "addresses": [], "usage": "server", "source": "authority"}

@@ -15,8 +15,8 @@ from cryptography.hazmat.primitives.serialization import (
 )
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.topology.fields import is_address
 
 PURPOSES = {
     "server": frozenset({ExtendedKeyUsageOID.SERVER_AUTH}),
