@@ -59,7 +59,7 @@ def kill_leftovers(state: Path) -> list[int]:
         state: The cluster's state directory. The caller must hold the cluster's lock.
     """
     mark = f"{RUN_FOLDER_VARIABLE}={state}/runs/".encode()
-    pids = [pid for pid, _ in supervise.process_parents() if mark in environment_of(pid)]
+    pids = [pid for pid in supervise.process_ids() if mark in environment_of(pid)]
     pids = [pid for pid in pids if not supervise.is_shared_connection(pid)]
     for pid in pids:
         with suppress(ProcessLookupError):

@@ -89,7 +89,7 @@ def wait_for_descendants(seconds: float) -> None:
     """
     deadline = monotonic() + seconds
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])
-    while list(descendants(os.getpid())) and monotonic() < deadline:
+    while remaining_processes() and monotonic() < deadline:
         signal.sigtimedwait([signal.SIGCHLD], POLL_SECONDS)
         reap()
 
@@ -97,7 +97,7 @@ def wait_for_descendants(seconds: float) -> None:
 def kill_descendants(seconds: float) -> None:
     """Kill the remaining processes, repeatedly if necessary."""
     deadline = monotonic() + seconds
-    while (remaining := list(descendants(os.getpid()))) and monotonic() < deadline:
+    while (remaining := remaining_processes()) and monotonic() < deadline:
         for pid in remaining:
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
@@ -110,6 +110,11 @@ def reap() -> None:
     with suppress(ChildProcessError):
         while os.waitpid(-1, os.WNOHANG)[0]:
             pass
+
+
+def remaining_processes() -> list[int]:
+    """Return the processes that this supervisor must stop."""
+    return list(descendants(os.getpid())) if has_children() else []
 
 
 def descendants(ancestor: int) -> Iterator[int]:
@@ -125,13 +130,25 @@ def descendants(ancestor: int) -> Iterator[int]:
             pending += children.get(pid, ())
 
 
+def has_children() -> bool:
+    """Return whether this process has a child. This is much faster than reading the process list."""
+    try:
+        os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+    except ChildProcessError:
+        return False
+    return True
+
+
+def process_ids() -> list[int]:
+    """Return the IDs of all processes."""
+    return [int(entry.name) for entry in os.scandir("/proc") if entry.name.isdecimal()]
+
+
 def process_parents() -> Iterator[tuple[int, int]]:
     """Yield the ID and the parent's ID of every process, from /proc/PID/stat (proc(5))."""
-    for entry in Path("/proc").iterdir():
-        if entry.name.isdecimal():
-            with suppress(OSError):
-                fields = (entry / "stat").read_text(errors="replace").rpartition(")")[2].split()
-                yield int(entry.name), int(fields[1])
+    for pid in process_ids():
+        with suppress(OSError):
+            yield pid, int(Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()[1])
 
 
 def is_shared_connection(pid: int) -> bool:
