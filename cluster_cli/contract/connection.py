@@ -13,6 +13,7 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Node, Ssh, Topology
 
 SSH_PORT = 22
+KEEPALIVE_SECONDS, KEEPALIVE_COUNT = 5, 3  # a connection is closed after this many unanswered keepalives
 SEPARATORS = re.compile(r"""[\s"'\\]""")  # ssh and Ansible treat these characters as separators or quotes
 
 
@@ -73,8 +74,8 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
         "HashKnownHosts=no",
         "BatchMode=yes",
         "ConnectTimeout=10",
-        "ServerAliveInterval=5",
-        "ServerAliveCountMax=3",
+        f"ServerAliveInterval={KEEPALIVE_SECONDS}",
+        f"ServerAliveCountMax={KEEPALIVE_COUNT}",
         "LogLevel=ERROR",  # otherwise the SSH login banner would be in every error message
     ]
     if is_lab:  # traffic stays on this machine, so avoid the post-quantum key exchange, which is six times slower

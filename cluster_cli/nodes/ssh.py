@@ -36,12 +36,17 @@ class CommandResult:
         return Exit.FAILED if self.reached else Exit.UNREACHABLE
 
 
+def control_path_option(host: Host) -> str:
+    """Return the SSH option that names the socket of a node's shared connection."""
+    return path_option("ControlPath", f"{host.vars['ansible_control_path_dir']}/%C")
+
+
 def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
     """Return the ssh command line for a node. It ends with the destination, and has no remote command."""
     host_vars = host.vars
     # ssh uses the first value of an option, so the caller's options override the options below
     args = ["ssh", *(arg for option in options for arg in ("-o", option))]
-    args += ["-o", path_option("ControlPath", f"{host_vars['ansible_control_path_dir']}/%C")]
+    args += ["-o", control_path_option(host)]
     args += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
     args += shlex.split(str(host_vars["ansible_ssh_common_args"]))
     if "ansible_ssh_private_key_file" in host_vars:

@@ -144,13 +144,14 @@ def up(
         remove(run, to_remove)
     else:
         postpone_removal(run, to_remove)
-    if verifying:
-        nodes_to_verify = reachable if len(reachable) < len(inventory.hosts) else ()
+    remaining = [name for name in reachable if name not in lost_nodes]
+    if verifying and remaining:
+        nodes_to_verify = remaining if len(remaining) < len(inventory.hosts) else ()
         roles = roles_to_verify(stages, outcome.converged, set(inventory.groups()), all_stages=not only)
         if roles is not None:
             outcome.verified = verify_run(run, nodes_to_verify, roles)
     if outcome.converged.failed or lost_nodes or (outcome.verified and not outcome.verified.ok):
-        delete_records(run, [name for name in reachable if name not in lost_nodes])
+        delete_records(run, remaining)
     else:
         # New certificates and replicated database changes also alter nodes that had no role to apply. In these
         # cases, the records of applied roles must be renewed on all nodes.

@@ -135,6 +135,8 @@ def short_task_name(name: str) -> str:
 
 def result_message(status: TaskStatus, module: str, res: RawData) -> str:
     """Return a failed task's error message. For a task that changed something, return how it affected services."""
+    if status == "unreachable" and "Mitogen was disconnected" in str(res.get("msg")):
+        return "the SSH connection was lost during this task"  # Mitogen's own text suggests a bug
     if status in ("failed", "unreachable"):
         return error_message(res)
     return describe_effect(module, res) if status == "changed" else ""

@@ -1,20 +1,15 @@
 """Speed Ansible up: use Mitogen's strategy if it is compatible, and load only the required collection.
 
 Mitogen reuses one Python process per node instead of starting a process per task. Tasks behave the same with it.
-"""
 
-from __future__ import annotations
+scripts/molecule imports this module outside the virtual environment, so it must not import the topology.
+"""
 
 import os
 import sys
-from dataclasses import replace
 from importlib.metadata import PackageNotFoundError, version
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:  # scripts/molecule runs without these packages
-    from cluster_cli.render.inventory import Inventory
 
 from cluster_cli.base.paths import PACKAGE
 
@@ -48,20 +43,6 @@ def launcher() -> list[str]:
     if strategy().get("ANSIBLE_STRATEGY") != OWN_STRATEGY:
         return []
     return [sys.executable, "-P", "-m", "cluster_cli.runs.quick_start"]
-
-
-def with_one_python(inventory: Inventory) -> Inventory:
-    """Return a copy of the inventory that makes Mitogen start one Python process on each node instead of two.
-
-    By default, Mitogen starts one process as the login user. That process starts a second one as root, which runs
-    all tasks. This wastes time, because both processes receive and compile the same modules.
-
-    The copy also disables the compression of SSH, because Mitogen compresses modules itself.
-    """
-    root_vars = {"ansible_become": False, "ansible_python_interpreter": "sudo -n -H /usr/bin/python3"}
-    new_vars = ({**host.vars, **(root_vars if host.vars["ansible_become"] else {})} for host in inventory.hosts)
-    hosts = (replace(host, vars=variables) for host, variables in zip(inventory.hosts, new_vars, strict=True))
-    return replace(inventory, hosts=tuple(hosts)).with_vars({"mitogen_ssh_compression": False})
 
 
 def collections() -> dict[str, str]:

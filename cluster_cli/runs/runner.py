@@ -22,14 +22,9 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.inventory_file import format_inventory
 from cluster_cli.render.stages import STAGES_THAT_MAY_FAIL, Stage
 from cluster_cli.runs.ansible_events import Translator, failed_hosts
-from cluster_cli.runs.ansible_settings import (
-    WITHOUT_ARGUMENT_CHECKS,
-    collections,
-    launcher,
-    strategy,
-    with_one_python,
-)
+from cluster_cli.runs.ansible_settings import WITHOUT_ARGUMENT_CHECKS, collections, launcher, strategy
 from cluster_cli.runs.leftovers import RUN_FOLDER_VARIABLE, SupervisedCommand
+from cluster_cli.runs.mitogen_inventory import for_mitogen
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.service_effects import CheckModeCorrector
 from cluster_cli.runs.stopping import StopController
@@ -89,7 +84,8 @@ def converge(
     Args:
         folder: The run's directory. The inventory is written there and, with `debug`, also Ansible's output.
         limit: The nodes to run on. If it is empty, all nodes are used.
-        keep_sessions: Whether the sessions to the nodes stay open. By default, they are closed while Ansible runs.
+        keep_sessions: Whether the sessions to the nodes stay open. If so, Mitogen uses their SSH connections.
+            By default, the sessions are closed while Ansible runs.
         check: Whether to use Ansible's check mode, which changes nothing.
         redact: Removes secrets from output and files.
         user_playbook: The settings for a user playbook. Set this only if that playbook is the only stage.
@@ -100,10 +96,10 @@ def converge(
         AnsibleOutput(folder / "ansible.log" if debug else None, redact) as output,
     ):
         inventory_file = (user_playbook.inventory_folder(data_dir) if user_playbook else folder) / "inventory.json"
-        write_private(
-            inventory_file,
-            format_inventory(with_one_python(inventory) if strategy() and not user_playbook else inventory),
-        )
+        if strategy() and not user_playbook:
+            with_roles = {host.name for host in inventory.hosts if host.groups}
+            inventory = for_mitogen(inventory, connected=with_roles if keep_sessions else ())
+        write_private(inventory_file, format_inventory(inventory))
         stopper = StopController(data_dir / "stop", emit)
         translator = Translator(emit, time.monotonic, redact, stages[0] if user_playbook else None)  # type: ignore[arg-type]
         stopper.stage = lambda: translator.name

@@ -15,7 +15,7 @@ from cluster_cli.runs.leftovers import kill_leftovers
 from .conftest import Stack
 from .support.client import Load
 from .support.command import CLUSTER, Done, cluster, start, wait_for
-from .support.data_tier import DRILL
+from .support.data_tier import DRILL, only_in_drills
 
 
 def check_error_format(done: Done) -> None:
@@ -210,6 +210,24 @@ def test_two_ctrl_c_stop_at_once(stack: Stack, tmp_path: Path) -> None:
     assert process.returncode == 130, err
     assert kill_leftovers(stack.workspace.paths.state) == []
     assert time.monotonic() - start_time < (5 if DRILL else 20)  # `make test` runs other labs in parallel
+
+
+@only_in_drills
+def test_a_node_that_freezes_during_a_run_does_not_hold_up_the_others(stack: Stack) -> None:
+    for node in ("web1", "web2"):
+        stack.on(node, "echo broken > /etc/nginx/nginx.conf")
+    process = start_up_until(stack, "ssh_trust")
+    stack.lab.pause("web2")
+    try:
+        _, err = process.communicate(timeout=150)  # Mitogen's default would wait for 300 s
+    finally:
+        stack.lab.unpause("web2")
+    assert process.returncode == 4, err
+    assert "the SSH connection was lost during this task" in err
+    assert "web2: check failed" not in err
+    assert "broken" not in stack.on("web1", "cat /etc/nginx/nginx.conf")
+    done = cluster("up", stack.folder)
+    assert done.code == 0, done
 
 
 def test_up_repairs_the_cluster_after_a_killed_run(stack: Stack) -> None:

@@ -22,6 +22,6 @@ class InventoryModule(Topology):  # type: ignore[misc]
 
     def render(self, workspace: Any) -> Any:
         """Return the hosts as the runner of `cluster up` passes them to Ansible."""
-        from cluster_cli.runs.ansible_settings import with_one_python
+        from cluster_cli.runs.mitogen_inventory import for_mitogen
 
-        return with_one_python(super().render(workspace))
+        return for_mitogen(super().render(workspace))
