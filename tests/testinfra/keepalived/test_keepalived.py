@@ -9,6 +9,8 @@ import pytest
 import sandbox
 import units
 
+from cluster_cli.nodes.collect import collect_all
+
 COLLECT = {
     "sandbox": sandbox.question("keepalived"),
     "watch": units.state("cluster-vip-watch"),
@@ -70,14 +72,33 @@ def virtual_addresses(inventory):
     return candidates
 
 
-def test_every_virtual_address_has_exactly_one_holder(inventory, observed_on):
+def holders_of(address, results):
+    """Return the nodes that hold an address, given the results of COLLECT by node."""
+    return [name for name, outcomes in results.items() if address in outcomes["addresses"].stdout.split()]
+
+
+def read_addresses_again(nodes):
+    """Return new results of the question "addresses", by node. Every node must answer."""
+    results = collect_all((node, {"addresses": COLLECT["addresses"]}) for node in nodes)
+    for name, outcomes in results.items():
+        assert outcomes["addresses"].rc == 0, (
+            f"cannot read the addresses of {name}: {outcomes['addresses'].stderr}"
+        )
+    return results
+
+
+def test_every_virtual_address_has_exactly_one_holder(inventory, observed_on, record_property):
+    """The nodes answer at different moments. A moving address can appear twice or not at all, so ask again."""
     for address, nodes in virtual_addresses(inventory).items():
         results = {node.name: observed_on(node.name) for node in nodes}
         unknown = [name for name, outcomes in results.items() if "addresses" not in outcomes]
         if unknown:
             pytest.skip(f"{', '.join(unknown)} was not checked, so its addresses are unknown")
-        holders = [name for name, outcomes in results.items() if address in outcomes["addresses"].stdout.split()]
-        assert len(holders) == 1, f"{address} is held by {holders or 'no node'}"
+        if len(first := holders_of(address, results)) != 1:
+            holders = holders_of(address, read_addresses_again(nodes))
+            assert len(holders) == 1, f"{address} is held by {' and '.join(holders) or 'no node'}"
+            change = f"{address} was seen on {' and '.join(first) or 'no node'}, and then only on {holders[0]}"
+            record_property("note", f"{change}; for the reason, run on that node: journalctl -u keepalived")
 
 
 def test_every_virtual_address_serves_clients_unless_it_is_fenced(asked, shut):
