@@ -13,7 +13,8 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Node, Ssh, Topology
 
 SSH_PORT = 22
-KEEPALIVE_SECONDS, KEEPALIVE_COUNT = 5, 3  # a connection is closed after this many unanswered keepalives
+KEEPALIVE_SECONDS = 5
+KEEPALIVE_COUNT = 3  # a connection is closed after this many unanswered keepalives
 SEPARATORS = re.compile(r"""[\s"'\\]""")  # ssh and Ansible treat these characters as separators or quotes
 
 

@@ -90,7 +90,7 @@ def program_digest() -> bytes:
 def source_files(folder: str, prefix: str = "") -> Iterator[tuple[str, bytes]]:
     """Yield the relative path and the content of each file below a directory, sorted by path. Skip bytecode.
 
-    This function avoids pathlib, whose objects take longer to create than the files take to read.
+    This function avoids pathlib, because creating a Path for every file is slow.
     """
     for entry in sorted(os.scandir(folder), key=lambda entry: entry.name):
         if entry.is_file():
