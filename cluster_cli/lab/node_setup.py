@@ -19,34 +19,38 @@ from cluster_cli.nodes.lock.program import taken_reply
 BOOT_SECONDS = 90
 SSH_SECONDS = 20
 
-# Waits for the boot. $1: the node's name, $2: its address, $3: the time limit in seconds.
-# While a database server is waiting for its peers, the boot does not finish. If only such a server is still
-# starting, the script stops waiting, because `up` needs access to the node in order to recover the database.
-# At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
-# both. Otherwise Ansible roles would be unable to write them: Ansible replaces a file by renaming a new file to
-# its path, and that fails for a mounted file.
-BOOT_SCRIPT = r"""set -eu
+# Waits for the boot. $3: the time limit in seconds.
+# While a database server or etcd is waiting for its peers, the boot does not finish. If only such servers are
+# still starting, the script stops waiting, because `up` needs access to the node in order to recover them.
+WAIT_SCRIPT = r"""set -eu
 end=$(($(date +%s) + $3))
-only_a_database_starts() {
+only_waits_for_peers() {
   systemctl list-jobs --no-legend | awk '$4 != "running" { next }
-    $2 ~ /^(mariadb|mysql)\.service$/ { waits = 1; next } { other = 1 } END { exit !waits || other }'
+    $2 ~ /^(mariadb|mysql|etcd)\.service$/ { waits = 1; next } { other = 1 } END { exit !waits || other }'
 }
 while :; do
   state=$(timeout 1 systemctl is-system-running --wait 2>/dev/null || true)
   case $state in running|degraded) break ;; esac
-  if systemctl -q is-active ssh && only_a_database_starts; then break; fi
+  if systemctl -q is-active ssh && only_waits_for_peers; then break; fi
   if [ "$(date +%s)" -ge $end ]; then
     echo "systemd is still '${state:-starting}' after $3 s: $(systemctl list-jobs --no-legend | head -3)" >&2
     exit 9
   fi
   sleep 0.1
 done
-for file in hosts hostname; do
+"""
+
+# Gives the node its own /etc/hosts and /etc/hostname. $1: the node's name, $2: its address.
+# At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
+# both. Otherwise Ansible roles would be unable to write them: Ansible replaces a file by renaming a new file to
+# its path, and that fails for a mounted file.
+HOST_FILES_SCRIPT = r"""for file in hosts hostname; do
   if grep -q " /etc/$file " /proc/mounts; then umount "/etc/$file"; fi
 done
 [ -s /etc/hostname ] || echo "$1" > /etc/hostname
 [ -s /etc/hosts ] || printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s %s\n' "$2" "$1" > /etc/hosts
 """
+BOOT_SCRIPT = WAIT_SCRIPT + HOST_FILES_SCRIPT
 
 # Gives a user SSH access and sudo. $4: the user, $5: the public key.
 # If authorized_keys already contains the key, the file is not changed, because a role may manage it.
