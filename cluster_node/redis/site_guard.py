@@ -63,11 +63,14 @@ class Guard:
 
     def set_priority(self, server: Connection, priority: int) -> None:
         """Set the priority of the server, unless a command is promoting the server right now."""
-        if int(server.call("CONFIG", "GET", "replica-priority")[1]) != PREFERRED_PRIORITY:
+        current = int(server.call("CONFIG", "GET", "replica-priority")[1])
+        if current != PREFERRED_PRIORITY:
             self.not_preferred_at = seconds_since_boot()
         elif seconds_since_boot() - self.not_preferred_at < PREFERRED_SECONDS:
             return
-        set_config(server, "replica-priority", priority)
+        # `set_config` would read the priority again, and overwrite a preference that was set in the meantime.
+        if current != priority:
+            server.call("CONFIG", "SET", "replica-priority", priority)
 
     def allow_writes(self, server: Connection, *, is_primary: bool) -> None:
         """Allow writes again.

@@ -21,7 +21,9 @@ def take_over(settings: Settings) -> None:
         return
     reason = f"too few Sentinels report that {old_primary} is down; a majority is needed"
     wait_for(lambda: has_lease_expired(settings), 2 * SILENT_SECONDS, reason, PERIOD / 2)
-    with prefer_replica(settings, settings.address):
+    # The first Sentinel that notices the preference may promote this server at once. The Sentinels then no longer
+    # list it as a replica, so waiting for all of them to show its priority would fail.
+    with prefer_replica(settings, settings.address, stop_waiting=lambda: is_primary(settings)):
         promote(settings, old_primary)
     # The new primary accepts writes only if it has a replica, so make this site's other servers follow it now.
     # Sentinel would do that too, but only after waiting for the replicas at the lost site.
@@ -29,11 +31,16 @@ def take_over(settings: Settings) -> None:
     query_all(others, lambda address: call_server(settings, address, "REPLICAOF", settings.address, settings.port))
 
 
+def is_primary(settings: Settings) -> bool:
+    """Return whether this node's server is a primary."""
+    return not query_server(settings, settings.address).follows
+
+
 def promote(settings: Settings, old_primary: str) -> None:
     """Request a failover and wait for it. Ignore a refusal if this server becomes the primary anyway."""
     refusal = None
     try:
-        if query_server(settings, settings.address).follows:
+        if not is_primary(settings):
             start_failover(settings, old_primary)
     except RefusedError as error:
         refusal = error

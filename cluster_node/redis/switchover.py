@@ -4,7 +4,7 @@ With Sentinel alone, the old primary would accept writes until the replica has t
 This module therefore pauses writes during the switchover, until the old primary is a replica of the new primary.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 
 from cluster_node.base.errors import RefusedError
@@ -69,15 +69,20 @@ def connected_replicas(settings: Settings, old_primary: str) -> dict[str, str]:
 
 
 @contextmanager
-def prefer_replica(settings: Settings, new_primary: str) -> Iterator[None]:
-    """Make Sentinel prefer the replica at `new_primary` in a `with` block. Do nothing if the address is empty."""
+def prefer_replica(
+    settings: Settings, new_primary: str, stop_waiting: Callable[[], bool] = lambda: False
+) -> Iterator[None]:
+    """Make Sentinel prefer the replica at `new_primary` in a `with` block. Do nothing if the address is empty.
+
+    The block begins when all Sentinels know of the preference, or when `stop_waiting` returns true.
+    """
     if not new_primary:
         yield
         return
     call_server(settings, new_primary, "CONFIG", "SET", "replica-priority", PREFERRED_PRIORITY)
     try:
         wait_for(
-            lambda: sentinels_know_priority(settings, new_primary),
+            lambda: sentinels_know_priority(settings, new_primary) or stop_waiting(),
             NOTICE_SECONDS,
             "not all Sentinels have noticed the replica's new priority",
         )

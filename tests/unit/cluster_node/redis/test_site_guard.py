@@ -52,6 +52,19 @@ def test_only_replicas_at_the_site_of_the_primary_can_be_promoted(node, primary,
     assert node.config["replica-priority"] == priority
 
 
+def test_a_preference_that_is_set_during_a_check_is_kept(node):
+    node.follows, node.config["replica-priority"], call = "w1", 0, node.call
+
+    def prefer_after_first_call(*args):
+        reply = call(*args)
+        node.config["replica-priority"], node.call = 1, call
+        return reply
+
+    node.call = prefer_after_first_call
+    node.check()
+    assert node.config["replica-priority"] == 1
+
+
 def test_a_preferred_replica_stays_preferred_for_a_while(node):
     node.follows, node.config["replica-priority"] = "w1", 1
     node.check()
