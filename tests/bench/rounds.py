@@ -1,10 +1,11 @@
-"""Measure one round of the comparison: each kind of run, once with each tool.
+"""Measure one round of the comparison: each kind of run with each tool.
 
 The speed of a machine can change within minutes. So all tools do one kind of run before the next kind begins.
 """
 
 from collections.abc import Iterator, Sequence
 
+from cluster_cli.contract.host import Host
 from tests.bench.content import Content, read_contents
 from tests.bench.lab import INITIAL_WEIGHT, new_nodes, reset_nodes, write_topology
 from tests.bench.tools import Tool
@@ -41,8 +42,19 @@ def later_runs(tools: Sequence[Tool]) -> Iterator[tuple[Run, Usage]]:
         for kind, weight in ((NO_CHANGE, INITIAL_WEIGHT), (ONE_CHANGE, INITIAL_WEIGHT + 1)):
             contents: Sequence[Content] = ()
             for tool in tools:
-                reset_nodes(folder)
-                write_topology(folder, weight)
-                tool.prepare(contents)
-                yield (kind, tool.name), measure(hosts, tool.apply)
+                usages = [later_run(tool, hosts, contents, weight) for _ in range(tool.later_run_count)]
+                yield (kind, tool.name), median_run(usages)
                 contents = contents or read_contents(folder)
+
+
+def later_run(tool: Tool, hosts: Sequence[Host], contents: Sequence[Content], weight: int) -> Usage:
+    """Reset the nodes to the initial weight, and measure a run that applies `weight`."""
+    reset_nodes(tool.folder)
+    write_topology(tool.folder, weight)
+    tool.prepare(contents)
+    return measure(hosts, tool.apply)
+
+
+def median_run(usages: Sequence[Usage]) -> Usage:
+    """Return the run with the median elapsed time."""
+    return sorted(usages, key=lambda usage: usage.wall)[len(usages) // 2]

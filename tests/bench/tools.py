@@ -40,6 +40,7 @@ class Tool:
     """A tool that sets up the nodes of the cluster whose topology is in `folder`."""
 
     name: str
+    later_run_count = 1  # how often a round measures each kind of run on nodes that are already set up
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -121,6 +122,7 @@ class Cluster(Tool):
     """`cluster up`, with the verification of all nodes."""
 
     name = "cluster up"
+    later_run_count = 5  # these runs are so short that one disturbance would distort their ratio
 
     def apply(self) -> None:
         run_checked(BIN / "cluster", "up", self.folder, "--yes")
