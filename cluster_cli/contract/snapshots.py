@@ -17,6 +17,8 @@ class Snapshots(FileSet):
         units: The systemd units to stop during a restore, in this order.
         packages: The packages that a backup node needs for the restore test.
         unused_units: The systemd units from `packages` that must not start on the backup node.
+        needs_majority: Whether the service works only if most of its nodes have data. If so, `paths` must be one
+            directory, and all nodes must run all `units`.
         program: A module of `cluster_node` that implements the steps below.
 
     The program implements these steps:
@@ -38,6 +40,7 @@ class Snapshots(FileSet):
     units: tuple[str, ...]
     packages: tuple[str, ...] = ()
     unused_units: tuple[str, ...] = ()
+    needs_majority: bool = False
 
 
 def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topology:

@@ -10,6 +10,10 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 
 MAX_RESTARTS = 5  # after this many automatic restarts, a start counts as failed
+NO_MAJORITY = (
+    "no node reaches a majority of the members. Start the nodes that have the data. If their data is lost, "
+    "restore a backup: run `cluster up --only backup`, then `cluster restore NAME --to cluster`"
+)
 
 
 def start(unit: str) -> None:

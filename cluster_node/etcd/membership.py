@@ -52,8 +52,7 @@ def find_healthy_member(settings: Mapping[str, Any]) -> Client | None:
 
 def log_in(settings: Mapping[str, Any]) -> Client:
     """Return a client that is logged in to a healthy member. Raises RefusedError if none is found in time."""
-    failure = "no node reaches a majority of the cluster. Start the nodes that have the cluster's data"
-    cluster = wait_for(lambda: find_healthy_member(settings), CHANGE_TIMEOUT, failure, POLL_INTERVAL)
+    cluster = wait_for(lambda: find_healthy_member(settings), CHANGE_TIMEOUT, data_unit.NO_MAJORITY, POLL_INTERVAL)
     cluster.log_in()
     return cluster
 

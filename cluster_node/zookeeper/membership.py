@@ -67,7 +67,7 @@ def log_in(settings: Mapping[str, Any]) -> Client:
             if time.monotonic() > deadline:
                 raise
         if time.monotonic() > deadline:
-            raise RefusedError("no node can reach a majority of the ensemble. Start the nodes that have its data")
+            raise RefusedError(data_unit.NO_MAJORITY)
         time.sleep(PERIOD)
 
 

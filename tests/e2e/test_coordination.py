@@ -277,6 +277,32 @@ def test_a_backup_is_tested_and_restored(service: Service) -> None:
     check_up_changes_nothing(service.stack)
 
 
+def test_a_backup_is_restored_after_most_machines_are_lost(lab: Stack, both: list[Service]) -> None:
+    """Two of three members get new machines, and the third boots without its peers."""
+    keys = {}
+    for service in both:
+        service.run("write", service.nodes, "/shop/saved/", 1)
+        keys[service.name] = service.run("read", service.nodes[:1], "/shop/saved/")
+        assert keys[service.name]
+        run_ok("backup", "run", service.name, folder=lab.folder)
+    lab.lab.kill("n1")
+    lab.lab.engine.run("rm", "--force", "--time=0", "e2e-locks-n2", "e2e-locks-n3")
+    for service in both:
+        refused = cluster("up", lab.folder, timeout=MAX_SECONDS)
+        assert refused.code == 1, refused
+        assert "cluster up --only backup" in refused.err, refused
+        up(lab, "--only", "backup")
+        run_ok("restore", service.name, "--to", "cluster", "--yes", folder=lab.folder)
+        undo = cluster("restore", service.name, "--undo", "--yes", "-C", lab.folder)
+        assert "cannot be undone" in undo.err, undo
+    up(lab)
+    for service in both:
+        for node in service.nodes:
+            assert service.run("read", [node], "/shop/saved/") == keys[service.name]
+        run_ok("restore", service.name, "--delete-previous", "--yes", folder=lab.folder)
+    check_up_changes_nothing(lab)
+
+
 def test_a_lost_majority_fires_an_alert(monitored: Stack, service: Service, receiver: Receiver) -> None:
     first, *others = service.nodes
     leaderless = {("CoordinationNoLeader", first)}

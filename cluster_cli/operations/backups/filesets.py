@@ -21,6 +21,7 @@ from cluster_cli.databases.exchange import BACKUP_PROGRAM, start_piped
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.operations.backups.bundle import refuse_not_empty
+from cluster_cli.operations.backups.empty_members import prepare_empty_members, refuse_undo_without_majority
 from cluster_cli.operations.backups.nodes import list_backups
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult, source_node
 from cluster_cli.operations.backups.stopped_services import service_stopped
@@ -179,6 +180,7 @@ def restore_in_place(
         with run.stage("bring", f"Copy the files of {name} to their nodes"):
             for host in hosts:
                 send_backup(source, host, name, backups[host.name], selection)
+            prepare_empty_members(hosts, files)
         with run.stage("exchange", f"Replace the files of {name}"), service_stopped(hosts, files):
             results = {host.name: run_step(host, "put", selection) for host in hosts}
     result["aside"] = {node: node_result["aside"] for node, node_result in results.items()}
@@ -195,6 +197,8 @@ def send_backup(source: Host, host: Host, name: str, backup_id: str, selection: 
 
 def undo(workspace: Workspace, name: str, request: RestoreRequest, yes: bool) -> RestoreResult:
     """Put back the files from before a restore. The restored files are moved aside."""
+    files = file_set(workspace, name)
+    refuse_undo_without_majority([workspace.host(node) for node in files.nodes], files)
     confirm_name(
         name,
         f"{name} will get back its files from before the restore; the restored files will be moved aside",
@@ -231,4 +235,6 @@ def run_step(host: Host, step: str, name: str) -> dict[str, Any]:
     reply = ssh.run(host, f"{EXCHANGE_PROGRAM} {step} {name}", timeout=STEP_SECONDS)
     hint = "fix the cause, and run the same command again"
     hint += f"; to undo the restore: cluster restore {name} --undo" if step in ("receive", "put") else ""
+    if "python3: can't open file" in reply.err:
+        hint = "set up this node for restores: cluster up --only backup; then run the same command again"
     return parse_step_result(reply, f"{host.name}: step `{step}` failed", f"files {name}", hint)

@@ -22,6 +22,7 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
                 units=(engine.unit,),
                 packages=engine.packages,
                 unused_units=(engine.packaged_unit,) if engine.packaged_unit else (),
+                needs_majority=True,
             )
 
 
