@@ -29,7 +29,6 @@ from cluster_node.redis import (
     create,
     live_settings,
     replica_guard,
-    servers,
     site_guard,
     site_promotion,
     start,
@@ -42,7 +41,7 @@ from cluster_node.redis.settings import Settings, read_settings
 
 def check_is_primary(settings: Settings) -> None:
     """Raise RefusedError if this node's server is a replica."""
-    if servers.query_server(settings, settings.address).follows:
+    if not site_promotion.is_primary(settings):
         raise RefusedError("the server is a replica")
 
 

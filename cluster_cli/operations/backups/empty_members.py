@@ -1,10 +1,11 @@
-"""Restore a service that needs a majority to members that have no data, such as replacements for lost machines."""
+"""Handle members without data, such as new machines, when etcd or ZooKeeper is restored."""
 
 import shlex
 from collections.abc import Sequence
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
+from cluster_cli.contract.members import majority
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.nodes import ssh
 from cluster_cli.topology.backup import FileSet
@@ -14,9 +15,10 @@ from cluster_node.backup_files.exchange import PREVIOUS
 def prepare_empty_members(hosts: Sequence[Host], files: FileSet) -> None:
     """Enable the service's units, and create its missing data directories. Raises ClusterError.
 
-    On a node that never joined the service, the units are disabled, so the restore would not start them. The
-    restore moves an empty directory aside like any data, so that an undo leaves the node empty again. Otherwise,
-    members with restored data could overwrite the members that got their previous data back.
+    On a node that never joined the service, the units are disabled, so the restore would not start them.
+
+    The empty directory becomes the node's previous data, which an undo puts back. Without it, the node would keep
+    the restored data after an undo, and could overwrite the data of the other members.
     """
     if isinstance(files, Snapshots) and files.needs_majority:
         command = f"mkdir -p {shlex.join(files.paths)} && systemctl enable --quiet {shlex.join(files.units)}"
@@ -31,7 +33,7 @@ def refuse_undo_without_majority(hosts: Sequence[Host], files: FileSet) -> None:
     command = f"[ ! -d {previous} ] || find {previous} -maxdepth 0 -empty"
     outputs = run_on_members(hosts, command, f"the previous data of {files.name} could not be read")
     empty_nodes = [node for node, output in outputs.items() if previous in output]
-    if 2 * len(empty_nodes) >= len(hosts):
+    if len(hosts) - len(empty_nodes) < majority(hosts):
         raise ClusterError(
             f"the restore of {files.name} cannot be undone",
             where=", ".join(empty_nodes),
