@@ -9,6 +9,11 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 
+# A line for the `config` of a backend with `one_at_a_time`. During a failover, haproxy holds new connections until
+# a server is up. Clients with a short timeout give up and connect again, so without this line, the new primary
+# would get all of their attempts at once.
+REJECT_ABANDONED = "tcp-request content reject if { var(txn.abandoned) -m bool }\n"
+
 
 class ServiceFrontend(Frontend):
     """A frontend for the clients of a service. The frontend and its backend have the same name, `backend`.

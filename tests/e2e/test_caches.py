@@ -85,6 +85,30 @@ with Connection(settings.login, settings.address, settings.port) as server:
     server.call("CONFIG", "SET", "masteruser", "nobody")
     server.call("CLIENT", "KILL", "TYPE", "master")
 '"""
+# Runs on the load balancer. While the primary is disabled, 14 clients connect, and 10 of them give up. Half of the
+# clients send a byte. Prints how many connections reach the primary afterwards.
+IMPATIENT_CLIENTS = """
+import csv, socket, time
+def ask(command):
+    with socket.socket(socket.AF_UNIX) as admin:
+        admin.connect("/run/haproxy/admin.sock")
+        admin.sendall(command.encode() + b"\\n")
+        return admin.makefile().readlines()
+def count():
+    return sum(int(row["stot"]) for row in csv.DictReader(ask("show stat")) if row["svname"] == "{primary}")
+before = count()
+ask("disable server sessions-cache/{primary}")
+clients = [socket.create_connection({address}) for _ in range(14)]
+for client in clients[::2]:
+    client.sendall(bytes([22]))
+time.sleep(0.3)
+for client in clients[:10]:
+    client.close()
+time.sleep(0.3)
+ask("enable server sessions-cache/{primary}")
+time.sleep(2)
+print(count() - before)
+"""
 DRILL_PREFIX = "cache/sessions"  # name prefix of the drills for this cache
 RESULTS: list[tuple[str, ...]] = []
 
@@ -391,6 +415,15 @@ def test_a_primary_that_returns_during_a_failover_loses_no_write(cache: Cache, n
         f"{name}, back after {delay} s", return_during_failover(cache, name, delay), direct=True
     )
     assert result.gap <= 2 * GAP_SECONDS  # if the Sentinels' vote is tied, replicas wait until the election ends
+
+
+@only_in_drills
+def test_only_clients_that_still_wait_reach_the_primary(cache: Cache) -> None:
+    """Abandoned connections could overload a new primary, so that it fails its health check."""
+    cache.wait_until_ready()
+    program = IMPATIENT_CLIENTS.format(primary=cache.primary(), address=(VIP, PORT))
+    connections = int(cache.stack.on(cache.stack.holder(VIP), f"python3 -c {shlex.quote(program)}"))
+    assert 4 <= connections <= 7  # monitoring also connects, every two seconds
 
 
 @only_in_drills

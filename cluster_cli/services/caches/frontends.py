@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.certificate_files import CA_FILE
-from cluster_cli.contract.frontends import ServiceFrontend
+from cluster_cli.contract.frontends import REJECT_ABANDONED, ServiceFrontend
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.caches import CHECK_ACCOUNT, Cache
@@ -44,6 +44,7 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
 
 def backend(name: str, cache: Cache) -> Backend:
     """Return the backend of a cache. All connections go to the primary."""
+    check = CHECK_TEMPLATE.format(name=name) + (REPLICAS_CHECK if cache.min_replicas_to_write else "")
     return Backend.model_validate(
         {
             "servers": {node: {"node": node, "options": check_options(node)} for node in cache.nodes},
@@ -52,7 +53,7 @@ def backend(name: str, cache: Cache) -> Backend:
             "one_at_a_time": True,
             "check": CHECK_SETTINGS,
             "stream_timeout": IDLE_TIMEOUT,
-            "config": CHECK_TEMPLATE.format(name=name) + (REPLICAS_CHECK if cache.min_replicas_to_write else ""),
+            "config": REJECT_ABANDONED + check,
         }
     )
 

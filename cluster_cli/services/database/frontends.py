@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.frontends import ServiceFrontend
+from cluster_cli.contract.frontends import REJECT_ABANDONED, ServiceFrontend
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.databases import DATABASE_PORT, DOORBELL_PORT
 from cluster_cli.topology.model import Topology
@@ -62,5 +62,6 @@ def backend(topology: Topology, name: str, kind: str) -> Backend:
             "one_at_a_time": kind == WRITE,
             "check": {**CHECK_SETTINGS, "path": f"/{kind}"},
             "stream_timeout": IDLE_TIMEOUT,
+            "config": REJECT_ABANDONED if kind == WRITE else None,
         }
     )

@@ -32,7 +32,7 @@ class Writers:
     replicas: int = 1
     pause: float = PAUSE
     other_addresses: tuple[str, ...] = ()
-    acknowledged: list[tuple[float, int]] = field(default_factory=list)
+    acknowledged: list[tuple[float, int]] = field(default_factory=list, repr=False)
 
     def __enter__(self) -> "Writers":
         cache = {
