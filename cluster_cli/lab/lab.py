@@ -5,7 +5,7 @@ The lab's state is stored only in the labels of its containers and networks.
 
 import uuid
 from collections.abc import Callable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Network
 
@@ -21,6 +21,7 @@ from cluster_cli.lab.recipe import CGROUP_V2_SUITES, VOLUMES, Recipe
 __all__ = ["Lab", "LabNode", "NodeState", "Notify"]
 Notify = Callable[[str, str], None]
 PARALLEL_NODES = 8
+PROGRESS_SECONDS = 10.0
 CREATE_STEPS = (Step.CREATE, Step.RECREATE)
 # This script runs on a node. Each network link of a node is a pair of interfaces: one in the node and one on the
 # host. For each link, the script prints the index of the interface on the host. If $1 is one of the node's
@@ -166,7 +167,7 @@ class Lab:
                 started=step is not Step.KEEP,
             )
 
-        states = {state.name: state for state in _on_all(nodes, bring_up)}
+        states = {state.name: state for state in _on_all(nodes, bring_up, notify)}
         self._pin_mac_addresses()
         return states
 
@@ -389,10 +390,12 @@ class Lab:
             raise
 
 
-def _on_all(nodes: Sequence[LabNode], work: Callable[[LabNode], NodeState]) -> list[NodeState]:
+def _on_all(nodes: Sequence[LabNode], work: Callable[[LabNode], NodeState], notify: Notify) -> list[NodeState]:
     """Run `work` for all nodes in parallel. When all calls have finished, raise one error for all failures."""
     with ThreadPoolExecutor(PARALLEL_NODES) as pool:
         futures = [(node, pool.submit(work, node)) for node in nodes]
+        while pending := wait([future for _, future in futures], PROGRESS_SECONDS).not_done:
+            notify("", f"waiting for {', '.join(node.name for node, future in futures if future in pending)}")
     states, failures = [], []
     for node, future in futures:
         try:

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
+from threading import Event
 from typing import Any
 
 import pytest
@@ -133,3 +134,16 @@ def test_an_unrelated_container_with_the_name_of_a_node_is_kept(tmp_path: Path, 
     with pytest.raises(ClusterError, match="already in use"):
         up(engine, tmp_path / "topology.yml")
     assert "rm" not in commands
+
+
+def test_progress_names_only_the_node_that_is_still_starting(monkeypatch):
+    monkeypatch.setattr(lab, "PROGRESS_SECONDS", 0.01)
+    named = Event()
+
+    def notify(_node, text):
+        if text == "waiting for db1":
+            named.set()
+
+    nodes = [*NODES, LabNode("db2", IPv4Address("10.89.9.12"))]
+    lab._on_all(nodes, lambda node: node.name == "db2" or named.wait(10), notify)
+    assert named.is_set()
