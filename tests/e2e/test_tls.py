@@ -114,7 +114,7 @@ def up(stack: Stack) -> Done:
 
 
 def install_certificate(stack: Stack, node: str, name: str, chain: str, key: str = "") -> None:
-    """Replace a certificate by hand, and reload the load balancer."""
+    """Replace a certificate by hand, reload the load balancer, and wait until it serves that certificate."""
     folder = f"{CERT_DIR}/{name}"
     texts = {"cert.pem": chain} | ({"key.pem": key} if key else {})
     for file, text in texts.items():
@@ -123,6 +123,12 @@ def install_certificate(stack: Stack, node: str, name: str, chain: str, key: str
         node, f"[ ! -e {folder}/combined.pem ] || cat {folder}/cert.pem {folder}/key.pem > {folder}/combined.pem"
     )
     stack.on(node, "systemctl reload haproxy 2>/dev/null || systemctl reload nginx")
+    address = (str(stack.workspace.inventory.host(node).address), 443)
+    wait_for(  # `systemctl reload` only sends a signal, so the old process can still respond
+        f"{node} to serve the new certificate",
+        lambda: chain.startswith(ssl.get_server_certificate(address, timeout=5)),
+        30,
+    )
 
 
 def issue_certificate(authority: Authority, *, not_before: datetime, days: int = 90) -> tuple[str, str]:
