@@ -23,7 +23,13 @@ from cluster_node.backup.settings import Database, Settings, hold_lock
 from cluster_node.base.copy_source import CopySource, SourceError
 from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
-from cluster_node.mysql.source_selection import State, query_states, sources_with_position, usable_sources
+from cluster_node.mysql.source_selection import (
+    State,
+    describe_unusable_nodes,
+    query_states,
+    sources_with_position,
+    usable_sources,
+)
 
 MAX_ABOUT_BYTES = 1 << 16  # size limit of about.json, the first file in the stream
 STATUS_PURGED = 410  # the HTTP status with which a node reports that it has purged the requested logs
@@ -63,11 +69,13 @@ def fetch_after(
         except SourceError as error:
             errors.append(str(error))
             purged_count += error.code == STATUS_PURGED
-    reason = "; ".join(errors) or "no usable node has the same history"
+    usable = usable_sources(nodes)
+    if usable:
+        reason = "; ".join(errors) or "no usable node has the same history"
+    else:
+        reason = describe_unusable_nodes(nodes, errors)
     node_positions = [state["position"] for state in nodes.values()]
-    changes_lost = positions.is_lost(
-        after, [nodes[source]["position"] for source in usable_sources(nodes)], node_positions
-    )
+    changes_lost = positions.is_lost(after, [nodes[source]["position"] for source in usable], node_positions)
     all_agree = len(nodes) == len(database["nodes"]) and purged_count == len(sources)
     error_class = GapError if changes_lost and all_agree else RefusedError
     raise error_class(f"no node of {database['name']} can send the binary logs after {after}: {reason}")

@@ -1,9 +1,10 @@
-"""The download of binary logs stops if a Galera group has logged writes outside its GTID domain."""
+"""The download of binary logs stops if all nodes lag, or if writes were logged in the wrong GTID domain."""
 
 from typing import NamedTuple
 
 import pytest
 
+from cluster_node.backup import binlogs
 from cluster_node.backup.binlogs import GapError, check_gtid_numbering
 from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb.gtid import GAP
@@ -52,3 +53,11 @@ def test_higher_sequence_numbers_of_another_server_id_are_not_a_gap() -> None:
 )
 def test_ordinary_progress_is_not_a_gap(position: str, after: str) -> None:
     assert check(after, db1=node_state(position)) is None
+
+
+def test_lagging_nodes_are_not_reported_as_having_another_history(monkeypatch):
+    nodes = {Source("db1"): node_state("7-11-60", fit=False)}
+    monkeypatch.setattr(binlogs, "query_states", lambda *_: (nodes, []))
+    with pytest.raises(RefusedError, match=r"after 7-11-50: db1 lags or is not healthy$") as caught:
+        binlogs.fetch_after({}, {"name": "main", "nodes": ["db1"]}, None, "7-11-50", "")
+    assert not isinstance(caught.value, GapError)
