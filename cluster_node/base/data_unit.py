@@ -1,5 +1,6 @@
 """Control the systemd unit of a server that stores data: start it, report why it stopped, set its data aside."""
 
+import json
 import os
 import time
 from collections.abc import Callable
@@ -10,6 +11,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 
 MAX_RESTARTS = 5  # after this many automatic restarts, a start counts as failed
+LOG_LINES_READ, LOG_LINES_SHOWN = 100, 8
 NO_MAJORITY = (
     "no node reaches a majority of the members. Start the nodes that have the data. If their data is lost, "
     "restore a backup: run `cluster up --only backup`, then `cluster restore NAME --to cluster`"
@@ -32,7 +34,7 @@ def refuse_if_stopped(unit: str) -> None:
     if not has_queued_job and (
         properties["ActiveState"] in ("inactive", "failed") or int(properties["NRestarts"]) >= MAX_RESTARTS
     ):
-        raise RefusedError(f"{unit} stopped. Its log: {last_log_lines(unit)}")
+        raise RefusedError(f"{unit} stopped. Its log:\n{last_log_lines(unit)}")
 
 
 def wait_until_voting(unit: str, is_voting: Callable[[], bool], seconds: float, failure: str) -> None:
@@ -53,12 +55,31 @@ def wait_until_voting(unit: str, is_voting: Callable[[], bool], seconds: float, 
         refuse_if_stopped(unit)
         return False
 
-    wait_for(check, seconds, lambda: f"{failure} in {seconds:g} s. Its log: {last_log_lines(unit)}")
+    wait_for(check, seconds, lambda: f"{failure} in {seconds:g} s. Its log:\n{last_log_lines(unit)}")
 
 
 def last_log_lines(unit: str) -> str:
-    """Return the last lines of a server's log."""
-    return command_output("journalctl", "-u", unit, "-n", "8", "--no-pager", "-o", "cat").strip()
+    """Return the last lines of a server's log. Of repeated lines, only the last is kept."""
+    log = command_output("journalctl", "-u", unit, "-n", str(LOG_LINES_READ), "--no-pager", "-o", "cat")
+    messages = [message for line in log.splitlines() if (message := log_message(line))]
+    newest_first = list(dict.fromkeys(reversed(messages)))
+    return "\n".join(reversed(newest_first[:LOG_LINES_SHOWN]))
+
+
+def log_message(line: str) -> str:
+    """Return the message and error of a JSON log line, as etcd writes it, or "" if its level is `info`.
+
+    Other lines are returned unchanged.
+    """
+    try:
+        record = json.loads(line)
+    except ValueError:
+        return line
+    if not isinstance(record, dict) or "msg" not in record:
+        return line
+    if record.get("level") == "info":
+        return ""
+    return ": ".join(str(record[key]) for key in ("msg", "error") if key in record)
 
 
 def set_aside(unit: str, data: Path) -> str:
