@@ -59,7 +59,7 @@ def wait_until_voting(unit: str, is_voting: Callable[[], bool], seconds: float, 
 
 
 def last_log_lines(unit: str) -> str:
-    """Return the last lines of a server's log. Of repeated lines, only the last is kept."""
+    """Return the last lines of a server's log, without duplicates."""
     log = command_output("journalctl", "-u", unit, "-n", str(LOG_LINES_READ), "--no-pager", "-o", "cat")
     messages = [message for line in log.splitlines() if (message := log_message(line))]
     newest_first = list(dict.fromkeys(reversed(messages)))
@@ -67,9 +67,9 @@ def last_log_lines(unit: str) -> str:
 
 
 def log_message(line: str) -> str:
-    """Return the message and error of a JSON log line, as etcd writes it, or "" if its level is `info`.
+    """Shorten one of etcd's JSON log lines to its message and error.
 
-    Other lines are returned unchanged.
+    Returns "" for a line with the level `info`. Lines in other formats are returned unchanged.
     """
     try:
         record = json.loads(line)
