@@ -10,11 +10,11 @@ from pathlib import Path
 from typing import Literal
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.nodes import systemd
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 from cluster_cli.nodes.collect import Program
 from cluster_cli.nodes.sessions import bundle_module
 
-SOURCE = bundle_module(systemd, (Path(__file__).parent / "units_on_node.py").read_text())
+SOURCE = bundle_module(systemd_bus, (Path(__file__).parent / "units_on_node.py").read_text())
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,11 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from cluster_cli.nodes.systemd import call_methods, is_enabled_call, properties
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import (
+    call_methods,
+    is_enabled_call,
+    properties,
+)
 
 Names = list[str]
 PROPERTIES = "Unit.Id", "Unit.ActiveState", "Service.MainPID"

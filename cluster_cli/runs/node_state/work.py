@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.events import StageEnded, StageStarted
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import sessions, ssh, systemd
+from cluster_cli.nodes import sessions, ssh
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.playbooks import with_playbooks
 from cluster_cli.render.stages import Stage
@@ -28,7 +29,7 @@ from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
 
-SOURCE = sessions.bundle_module(systemd, Path(program.__file__).read_text())
+SOURCE = sessions.bundle_module(systemd_bus, Path(program.__file__).read_text())
 WEB_ROOT = "/srv/www"  # the role `web` writes the web sites to this directory
 
 

@@ -6,7 +6,7 @@ import files
 import pytest
 import ssh_client
 
-from cluster_cli.nodes import systemd
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 from cluster_cli.nodes.collect import Program
 from cluster_cli.nodes.sessions import bundle_module
 from cluster_cli.render.cluster import cluster_of
@@ -26,7 +26,9 @@ for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
 # While updates are running, the timer has no next start. The minute in which they started is then printed instead.
 READ_SYSTEMD = """
 import json, time
-from cluster_cli.nodes.systemd import BUS, OBJECT, call_methods, properties, property_call
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import (
+    BUS, OBJECT, call_methods, properties, property_call
+)
 wanted = "Unit.ActiveState", "Unit.UnitFileState", "Timer.RandomizedDelayUSec", "Timer.Persistent"
 times = "Timer.NextElapseUSecRealtime", "Timer.LastTriggerUSec", "Unit.SubState"
 timer, = properties(["apt-daily-upgrade.timer"], [*wanted, *times])
@@ -56,7 +58,7 @@ runpy.run_path("/usr/local/lib/cluster/restart-outdated", run_name="__main__")
 COLLECT = {
     "sysctl": Program(READ_SYSCTL),
     "set by others": Program(LIST_OVERRIDES),
-    "systemd": Program(bundle_module(systemd, READ_SYSTEMD)),
+    "systemd": Program(bundle_module(systemd_bus, READ_SYSTEMD)),
     "empty passwords": "awk -F: '$2 == \"\" {print $1}' /etc/shadow",
     "roots": "awk -F: '$3 == 0 {print $1}' /etc/passwd",
     "open files": "find /etc /usr/local -xdev -type f -perm -0002",

@@ -15,20 +15,20 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_uti
     NodeMessages,
 )
 
+pytestmark = pytest.mark.usefixtures("unit")
 DROP_IN = "/etc/systemd/system/haproxy.service.d/40-sandbox.conf"
 
 
-def systemctl_calls(state: dict[str, str], files: list[str]) -> list[str]:
-    """Return the calls of systemctl that prepare a unit in this state."""
+def systemctl_calls(files: list[str]) -> list[str]:
+    """Return the calls of systemctl that prepare a unit with these files."""
     called: list[str] = []
 
     def run(args: list[str], **_: Any) -> tuple[int, str, str]:
         called.append(" ".join(args[1:]))
-        return 0, "\n".join(f"{key}={value}" for key, value in state.items()), ""
+        return 0, "", ""
 
     params = {"service": "haproxy", "config": files, "restart_config": [], "enabled": True}
     service = service_config.Service(SimpleNamespace(params=params, run_command=run))
-    called.clear()
     service.prepare_unit()
     return called
 
@@ -42,8 +42,9 @@ def systemctl_calls(state: dict[str, str], files: list[str]) -> list[str]:
         ("enabled", ["/etc/haproxy/haproxy.cfg"], []),
     ],
 )
-def test_daemon_reload_runs_at_most_once(state: str, files: list[str], expected: list[str]) -> None:
-    assert systemctl_calls({"UnitFileState": state, "NeedDaemonReload": "no"}, files) == expected
+def test_daemon_reload_runs_at_most_once(unit, state, files, expected):
+    unit.update(UnitFileState=state, NeedDaemonReload=0)
+    assert systemctl_calls(files) == expected
 
 
 @pytest.mark.parametrize(
@@ -62,7 +63,7 @@ def test_a_reload_skips_daemon_reload_if_the_units_are_unchanged(monkeypatch, re
     params |= {"enabled": True, "restart_existing": True}
     module = SimpleNamespace(params=params, run_command=lambda args: called.append(args[1]) or (0, "", ""))
     assert service_config.Service(module).apply("reload") == ""
-    assert called == ["show", *expected]
+    assert called == expected
 
 
 @pytest.mark.parametrize(
@@ -81,7 +82,7 @@ def test_a_service_that_predates_the_cluster_is_only_reloaded_the_first_time(
     monkeypatch.setattr(service_config.ledger, "read", lambda: ledger)
     monkeypatch.setattr(service_config.Service, "outdated_lists", lambda _: {"config", "restart"})
     params = {"service": "haproxy", "restart_existing": restarts_existing, "reload": True}
-    module = SimpleNamespace(params=params, run_command=lambda *_, **__: (0, "ActiveState=active", ""))
+    module = SimpleNamespace(params=params)
     assert service_config.Service(module).needed_action() == expected
 
 
@@ -90,7 +91,7 @@ def test_a_service_that_exited_before_its_reload_is_started(monkeypatch: pytest.
 
     def run(args: list[str], **_: Any) -> tuple[int, str, str]:
         called.append(" ".join(args[1:3]))
-        return int(args[1] in ("reload", "is-active")), "ActiveState=active", ""
+        return int(args[1] in ("reload", "is-active")), "", ""
 
     monkeypatch.setattr(service_config.ledger, "read", lambda: {"services": ["haproxy"], "taken_over": []})
     params = {"service": "haproxy", "config": [], "restart_config": [], "enabled": True, "restart_existing": True}

@@ -12,6 +12,8 @@ from ansible_collections.cluster.core.plugins.module_utils import (
 )
 from ansible_collections.cluster.core.plugins.modules import service_config
 
+pytestmark = pytest.mark.usefixtures("unit")
+
 
 class Failed(Exception):  # noqa: N818
     """The module called `fail_json`."""
@@ -44,8 +46,6 @@ class Node:
             return int("invalid" in self.config.read_text()), "", "syntax error"
         if prefix == "parts":
             return 0, f"{'down' if 'lost' in self.used else 'up'} servers of shop/web1\n", ""
-        if prefix.startswith("systemctl show"):
-            return 0, "ActiveState=active\nInvocationID=1", ""
         return int("good" not in self.used) if "health" in prefix or "is-active" in prefix else 0, "", "no answer"
 
     def fail_json(self, msg: str, **_: Any) -> None:

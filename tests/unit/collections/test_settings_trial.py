@@ -40,6 +40,7 @@ def test_the_message_names_the_settings_and_not_their_values() -> None:
     )
 
 
+@pytest.mark.usefixtures("unit")
 def test_a_server_left_stopped_is_started_before_the_next_trial(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

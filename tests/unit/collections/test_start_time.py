@@ -5,7 +5,6 @@ A server reads these files at the beginning of its start, so it misses later cha
 
 import time
 from collections.abc import Callable
-from datetime import UTC, datetime
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -33,25 +32,15 @@ def group_member_is_outdated(module: Any) -> bool:
 
 @pytest.mark.parametrize("is_outdated", [settings_are_unknown, service_is_outdated, group_member_is_outdated])
 def test_files_are_compared_with_the_beginning_of_the_start(
-    is_outdated: Callable[[Any], bool], tmp_path: Path
+    is_outdated: Callable[[Any], bool], tmp_path: Path, unit: dict[str, Any]
 ) -> None:
     path = tmp_path / "settings.cnf"
     path.write_text("[mysqld]\n")
-
-    def show(start_time: float) -> Callable[..., tuple[int, str, str]]:
-        times = {"InactiveExitTimestamp": start_time, "ActiveEnterTimestamp": start_time + RECOVERY}
-        texts = {name: f"{datetime.fromtimestamp(at, UTC):%a %F %T.%f} UTC" for name, at in times.items()}
-
-        def run_command(args: list[str], **_: Any) -> tuple[int, str, str]:
-            if "--value" in args:
-                return 0, texts[args[-2]] + "\n", ""
-            return 0, "InvocationID=x\n" + "".join(f"{name}={text}\n" for name, text in texts.items()), ""
-
-        return run_command
 
     params = {"config": str(path), "settings": {}, "my_cnf": "", "unit": "none", "service": "none", "client": []}
     if is_outdated is not settings_are_unknown:
         params |= {"config": [str(path)], "restart_config": []}
     written = time.time()
-    assert is_outdated(SimpleNamespace(params=params, run_command=show(written - 1)))
-    assert not is_outdated(SimpleNamespace(params=params, run_command=show(written + 1)))
+    for start, expected in ((written - 1, True), (written + 1, False)):
+        unit.update(InactiveExitTimestamp=start * 1e6, ActiveEnterTimestamp=(start + RECOVERY) * 1e6)
+        assert is_outdated(SimpleNamespace(params=params)) is expected

@@ -1,7 +1,6 @@
 """Replacing only the comments of a unit file restarts nothing, and never hides a change of its settings."""
 
 import time
-from datetime import UTC, datetime
 
 import pytest
 
@@ -16,16 +15,16 @@ CLOCK_TICK = 0.02  # file times are only as exact as the kernel's timer
 class Node:
     """A node with one running service, which was started with the drop-in OLD."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, unit):
         self.drop_in, self.commands = folder / "40-sandbox.conf", []
         self.write_by_hand(OLD)
-        self.started = datetime.now(UTC).strftime("%a %Y-%m-%d %H:%M:%S.%f UTC")
+        unit["InactiveExitTimestamp"] = time.time() * 1e6
         self.params = {"service": "haproxy", "config": [], "restart_config": [str(self.drop_in)]}
         self.params |= {"restart_existing": True, "enabled": True}
 
     def run_command(self, args):
         self.commands.append(args[1])
-        return 0, f"ActiveState=active\nInvocationID=1\nInactiveExitTimestamp={self.started}", ""
+        return 0, "", ""
 
     def write_by_hand(self, text):
         time.sleep(CLOCK_TICK)
@@ -42,13 +41,13 @@ class Node:
 
 
 @pytest.fixture(params=["started by a run", "started at boot"])
-def node(request, tmp_path, monkeypatch):
+def node(request, tmp_path, monkeypatch, unit):
     comments = managed_files.unit_comments
     monkeypatch.setattr(comments, "UNIT_FOLDER", f"{tmp_path}/")
     monkeypatch.setattr(comments, "FOLDER", str(tmp_path / "run"))
     monkeypatch.setattr(managed_files.ledger, "FOLDER", str(tmp_path / "ledger"))
     monkeypatch.setattr(service_config, "RECORDS", str(tmp_path / "applied"))
-    node = Node(tmp_path)
+    node = Node(tmp_path, unit)
     if request.param == "started by a run":
         service_config.Service(node).record()
     assert node.needed_action() == "none"

@@ -3,7 +3,7 @@
 import json
 import os
 
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW, START_PROPERTY, start_time
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import START_PROPERTY, start_time, unit_state
 
 RECORDS = "/run/cluster/settings"
 SIZE_UNITS = {"K": 2**10, "M": 2**20, "G": 2**30, "T": 2**40}
@@ -63,8 +63,7 @@ class Server:
     def __init__(self, module):
         self.module, self.params = module, module.params
         self.record = os.path.join(RECORDS, f"{self.params['unit']}.json")
-        output = module.run_command([*SHOW, "-p", f"InvocationID,{START_PROPERTY}", self.params["unit"]])[1]
-        self.state = dict(line.split("=", 1) for line in output.splitlines() if "=" in line)
+        self.state = unit_state(module, self.params["unit"], "InvocationID", START_PROPERTY)
 
     def settings_in_use(self):
         """Return the settings that the running server uses, or None if they are unknown.
@@ -81,7 +80,7 @@ class Server:
             return record["settings"]
         if not os.path.exists(self.params["config"]):  # `cluster plan` before the first run
             return None
-        started = start_time(self.state.get(START_PROPERTY, ""))
+        started = start_time(self.state)
         return self.wanted_settings() if os.stat(self.params["config"]).st_ctime < started else None
 
     def wanted_settings(self):

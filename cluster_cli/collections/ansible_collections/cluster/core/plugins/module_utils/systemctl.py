@@ -1,12 +1,12 @@
-"""Run systemctl."""
+"""Run systemctl, and read the state of units."""
 
-import datetime
+from ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 
 # This systemd property gives the time at which a unit last began to start. The service read its configuration
 # after that time. ActiveEnterTimestamp is not used, because it marks the end of startup, which crash recovery can
 # delay by minutes.
 START_PROPERTY = "InactiveExitTimestamp"
-SHOW = ("systemctl", "show", "--timestamp=us+utc")
+UNIT_TYPES = (".service", ".socket", ".timer", ".path", ".target", ".mount", ".automount", ".swap", ".slice")
 # Makes systemctl ignore the SysV links in /etc/rc?.d. Updating those links would cost two more daemon-reloads.
 WITHOUT_SYSV = {"SYSTEMCTL_SKIP_SYSV": "1"}
 
@@ -17,13 +17,26 @@ def systemctl(module, *args):
     return rc == 0, (out or err).strip()
 
 
-def start_time(timestamp):
+def full_name(name):
+    """Return the name of a unit with its type. The default type is a service."""
+    return name if name.endswith(UNIT_TYPES) else f"{name}.service"
+
+
+def unit_state(module, name, *properties):
+    """Return properties of a unit by name. Fail if systemd does not respond.
+
+    A property that not all units have needs its interface as a prefix, as in `Service.NRestarts`.
+    """
+    wanted = [key if "." in key else f"Unit.{key}" for key in properties]
+    try:
+        return systemd_bus.properties([full_name(name)], wanted)[0]
+    except OSError as error:
+        return module.fail_json(msg=f"systemd did not report the state of {name}: {error}")
+
+
+def start_time(state):
     """Return when a unit began to start, in seconds since the epoch; 0 if it never did.
 
-    `timestamp` is the value of InactiveExitTimestamp, for example "Mon 2027-01-04 10:11:12.123456 UTC".
+    `state` is the result of `unit_state` for START_PROPERTY.
     """
-    fields = timestamp.split()
-    if len(fields) < 4:
-        return 0.0
-    moment = datetime.datetime.strptime(f"{fields[1]} {fields[2]}", "%Y-%m-%d %H:%M:%S.%f")
-    return moment.replace(tzinfo=datetime.timezone.utc).timestamp()
+    return (state[START_PROPERTY] or 0) / 1e6

@@ -8,7 +8,7 @@ import os
 import re
 
 from ansible_collections.cluster.core.plugins.module_utils import initial_state
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import systemctl
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import full_name, systemctl
 
 FOLDER = "/etc/systemd/system"
 MASKED = (
@@ -25,11 +25,6 @@ UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$
 # services are started again. Any other service could disturb the remaining nodes.
 SYSTEM_SERVICES = r"(systemd-.+|apt-daily.*|auditd|chrony|cron|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
-
-
-def full_name(name):
-    """Return the name of a unit with its type."""
-    return name if name.endswith((*initial_state.UNIT_TYPES, ".target")) else f"{name}.service"
 
 
 class Units:

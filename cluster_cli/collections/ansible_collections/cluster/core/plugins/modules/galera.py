@@ -16,7 +16,7 @@ from ansible_collections.cluster.core.plugins.module_utils.galera_data import (
     restore_data,
     set_aside,
 )
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import WITHOUT_SYSV
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import WITHOUT_SYSV, unit_state
 
 DOCUMENTATION = r"""
 module: galera
@@ -98,9 +98,9 @@ class Node:
             self.module.fail_json(msg=f"MariaDB denies root access over its socket: {err.strip()}")
         return dict(line.split("\t", 1) for line in out.splitlines() if "\t" in line) if rc == 0 else {}
 
-    def unit_state(self):
+    def active_state(self):
         """Return the state of the unit, as `systemctl is-active` prints it."""
-        return self.module.run_command(["systemctl", "is-active", UNIT])[1].strip()
+        return unit_state(self.module, UNIT, "ActiveState")["ActiveState"]
 
     def read_state(self):
         """Return the state of the node. In check mode, STATE_PROGRAM might not be installed yet."""
@@ -175,7 +175,7 @@ class Node:
         while time.monotonic() < deadline:
             if self.status().get("wsrep_local_state") == SYNCED:
                 return True
-            if self.unit_state() in ("failed", "inactive"):
+            if self.active_state() in ("failed", "inactive"):
                 self.fail("the server stopped while it joined the group")
             if (count := self.restart_count()) >= MAX_RESTARTS:
                 self.fail(f"the server stopped {count} times while it joined the group")
@@ -184,8 +184,7 @@ class Node:
 
     def restart_count(self):
         """Return how often systemd restarted the server automatically since it was last started."""
-        out = self.module.run_command(["systemctl", "show", "--value", "-p", "NRestarts", UNIT])[1].strip()
-        return int(out) if out.isdigit() else 0
+        return unit_state(self.module, UNIT, "Service.NRestarts")["NRestarts"] or 0
 
     def is_receiving(self):
         """Return whether a state transfer to this node is running. If so, the group has accepted the node."""
@@ -220,7 +219,7 @@ class Node:
         SHUTDOWN is sent first, because flushing the data can exceed systemd's stop timeout.
         """
         rc, _, _ = self.module.run_command([*CLIENT, "-e", "SHUTDOWN"])
-        while rc == 0 and self.unit_state() in ("active", "deactivating"):
+        while rc == 0 and self.active_state() in ("active", "deactivating"):
             time.sleep(POLL_SECONDS)
         rc, out, err = self.module.run_command(["systemctl", "stop", UNIT])
         if rc != 0:
@@ -234,12 +233,14 @@ class Node:
         """
         deadline = time.monotonic() + self.module.params["timeout"]
         while (
-            self.unit_state() == "activating" and not is_group_port_open() and self.restart_count() < MAX_RESTARTS
+            self.active_state() == "activating"
+            and not is_group_port_open()
+            and self.restart_count() < MAX_RESTARTS
         ):
             if time.monotonic() > deadline:
                 self.fail("the server is still starting")
             time.sleep(POLL_SECONDS)
-        if self.unit_state() == "active" and not is_group_port_open():
+        if self.active_state() == "active" and not is_group_port_open():
             self.stop()
         else:
             for command in (["kill", "--signal=KILL", UNIT], ["stop", UNIT], ["reset-failed", UNIT]):

@@ -11,7 +11,7 @@ import uuid
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, quote_string
 from ansible_collections.cluster.core.plugins.module_utils.recovery_account import RecoveryAccount
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import SHOW, START_PROPERTY, start_time
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import START_PROPERTY, start_time, unit_state
 
 DOCUMENTATION = r"""
 module: group_replication
@@ -210,7 +210,7 @@ class Node:
 
     def is_outdated(self):
         """Return whether the configuration changed after the server began to start."""
-        started = start_time(self.module.run_command([*SHOW, "--value", "-p", START_PROPERTY, UNIT])[1])
+        started = start_time(unit_state(self.module, UNIT, START_PROPERTY))
         files = [path for path in self.params["config"] if os.path.exists(path)]
         return max((os.stat(path).st_ctime for path in files), default=0) >= started
 

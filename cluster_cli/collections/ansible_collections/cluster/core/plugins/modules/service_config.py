@@ -9,11 +9,11 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger, previous_files, service_health
 from ansible_collections.cluster.core.plugins.module_utils.file_changes import checksum, last_change_time
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
-    SHOW,
     START_PROPERTY,
     WITHOUT_SYSV,
     start_time,
     systemctl,
+    unit_state,
 )
 from ansible_collections.cluster.core.plugins.module_utils.unit_comments import UNIT_FOLDER
 
@@ -160,8 +160,7 @@ class Service:
 
     def refresh(self):
         """Read the state of the unit."""
-        rc, out, err = self.module.run_command([*SHOW, "-p", ",".join(PROPERTIES), self.name])
-        self.state = dict(line.split("=", 1) for line in out.splitlines() if "=" in line)
+        self.state = unit_state(self.module, self.name, *PROPERTIES)
 
     @property
     def running(self):
@@ -210,7 +209,7 @@ class Service:
                 for key, paths in lists.items()
                 if record.get(key) != checksums[key] or last_change_time(paths) > read_at
             }
-        started = start_time(self.state.get(START_PROPERTY, ""))
+        started = start_time(self.state)
         return {key for key, paths in lists.items() if last_change_time(paths, with_folders=True) >= started}
 
     def needed_action(self):
@@ -260,9 +259,7 @@ class Service:
         if enabling:
             self.module.run_command(["systemctl", "enable", "--no-reload", self.name], environ_update=WITHOUT_SYSV)
         listed = {*self.params["config"], *self.params["restart_config"]}.difference(unchanged)
-        changed = self.state.get("NeedDaemonReload") == "yes" or any(
-            path.startswith(UNIT_FOLDER) for path in listed
-        )
+        changed = self.state.get("NeedDaemonReload") or any(path.startswith(UNIT_FOLDER) for path in listed)
         if enabling or changed:
             systemctl(self.module, "daemon-reload")
 

@@ -8,8 +8,13 @@ from threading import Thread
 
 import pytest
 
-from cluster_cli.nodes import systemd
-from cluster_cli.nodes.systemd import HEADER, encode_string, is_enabled_call, pad
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import (
+    HEADER,
+    encode_string,
+    is_enabled_call,
+    pad,
+)
 
 STATE = b"\1s\0\0" + encode_string("active")  # a variant
 PID = b"\1u\0\0" + struct.pack("<I", 480)
@@ -31,18 +36,18 @@ REPLIES = [
 
 @pytest.fixture(autouse=True)
 def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setattr(systemd, "PRIVATE_SOCKET", str(tmp_path / "private"))
+    monkeypatch.setattr(systemd_bus, "PRIVATE_SOCKET", str(tmp_path / "private"))
 
     def serve() -> None:
         connection, _ = server.accept()
         with connection:
-            assert connection.recv(4096) == systemd.LOGIN
+            assert connection.recv(4096) == systemd_bus.LOGIN
             connection.sendall(b"OK 1234\r\n")
             assert connection.recv(4096).startswith(b"l\1")
             connection.sendall(b"".join(REPLIES))
 
     with socket.socket(socket.AF_UNIX) as server:
-        server.bind(systemd.PRIVATE_SOCKET)
+        server.bind(systemd_bus.PRIVATE_SOCKET)
         server.listen()
         thread = Thread(target=serve)
         thread.start()
@@ -52,11 +57,12 @@ def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 def test_results_are_in_the_order_of_the_calls() -> None:
     state, pid = (
-        systemd.property_call(systemd.unit_path("node-1.service"), "", name) for name in ("ActiveState", "MainPID")
+        systemd_bus.property_call(systemd_bus.unit_path("node-1.service"), "", name)
+        for name in ("ActiveState", "MainPID")
     )
-    assert systemd.call_methods([state, pid, is_enabled_call("missing.service")]) == ["active", 480, None]
+    assert systemd_bus.call_methods([state, pid, is_enabled_call("missing.service")]) == ["active", 480, None]
 
 
 def test_a_closed_connection_is_an_error() -> None:
     with pytest.raises(ConnectionError):
-        systemd.call_methods([is_enabled_call(str(number)) for number in range(4)])
+        systemd_bus.call_methods([is_enabled_call(str(number)) for number in range(4)])

@@ -1,4 +1,4 @@
-"""Query systemd through D-Bus. Programs that run on nodes import this module (see sessions.bundle_module).
+"""Query systemd through D-Bus. Ansible modules and other programs on nodes (sessions.bundle_module) use this file.
 
 This is faster than `systemctl show`. That command makes systemd compute all properties of each unit, which takes
 ten times as long as querying only the few properties that are needed.
@@ -6,11 +6,11 @@ ten times as long as querying only the few properties that are needed.
 The protocol is described at https://dbus.freedesktop.org/doc/dbus-specification.html
 """
 
+import os
 import re
 import socket
 import struct
 from collections.abc import Iterable, Sequence
-from pathlib import Path
 from typing import Any
 
 PRIVATE_SOCKET = "/run/systemd/private"  # the socket that systemctl uses for root; it bypasses dbus-daemon
@@ -21,6 +21,7 @@ LOGIN = b"\0AUTH EXTERNAL 30\r\nBEGIN\r\n"  # authenticates as root: "30" is the
 HEADER = struct.Struct("<BBBBIII")  # byte order, type, flags, version, length of body, serial, length of fields
 REPLY, REPLY_SERIAL = 2, 5  # the message type of a reply, and the header field with the serial number of its call
 NUMBER_FORMATS = {"b": "<I", "i": "<i", "u": "<I", "x": "<q", "t": "<Q"}
+TIMEOUT_SECONDS = 25  # as in systemctl; systemd does not respond during a daemon-reload
 Call = tuple[str, ...]  # path, interface, method, arguments
 
 
@@ -61,7 +62,7 @@ def call_methods(calls: Iterable[Call]) -> "list[Any]":
 
     Raise OSError if systemd does not respond.
     """
-    socket_path = PRIVATE_SOCKET if Path(PRIVATE_SOCKET).exists() else SYSTEM_BUS_SOCKET
+    socket_path = PRIVATE_SOCKET if os.path.exists(PRIVATE_SOCKET) else SYSTEM_BUS_SOCKET
     hello = (
         encode_message(1, ("/org/freedesktop/DBus", DAEMON, "Hello"), DAEMON)
         if socket_path == SYSTEM_BUS_SOCKET
@@ -70,7 +71,7 @@ def call_methods(calls: Iterable[Call]) -> "list[Any]":
     messages = [encode_message(serial, call) for serial, call in enumerate(calls, 2)]
     results: dict[int, Any] = {}
     with socket.socket(socket.AF_UNIX) as connection:
-        connection.settimeout(10)
+        connection.settimeout(TIMEOUT_SECONDS)
         connection.connect(socket_path)
         connection.sendall(LOGIN)
         with connection.makefile("rb") as stream:
