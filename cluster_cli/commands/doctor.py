@@ -24,7 +24,7 @@ def command(context: click.Context, cluster: Path | None, engine: str | None, ou
     The exit code is 1 if a check failed. The output says how to fix each failure.
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.show.run import doctor_table
+    from cluster_cli.commands.show.doctor import doctor_table
     from cluster_cli.operations.doctor import examine
 
     checks = examine(cluster, engine)

@@ -7,6 +7,7 @@ from cluster_cli.contract.frontends import port_field
 from cluster_cli.contract.host import Host
 from cluster_cli.render.drawing.views import CLIENTS, EdgeView, NodeView, Picture, Tier, VipView
 from cluster_cli.render.inventory import Inventory
+from cluster_cli.topology.fields import url_host
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -117,7 +118,7 @@ def frontend_endpoints(topology: Topology, inventory: Inventory) -> Iterator[End
             protocol = scheme(frontend)
             port = "" if (protocol, frontend.bind) in DEFAULT_PORTS else f":{frontend.bind}"
             for address in [str(frontend.address)] if frontend.address else hosts:
-                url = f"{protocol}://{address}{port}" + "/" * (frontend.mode == "http")
+                url = f"{protocol}://{url_host(address)}{port}" + "/" * (frontend.mode == "http")
                 tls_only = port_field(name, key, frontend)[0] in ("databases", "caches")
                 yield Endpoint(f"{name}/{key}", url, balancer.nodes, tls_only=tls_only)
 
@@ -140,4 +141,5 @@ def web_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint
         for node in web.nodes:
             if (node, web.port) not in balanced:
                 port = "" if web.port == 80 else f":{web.port}"
-                yield Endpoint(f"web/{name}", f"http://{client_address(inventory.host(node))}{port}/", (node,))
+                host = url_host(client_address(inventory.host(node)))
+                yield Endpoint(f"web/{name}", f"http://{host}{port}/", (node,))

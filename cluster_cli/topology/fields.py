@@ -361,8 +361,13 @@ Interface = Annotated[
 
 
 def host_port(address: object, port: int) -> str:
-    """Return "address:port". An IPv6 address is put in brackets (RFC 3986 section 3.2.2)."""
-    return f"[{address}]:{port}" if ":" in str(address) else f"{address}:{port}"
+    """Return "address:port", with an IPv6 address in brackets."""
+    return f"{url_host(address)}:{port}"
+
+
+def url_host(address: object) -> str:
+    """Return an address as the host of a URL. An IPv6 address is put in brackets (RFC 3986 section 3.2.2)."""
+    return f"[{address}]" if ":" in str(address) else str(address)
 
 
 def validate_name(value: str) -> str:

@@ -100,7 +100,8 @@ async def send_request(client: Client, tls: "ssl.SSLContext | None") -> Response
         if client["scheme"] in ("tcp", "tls"):
             await check_stays_open(reader)
             return 0, ""
-        writer.write(f"GET / HTTP/1.1\r\nHost: {client['host']}\r\nConnection: close\r\n\r\n".encode())
+        host = f"[{client['host']}]" if ":" in client["host"] else client["host"]  # an IPv6 address
+        writer.write(f"GET / HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n".encode())
         status = (await reader.readline()).split()
         if len(status) < 2 or not status[1].isdigit():
             raise EOFError("the connection was closed without an answer")

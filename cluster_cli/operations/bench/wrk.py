@@ -10,6 +10,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.operations.bench.generator import run_generator
 from cluster_cli.operations.bench.load import Load
 from cluster_cli.operations.bench.result import StickyResult
+from cluster_cli.topology.fields import url_host
 
 LOAD_SCRIPT, STICKY_SCRIPT = "load.lua", "sticky.lua"
 TIMEOUT_SECONDS = 2  # a request that takes longer counts as failed; drills use the same limit
@@ -48,7 +49,7 @@ def wrk_command(
 ) -> list[str]:
     """Return the wrk command that runs the Lua script `file`. `host_header` is the value of the Host header."""
     options = [f"-t{threads}", f"-c{connections}", f"-d{seconds}s", "--timeout", f"{TIMEOUT_SECONDS}s"]
-    return ["wrk", *options, "-s", file, "-H", f"Host: {host_header}", url]
+    return ["wrk", *options, "-s", file, "-H", f"Host: {url_host(host_header)}", url]
 
 
 def script_files(name: str) -> dict[str, str]:

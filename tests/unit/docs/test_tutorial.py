@@ -128,11 +128,10 @@ def final_screen(run: Iterator[Event]) -> str:
     return cast("io.StringIO", console.file).getvalue()
 
 
-def test_addresses_after_up(topology: Topology, inventory: Inventory) -> None:
+def test_addresses_after_up(topology: Topology, inventory: Inventory, capsys: pytest.CaptureFixture[str]) -> None:
     """The client addresses that the sample shows after `cluster up` match the topology."""
-    console = Console(file=io.StringIO())
-    show_endpoints(cast("Any", SimpleNamespace(topology=topology, inventory=inventory)), console)
-    assert sample("report: ").startswith(cast("io.StringIO", console.file).getvalue())
+    show_endpoints(cast("Any", SimpleNamespace(topology=topology, inventory=inventory)))
+    assert sample("report: ").startswith(capsys.readouterr().err + "report: ")
 
 
 def status(

@@ -1,0 +1,30 @@
+"""The lines at the end of a run."""
+
+from types import SimpleNamespace
+
+from cluster_cli.commands.show.run import show_endpoints
+from cluster_cli.render.hosts import render
+from cluster_cli.render.load import parse
+from tests.connections import ACCESS
+
+TOPOLOGY = """
+name: shop
+provider: existing
+network: {subnet: 10.0.0.0/24, ipv6_subnet: "fd00::/64"}
+nodes:
+  lb1: {address: 10.0.0.1, ipv6_address: "fd00::1"}
+  lb2: {address: 10.0.0.2, ipv6_address: "fd00::2"}
+load_balancers:
+  edge:
+    nodes: [lb1, lb2]
+    virtual_ips: [{address: 10.0.0.100}, {address: "fd00::100"}]
+    frontends: {shop: {bind: 8000, backend: shop}}
+    backends: {shop: {nodes: [lb1], port: 8080}}
+"""
+
+
+def test_an_ipv6_address_is_printed_as_a_valid_url(capsys):
+    topology = parse(TOPOLOGY)
+    show_endpoints(SimpleNamespace(topology=topology, inventory=render(topology, ACCESS)))
+    urls = [line.split()[1] for line in capsys.readouterr().err.splitlines()]
+    assert urls == ["http://10.0.0.100:8000/", "http://[fd00::100]:8000/"]
