@@ -17,7 +17,6 @@ from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
-from cluster_cli.operations.sites.shares import wait_for_shares
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
 from cluster_cli.runs.in_order import converge_in_order, merge_results
 from cluster_cli.runs.node_state.work import Work, delete_records, plan_work, record_applied_roles, report_skipped
@@ -132,6 +131,8 @@ def up(
     if has_sites and not outcome.converged.failed and not is_rebuild:  # a rebuild restores the data first
         fill_empty_sites(run, reachable)
     if "shares" in {stage.name for stage in stages} and not outcome.converged.failed:
+        from cluster_cli.operations.sites.shares import wait_for_shares  # slow to import
+
         wait_for_shares(workspace, reachable)
     if "ssh_trust" in {stage.name for stage in stages}:
         contact.trust_authority(workspace, ssh_authority_of(workspace).public_keys("host"))

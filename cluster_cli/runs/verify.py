@@ -20,8 +20,11 @@ from cluster_cli.runs.assertion import describe_assertion
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 OUTCOMES = ("passed", "failed", "skipped")
-# these plugins cost as much time as the tests themselves
-DISABLE_SLOW_PLUGINS = ("-p", "no:unraisableexception", "-p", "no:logging")
+# The tests do not need these plugins of pytest. Together, they cost more time than the tests themselves.
+UNUSED_PLUGINS = (
+    *("debugging", "doctest", "faulthandler", "logging", "pastebin", "setuponly", "setupplan", "subtests"),
+    *("terminal", "threadexception", "tmpdir", "unittest", "unraisableexception"),
+)
 NOTE_PROPERTY = "note"  # the pytest user property in which a passed test can leave a remark
 hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
@@ -122,15 +125,8 @@ def verify(
     verified = VerifyResult()
     reporter = Reporter(workspace, nodes, emit, verified, redact)
     paths = [str(folder / role) for role in roles] or [str(folder)]
-    args = [
-        "-c",
-        str(folder / "pytest.ini"),
-        f"--rootdir={folder}",
-        "-p",
-        "no:terminal",
-        *DISABLE_SLOW_PLUGINS,
-        *paths,
-    ]
+    args = ["-c", str(folder / "pytest.ini"), f"--rootdir={folder}", "--capture=sys", *paths]
+    args += [f"-pno:{name}" for name in UNUSED_PLUGINS]
     args += [f"--junitxml={junit}"] if junit else []
     os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"  # other installed plugins take long to import

@@ -93,7 +93,9 @@ def log_in(
             host,
             *(*options, *NEW_CONNECTION, *files, "IdentitiesOnly=yes", f"User={user}", "LogLevel=DEBUG2"),
         )
-        result = subprocess.run([*words, command], capture_output=True, text=True, timeout=60, check=False)
+        result = subprocess.run(
+            [*words, command], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60, check=False
+        )
     offered, accepted = (len(re.findall(f"{words}: .*-CERT", result.stderr)) for words in (OFFERED, ACCEPTED))
     errors = "\n".join(line for line in result.stderr.splitlines() if not line.startswith("debug"))
     methods, names = (names_in_log(result.stderr, words) for words in (METHODS, HOST_NAME))

@@ -2,14 +2,19 @@
 
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from datetime import datetime
 from functools import cache
+from pathlib import Path
 from typing import Any
 
+import jinja2
 from jinja2 import Environment, PackageLoader, StrictUndefined
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.events import TestEnded
+from cluster_cli.base.paths import cache_dir
+from cluster_cli.runs.code_cache import CodeCache
 from cluster_cli.runs.history.timing import duration_text
 from cluster_cli.runs.report.causes import Finding, describe_consequences, group_by_cause
 from cluster_cli.runs.report.checks import WHOLE_CLUSTER
@@ -41,6 +46,8 @@ def template_environment() -> Environment:
         trim_blocks=True,
         lstrip_blocks=True,
     )
+    with suppress(OSError):  # the home directory may be read-only
+        _cache_compiled_templates(environment, CodeCache(str(cache_dir() / "code")))
     environment.filters |= {
         "spell": duration_text,
         "diff_lines": _diff_lines,
@@ -48,6 +55,17 @@ def template_environment() -> Environment:
         "sentence": _readable_test_name,
     }
     return environment
+
+
+def _cache_compiled_templates(environment: Environment, code_cache: CodeCache) -> None:
+    """Keep compiled templates for later runs, because compiling the report takes longer than rendering it."""
+    original = environment.compile
+    compiler = jinja2.__version__, Path(__file__).read_bytes()  # this file has the environment's settings
+
+    def cached(*arguments: Any) -> Any:
+        return code_cache.get((compiler, arguments), lambda: original(*arguments))
+
+    environment.compile = cached  # type: ignore[assignment, method-assign]
 
 
 def _headline(report: Mapping[str, Any]) -> str:

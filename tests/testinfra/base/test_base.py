@@ -4,7 +4,7 @@ import files
 
 from cluster_cli.nodes.collect import Program
 
-FIND_ADMIN = "admin=$(cut -d' ' -f1 /etc/sudoers.d/90-cluster)"
+FIND_ADMIN = "read -r admin _ </etc/sudoers.d/90-cluster"
 RESOLVE = """
 import re, socket
 block = re.search("^# BEGIN cluster .*?^# END cluster ", open("/etc/hosts").read(), re.MULTILINE | re.DOTALL)
@@ -44,7 +44,7 @@ COLLECT = {
     "resolved": Program(RESOLVE),
     "packages": "dpkg-query -W -f '${Package} ${db:Status-Status}\\n'",
     # run apt only if the node has additional repositories
-    "repositories": "! ls /etc/apt/sources.list.d/cluster-* >/dev/null 2>&1 || "
+    "repositories": 'set -- /etc/apt/sources.list.d/cluster-*; [ ! -e "$1" ] || '
     "apt-get indextargets --format '$(SOURCESENTRY)' 'Created-By: Packages'",
     "unfinished": "dpkg --audit; ls /var/lib/dpkg/updates",
     "start ban": files.content("/usr/sbin/policy-rc.d"),

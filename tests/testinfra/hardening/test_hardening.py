@@ -1,6 +1,7 @@
 """Tests of hardening: kernel settings, accounts, permissions and automatic updates."""
 
 import json
+import re
 
 import files
 import pytest
@@ -60,16 +61,16 @@ COLLECT = {
     "set by others": Program(LIST_OVERRIDES),
     "systemd": Program(bundle_module(systemd_bus, READ_SYSTEMD)),
     "empty passwords": "awk -F: '$2 == \"\" {print $1}' /etc/shadow",
-    "roots": "awk -F: '$3 == 0 {print $1}' /etc/passwd",
+    "accounts": files.content("/etc/passwd"),
     "open files": "find /etc /usr/local -xdev -type f -perm -0002",
     "closed": files.access("/etc/sudoers.d", "/etc/cron.daily"),
-    "su": "grep -c '^auth.*pam_wheel.so use_uid group=sudo$' /etc/pam.d/su",
+    "su": files.content("/etc/pam.d/su"),
     "passwords": files.content("/etc/pam.d/common-password"),
-    "modules": "modprobe --showconfig 2>/dev/null | awk '$1 == \"install\" {print $2}'",
+    "modules": "command -v modprobe >/dev/null && modprobe --showconfig | awk '$1 == \"install\" {print $2}'",
     "updates": "apt-config dump --format '%f %v%n' Unattended-Upgrade::Origins-Pattern "
     "APT::Periodic::Unattended-Upgrade",
     "outdated": Program(RESTART_OUTDATED, ("list",)),
-    "apparmor": """enabled=$(cat /sys/module/apparmor/parameters/enabled); echo "$enabled"
+    "apparmor": """read -r enabled </sys/module/apparmor/parameters/enabled; echo "$enabled"
         [ "$enabled" != Y ] || { systemd-detect-virt --container; aa-status --enforced; }""",
 }
 
@@ -91,7 +92,8 @@ def test_core_dumps_are_off(observed):
 
 def test_no_account_has_an_empty_password_or_is_a_second_root(observed):
     assert observed["empty passwords"].stdout.split() == [], "lock these accounts: passwd --lock NAME"
-    assert observed["roots"].stdout.split() == ["root"]
+    accounts = [line.split(":") for line in observed["accounts"].stdout.splitlines()]
+    assert [fields[0] for fields in accounts if fields[2:] and re.fullmatch("0+", fields[2])] == ["root"]
 
 
 def test_only_root_can_change_configuration(observed):
@@ -105,7 +107,7 @@ def test_file_permissions_are_strict(observed):
 
 
 def test_only_administrators_can_use_su(observed):
-    assert observed["su"].stdout.strip() == "1"
+    assert len(re.findall("(?m)^auth.*pam_wheel.so use_uid group=sudo$", observed["su"].stdout)) == 1
 
 
 def test_new_passwords_must_be_strong(observed):

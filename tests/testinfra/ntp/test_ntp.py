@@ -1,9 +1,11 @@
 """Tests of time synchronization: clients follow the servers, and the clocks of all nodes agree."""
 
+import files
 import pytest
 import sandbox
 import units
 
+KEY_FILE = "/etc/chrony/cluster.keys"
 MAX_OFFSET = 0.1  # seconds
 NORMAL, LOCAL_CLOCK_ID = "Normal", "7F7F0101"
 
@@ -22,10 +24,10 @@ def server_addresses(node):
 
 def sources_command(node):
     """Return the command that prints the time sources. It waits up to 20 seconds for all servers to reply."""
-    reachable = "awk -F, '$6 > 0 {print $3}'"
-    missing = f'printf \'%s\\n\' {" ".join(server_addresses(node))} | grep -vxF "$(echo "$now" | {reachable})"'
-    return f"""for try in $(seq 40); do now=$(chronyc -c -n sources)
-        {missing} >/dev/null || break; sleep 0.5; done; echo "$now" """
+    all_replied = " && ".join(f'replied["{address}"]' for address in server_addresses(node)) or "1"
+    check = f"awk -F, '{{print}} $6 > 0 {{replied[$3] = 1}} END {{exit !({all_replied})}}'"
+    return f"""until now=$(chronyc -c -n sources | {check}) || [ $((try += 1)) = 40 ]; do sleep 0.5; done
+        echo "$now" """
 
 
 COLLECT = {
@@ -33,16 +35,17 @@ COLLECT = {
     "account": units.account("chrony"),
     # Retry, because after a start chrony needs a few seconds to select a source, and the time servers need a while
     # to agree on a common source.
-    "tracking": f"""for try in $(seq 40); do now=$(chronyc -c -n tracking)
+    "tracking": f"""while [ $((try += 1)) -le 40 ]; do now=$(chronyc -c -n tracking)
         case $now in
         7F7F0101,*,Normal) [ "$({COUNT_RIVAL_SERVERS})" = 0 ] && break;;
         *,Normal) break;;
         esac; sleep 0.5; done; echo "$now" """,
     "sources": sources_command,
     "container": "systemd-detect-virt --container",
-    "command line": "tr '\\0' ' ' < /proc/$(cat /run/chrony/chronyd.pid)/cmdline",
+    "command line": "read -r pid </run/chrony/chronyd.pid; tr '\\0' ' ' </proc/$pid/cmdline",
     "open": "ss -Hlun 'sport = :323'",
-    "keys": "stat -c '%U:%G %a' /etc/chrony/cluster.keys; awk '!/^#/ {print $1, $2}' /etc/chrony/cluster.keys",
+    "key file": files.access(KEY_FILE),
+    "keys": f"awk '!/^#/ {{print $1, $2}}' {KEY_FILE}",
     "authentication": "chronyc -c -n authdata",
 }
 
@@ -86,8 +89,8 @@ def test_time_servers_are_authenticated(node, observed):
 
 
 def test_keys_are_readable_by_the_service_only(observed):
-    mode, *keys = observed["keys"].stdout.splitlines()
-    assert mode == "root:_chrony 640"
+    keys = observed["keys"].stdout.splitlines()
+    assert observed["key file"].stdout.split()[:3] == ["640", "root", "_chrony"]
     assert keys
     assert all(key.endswith(" SHA256") for key in keys)
 
