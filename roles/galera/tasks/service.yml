@@ -1,10 +1,7 @@
 ---
 - name: Mask sockets that would start the server
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    masked: true
-    state: stopped
-  loop: "{{ __galera_sockets }}"
+  cluster.core.masked_units:
+    names: "{{ __galera_sockets }}"
   when: __galera_installed
 
 - name: Start the server as a member of its group

@@ -1,10 +1,7 @@
 ---
 - name: Mask sockets that would start the server
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    masked: true
-    state: stopped
-  loop: "{{ __replication_engine.sockets }}"
+  cluster.core.masked_units:
+    names: "{{ __replication_engine.sockets }}"
   when: __replication_installed
 
 - name: Start the server and begin replicating
