@@ -21,7 +21,7 @@ def stopped(seqno: int, group: str = GROUP) -> NodeState:
 
 
 def test_a_new_group_starts_on_the_first_node() -> None:
-    assert plan_bootstrap(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1")
+    assert plan_bootstrap(dict.fromkeys(MEMBERS, NEW), MEMBERS) == Plan(first="db1", empty=True)
 
 
 def test_a_running_group_is_not_started_again() -> None:

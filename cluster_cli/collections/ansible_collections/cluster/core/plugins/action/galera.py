@@ -5,6 +5,8 @@ from __future__ import annotations
 import fcntl
 import json
 import time
+from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
@@ -147,6 +149,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """Start the group if the plan chose this node. Otherwise wait until no other node is joining, and join.
 
         If `move_aside` is true, the old data directory is renamed first.
+
+        A joining node counts towards the group's quorum before it can serve clients, and its copy of the data
+        loads another node. Neither matters in a new group without data. So there, the next node starts as soon as
+        the group has accepted this one.
         """
         is_first = decision.first == messages.node
         if decision.first and not is_first:
@@ -161,24 +167,30 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             outcome = "failed"
             try:
                 step = "begin" if is_first else "join"
-                result = self._wait_until_joined(
-                    messages.node, self._run_step(step, timeout=PROGRESS_SECONDS, aside=move_aside)
-                )
+                overlap = decision.empty and not is_first
+                unlock = partial(fcntl.flock, lock, fcntl.LOCK_UN) if overlap else None
+                result = self._run_step(step, timeout=PROGRESS_SECONDS, aside=move_aside, until_accepted=overlap)
+                result = self._wait_until_joined(messages.node, result, unlock)
                 outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
             finally:
                 messages.publish(outcome)
             return result
 
-    def _wait_until_joined(self, node: str, result: dict[str, Any]) -> dict[str, Any]:
-        """Report the progress of a joining node until it has all data."""
+    def _wait_until_joined(
+        self, node: str, result: dict[str, Any], on_accepted: Callable[[], None] | None = None
+    ) -> dict[str, Any]:
+        """Report the progress of a joining node until it has all data. Call `on_accepted` when its copy begins."""
         deadline = time.monotonic() + self._timeout
         if result.get("aside"):
             show_old_data(node, result["aside"])
         while not result.get("failed") and not result["joined"]:
             if time.monotonic() > deadline:
                 return {"failed": True, "msg": f"the node was not synchronized after {self._timeout} s"}
+            if on_accepted and result["receiving"]:
+                on_accepted()
+                on_accepted = None
             report_progress(node, f"joining the group, {result['megabytes']} MB received")
-            result = self._run_step("wait", timeout=PROGRESS_SECONDS)
+            result = self._run_step("wait", timeout=PROGRESS_SECONDS, until_accepted=bool(on_accepted))
         return result
 
     def _join_unreachable_group(self, node: str, decision: Plan, *, move_aside: bool) -> dict[str, Any]:

@@ -23,6 +23,7 @@ module: galera
 short_description: Start a Galera node as a member of its group
 description:
   - If the group is running, stopped nodes join it one at a time.
+  - In a new group without data, each node starts while the previous one still receives its copy.
   - If the group is down, the node with the highest seqno starts the group, but only if every node responded. The
     action plugin of the same name compares the nodes.
   - Running members are not changed. A server that left the group because its data was inconsistent is restarted,
@@ -48,6 +49,10 @@ options:
     choices: [look, begin, join, wait, stop, kill, disable_galera]
     default: look
   aside: {description: Rename the data directory before the node joins., type: bool, default: false}
+  until_accepted:
+    description: Return as soon as a state transfer to this node runs. Set by the action plugin.
+    type: bool
+    default: false
   back: {description: 'For C(step=kill), the path of a renamed data directory to restore.', type: str, default: ''}
 author: the cluster maintainers
 """
@@ -170,7 +175,7 @@ class Node:
         PENDING_NUMBERING.unlink()
 
     def wait(self):
-        """Wait until the server is synchronized. Return False if that takes more than `timeout` seconds."""
+        """Wait until the server is synchronized. Return False if `timeout` or `until_accepted` ends the wait."""
         deadline = time.monotonic() + self.module.params["timeout"]
         while time.monotonic() < deadline:
             if self.status().get("wsrep_local_state") == SYNCED:
@@ -179,6 +184,8 @@ class Node:
                 self.fail("the server stopped while it joined the group")
             if (count := self.restart_count()) >= MAX_RESTARTS:
                 self.fail(f"the server stopped {count} times while it joined the group")
+            if self.module.params["until_accepted"] and self.is_receiving():
+                break
             time.sleep(POLL_SECONDS)
         return False
 
@@ -282,6 +289,7 @@ def main():
             "domain": {"type": "int"},
             "step": {"type": "str", "choices": STEPS, "default": "look"},
             "aside": {"type": "bool", "default": False},
+            "until_accepted": {"type": "bool", "default": False},
             "back": {"type": "str", "default": ""},
         },
         supports_check_mode=True,

@@ -55,11 +55,13 @@ class Plan:
         first: The node that starts the group; empty if the group is already running.
         refused: The reason why the group must not be started; empty if there is no such reason.
         unreachable: The nodes that did not respond, if that is the reason in `refused`.
+        empty: Whether the group is new, and no node has any data.
     """
 
     first: str = ""
     refused: str = ""
     unreachable: tuple[str, ...] = ()
+    empty: bool = False
 
 
 def plan_bootstrap(states: Mapping[str, NodeState], members: Sequence[str]) -> Plan:
@@ -84,7 +86,7 @@ def plan_bootstrap(states: Mapping[str, NodeState], members: Sequence[str]) -> P
     with_data = {name: node for name, node in states.items() if not node.new}
     if not with_data:
         with_databases = [name for name in members if states[name].data]
-        return Plan(first=[*with_databases, *members][0])
+        return Plan(first=[*with_databases, *members][0], empty=not with_databases)
     groups = {node.group for node in with_data.values()}
     if len(groups) > 1:
         details = "; ".join(describe_state(name, node) for name, node in with_data.items())
