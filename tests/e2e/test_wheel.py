@@ -37,8 +37,9 @@ def test_a_pip_installation_sets_up_a_cluster(tmp_path: Path) -> None:
     """
     remove_earlier_labs()
     environment, shop = tmp_path / "environment", tmp_path / "shop"
-    run(sys.executable, "-m", "venv", environment, cwd=tmp_path)
-    run(environment / "bin/pip", "install", "-q", "--no-compile", f"git+file://{CHECKOUT}", cwd=tmp_path)
+    run(sys.executable, "-m", "venv", "--without-pip", environment, cwd=tmp_path)
+    pip = (sys.executable, "-m", "pip", "--python", environment)
+    run(*pip, "install", "-q", "--no-compile", f"git+file://{CHECKOUT}", cwd=tmp_path)
 
     def run_installed(*args: object) -> Done:
         clean_env = {"PYTHONPATH": "", "PATH": os.environ["PATH"].replace(f"{CHECKOUT}/.venv/bin:", "")}
