@@ -85,12 +85,7 @@ def fit_trend(values: Sequence[float | None], blocks_ahead: int) -> Trend:
     result = model.fit(disp=False, maxiter=MAX_ITERATIONS, cov_type="none")
     drift = float(result.states.filtered[-1, 1]) / PERCENT
     deviation = max(float(result.states.filtered_cov[-1, 1, 1]), 0.0) ** 0.5 / PERCENT
-    futures = (
-        result.simulate(blocks_ahead, repetitions=SIMULATIONS, anchor="end", rng=SEED).reshape(
-            blocks_ahead, SIMULATIONS
-        )
-        / PERCENT
-    )
+    futures = simulate_futures(result.filter_results, blocks_ahead) / PERCENT
     over_limit = futures >= 1
     first_over_limit = np.where(over_limit.any(axis=0), over_limit.argmax(axis=0), blocks_ahead)
     early, middle, late = (
@@ -104,6 +99,25 @@ def fit_trend(values: Sequence[float | None], blocks_ahead: int) -> Trend:
         (early, middle, late),
         float(np.quantile(futures.max(axis=0), LATE_QUANTILE)),
     )
+
+
+def simulate_futures(fitted: Any, blocks_ahead: int) -> Any:
+    """Return random continuations of a series, as an array of shape (blocks_ahead, SIMULATIONS).
+
+    `fitted` has the output of the Kalman filter and the model's matrices. All futures advance together, because
+    statsmodels' `simulate` computes one at a time, which takes longer than fitting the model.
+    """
+    np, _ = import_libraries()
+    rng = np.random.default_rng(SEED)
+    mean, covariance = fitted.predicted_state[:, -1], fitted.predicted_state_cov[:, :, -1]
+    states = rng.multivariate_normal(mean, covariance, size=SIMULATIONS).T
+    noise, level_changes = rng.standard_normal((SIMULATIONS, 2, blocks_ahead)).transpose(1, 2, 0)
+    futures = noise * fitted.obs_cov.item() ** 0.5
+    for future, level_change in zip(futures, level_changes * fitted.state_cov.item() ** 0.5, strict=True):
+        future += fitted.design[0, :, 0] @ states
+        states = fitted.transition[:, :, 0] @ states
+        states[0] += level_change  # the level is the only state that changes randomly
+    return futures
 
 
 def import_libraries() -> tuple[Any, Any]:
