@@ -12,7 +12,7 @@ from platformdirs import user_config_path
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.files import replace, sync_directory, write_temporary
 from cluster_cli.base.keys import password
-from cluster_cli.security.secrets.vault_format import decrypt_aes256, is_encrypted
+from cluster_cli.security.secrets.vault_format import decrypt_aes256, encrypt_aes256, is_encrypted
 
 KEY_FILE_ENV = "CLUSTER_VAULT_KEY_FILE"
 HELPER_SECONDS = 120
@@ -205,7 +205,5 @@ def can_decrypt(ciphertext: bytes, key: bytes) -> bool:
 
 
 def encrypt(plaintext: bytes, key: bytes) -> bytes:
-    """Return the text encrypted in ansible-vault's format. Ansible is imported lazily, because it loads slowly."""
-    from ansible.parsing.vault import VaultLib, VaultSecret
-
-    return bytes(VaultLib().encrypt(plaintext, secret=VaultSecret(key)))
+    """Return the text encrypted in ansible-vault's format."""
+    return encrypt_aes256(plaintext, key)
