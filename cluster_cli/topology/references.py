@@ -6,6 +6,7 @@ from types import NoneType
 from typing import Annotated, Any, get_args, get_origin, get_type_hints
 
 from cluster_cli.topology.base import Model
+from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import NODE_MARK, SECRET
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
@@ -13,9 +14,10 @@ from cluster_cli.topology.problems import FieldPath
 References = Iterator[tuple[FieldPath, str]]
 
 
-def node_references(topology: Topology) -> References:
-    """Yield every value of type `NodeName`, with its path."""
-    return marked_values(topology, Topology, NODE_MARK, ())
+@cached_per_topology
+def node_references(topology: Topology) -> tuple[tuple[FieldPath, str], ...]:
+    """Return every value of type `NodeName`, with its path."""
+    return tuple(marked_values(topology, Topology, NODE_MARK, ()))
 
 
 def secret_references(topology: Topology) -> References:

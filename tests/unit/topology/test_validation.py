@@ -1,15 +1,16 @@
 """Each invalid part of a topology is reported once, without follow-on errors."""
 
-import json
 from collections.abc import Iterator
+from itertools import count
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
 from cluster_cli.render.load import TopologyError, parse
-from cluster_cli.topology import templates
-from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.syntax import read
+from cluster_cli.topology import shorthand, templates
+from cluster_cli.topology.problems import FieldPath, Problem
+from cluster_cli.topology.syntax import Position, Tree, read
 from cluster_cli.topology.validation import valid_keys, valid_parts, without_path
 from tests.paths import ROOT
 
@@ -37,18 +38,28 @@ def with_value(tree: Any, path: FieldPath, value: Any) -> Any:
     return [with_value(old, tuple(rest), value) if i == step else old for i, old in enumerate(tree)]
 
 
-def to_yaml(tree: Any) -> str:
-    """Return the tree as YAML (JSON is YAML)."""
-    return json.dumps(tree)
+def with_positions(value: Any, columns: Iterator[int]) -> Tree:
+    """Return the value as the parser would return it from a text of one line."""
+    if not isinstance(value, dict | list):
+        return Tree(value)
+    items = value.items() if isinstance(value, dict) else enumerate(value)
+    parts = {key: (Position(1, next(columns)), with_positions(part, columns)) for key, part in items}
+    return Tree.from_map(parts) if isinstance(value, dict) else Tree.from_list(parts)
+
+
+def problems_in(tree: Any) -> list[Problem]:
+    """Return the problems of an invalid tree. Skip the YAML parser, which would take most of the time."""
+    parsed = with_positions(tree, count(1)), []
+    with patch.object(shorthand, "read", lambda _: parsed), pytest.raises(TopologyError) as raised:
+        parse("")
+    return [problem for _, problem in raised.value.problems]
 
 
 @pytest.mark.parametrize("source", SOURCES)
 def test_a_broken_part_is_the_only_problem(source: str) -> None:
     tree = read(SOURCES[source])[0].plain
     for path in paths(tree):
-        with pytest.raises(TopologyError) as raised:
-            parse(to_yaml(with_value(tree, path, GARBAGE)))
-        for _, problem in raised.value.problems:
+        for problem in problems_in(with_value(tree, path, GARBAGE)):
             assert problem.path[: len(path)] == path, f"{path} is broken, but the error is: {problem}"
 
 
@@ -66,9 +77,7 @@ def test_a_misspelt_field_is_the_only_problem(source: str) -> None:
         for step in parent:
             section = section[step]
         renamed = {(f"{key}q" if name == key else name): value for name, value in section.items()}
-        with pytest.raises(TopologyError) as raised:
-            parse(to_yaml(with_value(tree, parent, renamed)))
-        messages = {str(problem) for _, problem in raised.value.problems}
+        messages = {str(problem) for problem in problems_in(with_value(tree, parent, renamed))}
         dotted = ".".join(map(str, parent))
         prefix = f"{dotted}." if dotted else ""
         expected = f'{prefix}{key}q: unknown key (did you mean "{key}"?)'
@@ -85,12 +94,7 @@ def test_rules_check_the_valid_parts() -> None:
     tree = read(SOURCES["lab"])[0].plain
     tree = with_value(tree, ("nodes", "web1"), {"weight": "much"})
     tree = with_value(tree, ("time", "servers"), ["ops1", "nobody"])
-    with pytest.raises(TopologyError) as raised:
-        parse(to_yaml(tree))
-    assert [problem.path for _, problem in raised.value.problems] == [
-        ("nodes", "web1", "weight"),
-        ("time", "servers", 1),
-    ]
+    assert [problem.path for problem in problems_in(tree)] == [("nodes", "web1", "weight"), ("time", "servers", 1)]
 
 
 def test_an_invalid_provider_gives_no_partial_topology() -> None:
