@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -23,6 +24,8 @@ STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule is allowed to take to fire, in addition to its `for` duration
 LONG, HOURS = 1200, 4000  # seconds; cases that are longer than these use a larger evaluation interval
 DAY, WEEK = 86400, 7 * 86400
+# (length of the longest case, its evaluation interval), in seconds
+INTERVALS = ((LONG, STEP), (HOURS, LONG // 10), (DAY, LONG // 2), (2 * WEEK, DAY // 48))
 Rules = list[dict[str, Any]]
 
 
@@ -725,32 +728,40 @@ def unit_test(case: Case, alert_rules: Rules, *, fires: bool) -> dict[str, Any]:
 def write(folder: Path) -> None:
     """Write the rules and their tests for `promtool test rules tests-*.yml`. JSON is valid YAML.
 
-    promtool evaluates all rules of a file at every step. To save time, each rule group has its own files, and long
-    cases use larger steps.
+    promtool evaluates all rules of a file at every step. To save time, each file has only the rules that its tests
+    need, and long cases use larger steps.
     """
     alert_rules = all_rules()
     for group in json.loads(json.dumps(all_groups())):
         alerting_rules = {rule["alert"]: rule for rule in group["rules"] if "alert" in rule}
         for rule in alerting_rules.values():
             rule["annotations"]["summary"] = to_prometheus_template(rule["annotations"]["summary"])
-        file = f"rules-{group['name']}.yml"
-        (folder / file).write_text(json.dumps({"groups": [group]}))
         tests = deduplicate(
             unit_test(case, alert_rules, fires=fires)
             for case in CASES
             for fires in (True, False)
             if case.alert in alerting_rules
         )
-        for name, seconds, lower, upper in (
-            ("quick", STEP, 0, LONG),
-            ("slow", LONG // 10, LONG, HOURS),
-            ("hours", LONG // 2, HOURS, DAY),
-            ("days", DAY // 48, DAY, 2 * WEEK),
-        ):
-            selected = [test for test in tests if lower < evaluation_time(test) <= upper]
-            document = {"rule_files": [file], "evaluation_interval": f"{seconds}s", "tests": selected}
-            if selected:
-                (folder / f"tests-{group['name']}-{name}.yml").write_text(json.dumps(document))
+        files = defaultdict(list)
+        for test in tests:
+            interval = next(seconds for longest, seconds in INTERVALS if evaluation_time(test) <= longest)
+            files[alert_name(test) if evaluation_time(test) > HOURS else group["name"], interval].append(test)
+        for (name, interval), selected in files.items():
+            file = f"{name}-{interval}s.yml"
+            needed = needed_rules(group["rules"], set(map(alert_name, selected)))
+            (folder / f"rules-{file}").write_text(json.dumps({"groups": [group | {"rules": needed}]}))
+            document = {"rule_files": [f"rules-{file}"], "evaluation_interval": f"{interval}s", "tests": selected}
+            (folder / f"tests-{file}").write_text(json.dumps(document))
+
+
+def needed_rules(group_rules: Rules, alerts: set[str]) -> Rules:
+    """Return the rules of these alerts, and the earlier recording rules whose results they use."""
+    needed: Rules = []
+    for rule in reversed(group_rules):
+        is_used = "record" in rule and any(rule["record"] in later["expr"] for later in needed)
+        if is_used or rule.get("alert") in alerts:
+            needed.insert(0, rule)
+    return needed
 
 
 def deduplicate(tests: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
@@ -760,6 +771,11 @@ def deduplicate(tests: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
         if test not in unique:
             unique.append(test)
     return unique
+
+
+def alert_name(test: dict[str, Any]) -> str:
+    """Return the name of the alert that a test checks."""
+    return str(test["alert_rule_test"][0]["alertname"])
 
 
 def evaluation_time(test: dict[str, Any]) -> int:
