@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+from base64 import b64decode
 from pathlib import Path
 
 import pytest
@@ -17,7 +18,6 @@ PLAY = """\
 - hosts: localhost
   gather_facts: false
   vars:
-    ansible_python_interpreter: {python}
     cluster_name: shop
     cluster_secrets: {path}
     found:
@@ -27,10 +27,7 @@ PLAY = """\
       ssha: "{{{{ lookup('cluster.core.secret', 'ntp_key') | cluster.core.ssha }}}}"
       authorities: "{{{{ query('cluster.core.ssh_authority', 'user') }}}}"
   tasks:
-    - ansible.builtin.copy: {{content: "{{{{ found | to_json }}}}", dest: {out}}}
-      check_mode: false
-      when: not ansible_check_mode
-    - ansible.builtin.debug: {{msg: "{{{{ found | length }}}} kinds"}}
+    - ansible.builtin.debug: {{msg: "found {{{{ found | to_json | b64encode }}}}."}}
 """
 
 
@@ -42,13 +39,13 @@ def secrets(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Secrets:
 
 def run_playbook(secrets: Secrets, *options: str) -> dict[str, object]:
     """Run a playbook, and return the values that its lookups produced."""
-    out, playbook = secrets.path.with_name("out"), secrets.path.with_name("book.yml")
-    playbook.write_text(PLAY.format(path=secrets.path, out=out, python=sys.executable))
+    playbook = secrets.path.with_name("book.yml")
+    playbook.write_text(PLAY.format(path=secrets.path))
     env = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(PACKAGE / "collections")}
     args = [str(PLAYBOOK), "-i", "localhost,", "-c", "local", *options, str(playbook)]
     result = subprocess.run(args, capture_output=True, text=True, env=env, cwd=secrets.path.parent, check=False)
     assert result.returncode == 0, result.stdout + result.stderr
-    return json.loads(out.read_text()) if out.exists() else {}
+    return json.loads(b64decode(result.stdout.partition("found ")[2].partition(".")[0]))
 
 
 def test_the_lookup_returns_the_valid_values(secrets: Secrets) -> None:

@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+from base64 import b64decode
 from pathlib import Path
 
 from cluster_cli.base.paths import PACKAGE
@@ -23,15 +24,14 @@ PLAY = """\
 - hosts: localhost
   gather_facts: false
   vars:
-    ansible_python_interpreter: {python}
     name: balancer
     numbers: [1, 2]
-    nested: {{deep: "{{{{ name }}}}"}}
+    nested: {deep: "{{ name }}"}
     found:
-      ours: "{{{{ lookup('cluster.core.template', 'a.j2', template_vars={{'added': 3}}) }}}}"
-      theirs: "{{{{ lookup('ansible.builtin.template', 'a.j2', template_vars={{'added': 3}}) }}}}"
+      ours: "{{ lookup('cluster.core.template', 'a.j2', template_vars={'added': 3}) }}"
+      theirs: "{{ lookup('ansible.builtin.template', 'a.j2', template_vars={'added': 3}) }}"
   tasks:
-    - ansible.builtin.copy: {{content: "{{{{ found | to_json }}}}", dest: {out}}}
+    - ansible.builtin.debug: {msg: "found {{ found | to_json | b64encode }}."}
 """
 
 
@@ -45,14 +45,14 @@ def run_playbook(folder: Path, text: str) -> subprocess.CompletedProcess[str]:
 def test_the_result_matches_the_builtin_template_lookup(tmp_path: Path) -> None:
     (tmp_path / "templates").mkdir()
     (tmp_path / "templates/a.j2").write_text(TEMPLATE)
-    result = run_playbook(tmp_path, PLAY.format(python=sys.executable, out=tmp_path / "out"))
+    result = run_playbook(tmp_path, PLAY)
     assert result.returncode == 0, result.stdout + result.stderr
-    rendered = json.loads((tmp_path / "out").read_text())
+    rendered = json.loads(b64decode(result.stdout.partition("found ")[2].partition(".")[0]))
     assert rendered["ours"] == rendered["theirs"]
     assert rendered["ours"] == "# balancer, 3\n  1,\n  2\nback\\slash balancer\n"
 
 
 def test_the_error_names_a_missing_template(tmp_path: Path) -> None:
-    result = run_playbook(tmp_path, PLAY.format(python=sys.executable, out=tmp_path / "out"))
+    result = run_playbook(tmp_path, PLAY)
     assert result.returncode != 0
     assert "there is no template a.j2" in result.stdout + result.stderr

@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.commands.verbs import VERBS
+from tests import fork_server
+from tests.fork_server import CLUSTER
 
-CLUSTER = Path(sys.executable).parent / "cluster"
 PYDANTIC = {"pydantic", "pydantic_core", "annotated_types", "typing_extensions", "typing_inspection"}
 VALIDATE_PACKAGES = {"click", "cluster_cli", "cluster_node", "platformdirs", "ruamel"} | PYDANTIC
 BAD = "name: shop\nprovider: podmann\nnodes: {a: {}}\n"
@@ -19,20 +20,19 @@ GOOD = "name: shop\nprovider: podman\nnodes: {a: {}}\n"
 
 
 def run(*args: object, cwd: Path | None = None, **env: str) -> subprocess.CompletedProcess[str]:
-    clean = {key: value for key, value in os.environ.items() if key != "CLUSTER_TOPOLOGY"}
+    """Run `cluster`: the executable if there is a `cwd`, and otherwise a fork that has imported all commands."""
+    env = {key: value for key, value in os.environ.items() if key != "CLUSTER_TOPOLOGY"} | env
+    if cwd is None:
+        return fork_server.run(args, env)
     return subprocess.run(
-        [str(CLUSTER), *map(str, args)],
-        capture_output=True,
-        text=True,
-        cwd=cwd,
-        env={**clean, **env},
-        check=False,
+        [CLUSTER, *map(str, args)], capture_output=True, text=True, cwd=cwd, env=env, check=False
     )
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_each_command_has_a_help_text(verb: str) -> None:
-    result = run(verb, "--help")
+def test_each_command_has_a_help_text(verb: str, tmp_path: Path) -> None:
+    """The test uses the executable, which shows that each command can be imported by itself."""
+    result = run(verb, "--help", cwd=tmp_path)
     assert result.returncode == 0, result.stderr
     assert len(result.stdout.splitlines()) > 5
 

@@ -1,6 +1,7 @@
 """The variables that `cluster` renders for each Ansible role match the role's argument spec."""
 
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -27,9 +28,10 @@ HOSTS = [
 EXISTING_ROLES = [role for role in ROLES if (ROOT / "roles" / role).is_dir()]
 
 
+@cache
 def read_yaml(path: Path) -> Any:
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"
-    return yaml.safe_load(path.read_text(encoding="utf-8")) or {}
+    return yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader) or {}
 
 
 def options(role: str) -> dict[str, Any]:
@@ -44,13 +46,15 @@ def hosts_of(role: str) -> list[Host]:
     return hosts
 
 
+@cache
+def role_of(variable: str) -> str:
+    """Return the role that a variable belongs to: the one whose name is the variable's longest prefix."""
+    return max((role for role in ROLES if variable.startswith(f"{role}_")), key=len, default="")
+
+
 def rendered_variables(host: Host, role: str) -> dict[str, Any]:
-    """Return a role's variables on a host. A variable belongs to the role whose name is its longest prefix."""
-    return {
-        name: value
-        for name, value in host.vars.items()
-        if max((other for other in ROLES if name.startswith(f"{other}_")), key=len, default="") == role
-    }
+    """Return a role's variables on a host."""
+    return {name: value for name, value in host.vars.items() if role_of(name) == role}
 
 
 def mismatches(path: str, value: Any, option: dict[str, Any]) -> Iterator[str]:
