@@ -20,11 +20,16 @@ MAIN_CALL = '\n\nif __name__ == "__main__":\n    raise SystemExit(main())\n'
 # `managed_files` compiles the program.
 MAIN_TEMPLATE = '''"""Start the program."""
 
+import gc
 import sys
 
 sys.dont_write_bytecode = True
+# Imported modules are never garbage. Exclude them from all garbage collections, including those at exit.
+gc.disable()
 from {module} import main
 
+gc.freeze()
+gc.enable()
 raise SystemExit(main())
 '''
 # Scripts that are sent to a node over SSH include this code. It writes the result of `program_files` to disk.

@@ -18,6 +18,7 @@ MODULES = {
     "base/unused": "",
     "logs/__init__": "",
     "logs/single": "def main() -> int:\n    print('single')\n    return 3\n",
+    "logs/service": "import gc\nimport cluster_node.logs.late\n\nmain = lambda: print(gc.isenabled())\n",
     "logs/late": "NAME = 'late'\n",
     "logs/program": (
         "from cluster_node.base.files import read\n\n\ndef main() -> None:\n"
@@ -51,6 +52,10 @@ def test_a_program_with_imports_is_installed_as_a_directory(tmp_path: Path) -> N
     files = {str(path.relative_to(tmp_path / "installed")) for path in (tmp_path / "installed").rglob("*.*")}
     modules = {"__init__", "base/__init__", "base/files", "logs/__init__", "logs/late", "logs/program"}
     assert files == {"__main__.py", *(f"cluster_node/{name}.py" for name in modules)}
+
+
+def test_a_program_runs_with_garbage_collection(tmp_path: Path) -> None:
+    assert install_and_run("logs.service", tmp_path / "installed").stdout == "True\n"
 
 
 def test_a_program_without_imports_is_installed_as_one_file(tmp_path: Path) -> None:
