@@ -2,17 +2,16 @@
 
 import json
 import os
-from pathlib import Path
 from typing import Any
 
 
-def read_json(path: str | Path) -> Any:
+def read_json(path: str | os.PathLike[str]) -> Any:
     """Return the content of a JSON file."""
     with open(path, encoding="utf-8") as file:
         return json.load(file)
 
 
-def write_atomically(path: str | Path, text: str, mode: int = 0o644, *, durable: bool = True) -> None:
+def write_atomically(path: str | os.PathLike[str], text: str, mode: int = 0o644, *, durable: bool = True) -> None:
     """Replace a file atomically, so that no reader sees it half written.
 
     Args:
