@@ -1,13 +1,12 @@
 """Read the replication state of a cache's servers."""
 
-from dataclasses import dataclass
+from typing import NamedTuple
 
 from cluster_node.redis.connection import Connection
 from cluster_node.redis.settings import Settings
 
 
-@dataclass(frozen=True)
-class ServerState:
+class ServerState(NamedTuple):
     """The state of a server.
 
     Attributes:

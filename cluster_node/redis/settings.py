@@ -1,7 +1,7 @@
 """Read the settings that the role redis writes for this node."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, fields
+from typing import NamedTuple
 
 from cluster_node.base.files import read_json
 from cluster_node.base.majority import majority_of
@@ -11,8 +11,7 @@ SETTINGS_FILE = "/etc/cluster/redis/node.json"
 SENTINEL_PORT = 26379
 
 
-@dataclass(frozen=True)
-class Settings:
+class Settings(NamedTuple):  # not a dataclass, because importing that module would slow down each health check
     """Settings of one node of a cache.
 
     Attributes:
@@ -64,4 +63,4 @@ class Settings:
 def read_settings(path: str = SETTINGS_FILE) -> Settings:
     """Return the settings of this node."""
     data = read_json(path)
-    return Settings(**{field.name: data[field.name] for field in fields(Settings) if field.name in data})
+    return Settings(**{name: data[name] for name in Settings._fields if name in data})

@@ -4,7 +4,6 @@ import os
 import pwd
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -27,11 +26,11 @@ def test_all_snapshots_get_an_rdb_version_that_valkey_supports(
     for path in paths:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(OLD)
-    settings = replace(SETTINGS, state=str(state))
+    settings = SETTINGS._replace(state=str(state))
     conversion.adopt_data_files(settings)
     assert [path.read_bytes() for path in paths] == [OLD] * 2
     for _ in range(2):
-        conversion.adopt_data_files(replace(settings, engine="valkey"))
+        conversion.adopt_data_files(settings._replace(engine="valkey"))
         assert [path.read_bytes() for path in paths] == [NEW] * 2
 
 
@@ -54,5 +53,5 @@ def test_a_server_saves_its_position_only_if_the_engine_changes(
 
     monkeypatch.setattr(conversion, "Connection", connect)
     monkeypatch.setattr(conversion, "save_snapshot", lambda _: calls.append("save"))
-    conversion.save_for_other_engine(replace(SETTINGS, engine="valkey"))
+    conversion.save_for_other_engine(SETTINGS._replace(engine="valkey"))
     assert calls == (["CLIENT", "CONFIG", "CONFIG", "save"] if saves else [])

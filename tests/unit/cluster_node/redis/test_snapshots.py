@@ -2,7 +2,6 @@
 
 import os
 import pwd
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -57,7 +56,7 @@ def test_a_restored_server_starts_a_new_append_only_file(tmp_path: Path) -> None
     (tmp_path / "snapshot").mkdir()
     (tmp_path / "snapshot/dump.rdb").write_text("data")
     install_snapshot(
-        replace(SETTINGS, engine=ACCOUNT, state="/data"), str(tmp_path / "snapshot"), str(tmp_path / "new")
+        SETTINGS._replace(engine=ACCOUNT, state="/data"), str(tmp_path / "snapshot"), str(tmp_path / "new")
     )
     assert (tmp_path / "new/data/dump.rdb").read_text() == "data"
     assert list((tmp_path / "new/data/appendonlydir").iterdir()) == []

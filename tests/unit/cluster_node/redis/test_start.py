@@ -1,7 +1,6 @@
 """A starting server chooses whether to be the primary or a replica."""
 
 import socket
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -95,7 +94,7 @@ def test_an_unresponsive_replica_is_awaited_only_if_it_could_have_newer_data(
 def test_a_blocked_server_differs_from_a_stopped_one(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(start, "query_server", partial(query_server, seconds=0.05))
     with socket.create_server(("127.0.0.1", 0)) as blocked:
-        settings = replace(SETTINGS, port=blocked.getsockname()[1])
+        settings = SETTINGS._replace(port=blocked.getsockname()[1])
         assert start.peer_state(settings, "127.0.0.1") is start.PeerState.SILENT
     assert start.peer_state(settings, "127.0.0.1") is start.PeerState.NOT_AHEAD
 
