@@ -34,6 +34,7 @@ class Server:
         self.connection = pymysql.connect(
             unix_socket=socket,
             user=account,
+            ssl_disabled=True,  # otherwise new versions of PyMySQL load all system CAs for each connection
             autocommit=True,
             connect_timeout=CONNECT_TIMEOUT,
             read_timeout=seconds,

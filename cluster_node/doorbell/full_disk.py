@@ -114,7 +114,7 @@ class Server:
 def connect() -> Any:
     """Return a connection with short time limits."""
     timeouts = {"connect_timeout": 2, "read_timeout": 3, "write_timeout": 3}
-    return pymysql.connect(unix_socket=SOCKET, user="root", autocommit=True, **timeouts)
+    return pymysql.connect(unix_socket=SOCKET, user="root", ssl_disabled=True, autocommit=True, **timeouts)
 
 
 def free_bytes() -> int:

@@ -49,7 +49,7 @@ class Server:
 def connect() -> Any:
     """Return a connection with short time limits."""
     timeouts = {"connect_timeout": 1, "read_timeout": QUERY_TIMEOUT, "write_timeout": QUERY_TIMEOUT}
-    return pymysql.connect(unix_socket=SOCKET, user=ACCOUNT, autocommit=True, **timeouts)
+    return pymysql.connect(unix_socket=SOCKET, user=ACCOUNT, ssl_disabled=True, autocommit=True, **timeouts)
 
 
 def free_bytes() -> int:
