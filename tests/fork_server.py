@@ -26,7 +26,7 @@ from tests.paths import ROOT
 
 CLUSTER = Path(sys.executable).parent / "cluster"
 # Commands import these libraries on demand.
-LIBRARIES = ("ansible.parsing.vault", "ansible_runner.interface", "cryptography.x509", "pytest")
+LIBRARIES = ("ansible_runner.interface", "cryptography.x509", "pytest")
 
 
 def run(args: Sequence[object], env: Mapping[str, str], timeout: float = 600) -> subprocess.CompletedProcess[str]:

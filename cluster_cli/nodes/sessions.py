@@ -19,7 +19,10 @@ from types import ModuleType
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import interpreter, ssh
 
-LOW_PRIORITY_COMMAND, NORMAL_PRIORITY_COMMAND = "exec nice python3 -I -", "exec python3 -I -"
+# Runs the program on stdin. Most of its objects come from imports, so it collects garbage rarely, and not at exit.
+RUN_STDIN = "import gc, sys; gc.set_threshold(100000); exec(sys.stdin.buffer.read()); gc.freeze()"
+PYTHON_COMMAND = f"python3 -I -c {ssh.shell_quote(RUN_STDIN)}"
+LOW_PRIORITY_COMMAND, NORMAL_PRIORITY_COMMAND = f"exec nice {PYTHON_COMMAND}", f"exec {PYTHON_COMMAND}"
 INTERPRETER_COMMAND = f"exec python3 -I -c {ssh.shell_quote(Path(interpreter.__file__).read_text())}"
 CLOSE_SECONDS = 2
 

@@ -1,5 +1,6 @@
 """Several commands and Python programs run on a node over a single connection."""
 
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -17,10 +18,8 @@ def node(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
     """Return a node whose commands run on this machine."""
 
     def run(host: SimpleNamespace, command: str, *, stdin: str, **_: object) -> ssh.CommandResult:
-        assert command.endswith("python3 -I -")
-        process = subprocess.run(
-            [sys.executable, "-I", "-"], input=stdin, capture_output=True, text=True, check=False
-        )
+        argv = ["sh", "-c", command.replace("python3", shlex.quote(sys.executable), 1)]
+        process = subprocess.run(argv, input=stdin, capture_output=True, text=True, check=False)
         return ssh.CommandResult(host.name, process.returncode, process.stdout, process.stderr)
 
     monkeypatch.setattr(ssh, "run", run)

@@ -180,4 +180,4 @@ def test_a_renewal_does_not_run_with_a_lowered_priority(
         ssh, "run", lambda host, command, **_: commands.append(command) or CommandResult(host.name, 0, "", "")
     )
     run.renew()
-    assert commands == ["exec python3 -I -"]
+    assert [command.split()[:2] for command in commands] == [["exec", "python3"]]
