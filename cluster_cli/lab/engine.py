@@ -94,19 +94,32 @@ class Engine:
         return command.run_unchecked(self.argv(*args), timeout=timeout, stdin=stdin)
 
     def exec(
-        self, container: str, argv: Sequence[str], *, stdin: str | None = None, timeout: float = 60, pid: int = 0
+        self, container: str, argv: Sequence[str], *, stdin: str | None = None, timeout: float = 60
     ) -> ProcessResult:
-        """Run a program as root in a running container, and return the result.
-
-        Args:
-            pid: The ID of the container's first process, or 0 if it is unknown. If the ID is known, the program
-                runs through nsenter, which is ten times as fast as the engine's `exec`.
-        """
-        if pid and (self.sudo or os.geteuid() == 0) and host.program_path("nsenter"):
-            nsenter = [*self.sudo, "nsenter", f"--target={pid}", "--all", "env", "--ignore-environment", PATH]
-            return command.run_unchecked([*nsenter, *argv], timeout=timeout, stdin=stdin)
+        """Run a program as root in a running container, and return the result."""
         flags = [] if stdin is None else ["--interactive"]
         return self.run_unchecked("exec", *flags, container, *argv, stdin=stdin, timeout=timeout)
+
+    def enter(
+        self, container: str, argv: Sequence[str], *, stdin: str | None = None, timeout: float = 60, pid: int = 0
+    ) -> ProcessResult:
+        """Run a program like `exec`, but through nsenter if possible, which is faster.
+
+        With nsenter, the container's limits and its list of capabilities do not apply to the program.
+
+        Args:
+            pid: The ID of the container's first process. If it is 0, the engine is asked for the ID.
+        """
+        can_enter = (self.sudo or os.geteuid() == 0) and host.program_path("nsenter")
+        if can_enter and (pid := pid or self._init_pid(container)):
+            nsenter = [*self.sudo, "nsenter", f"--target={pid}", "--all", "env", "--ignore-environment", PATH]
+            return command.run_unchecked([*nsenter, *argv], timeout=timeout, stdin=stdin)
+        return self.exec(container, argv, stdin=stdin, timeout=timeout)
+
+    def _init_pid(self, container: str) -> int:
+        """Return the ID of a container's first process, or 0 if the container does not run."""
+        result = self.run_unchecked("container", "inspect", "--format", "{{.State.Pid}}", container)
+        return 0 if result.returncode else int(result.stdout)
 
     def node_flags(self, *, unified: bool = False, high_priority: bool = False) -> list[str]:
         """Return the options for the engine's `run` command that a node needs on this host.

@@ -116,11 +116,6 @@ class Lab:
         for name in sorted(set(containers) - {node.name for node in nodes}):
             notify(name, "no longer in the topology")
 
-        base_recipes = {
-            suite: image.make_recipe(self.base_image, suite) for suite in {node.suite for node in nodes}
-        }
-        recipes = {suite: (recipe, image.with_mariadb(recipe)) for suite, recipe in base_recipes.items()}
-        node_recipes = {node.name: recipes[node.suite][node.has_mariadb] for node in nodes}
         networks = {
             node.name: [(bridges[purpose], ip) for purpose, ip in node.addresses.items()] for node in nodes
         }
@@ -134,19 +129,17 @@ class Lab:
         unusable = {name: containers[name] for name, step in steps.items() if step is Step.RECREATE}
         reason = "they lack a network of the topology, or the engine cannot start them"
         plan.require_consent(unusable, reason, "restore `networks` in the topology", agreed=may_delete)
-        needed = {
-            node_recipes[name].reference: node_recipes[name]
-            for name, step in steps.items()
-            if step in CREATE_STEPS
-        }
+        recipes = self._recipes([node for node in nodes if steps[node.name] is not Step.KEEP])
+        needed = {recipe.reference: recipe for name, recipe in recipes.items() if steps[name] in CREATE_STEPS}
         for recipe in needed.values():
             image.ensure_image(self.engine, recipe, lambda text: notify("", text))
 
         def bring_up(node: LabNode) -> NodeState:
-            is_empty = node.name in containers and containers[node.name].state == plan.NEVER_STARTED
-            step = self._apply_step(
-                node, steps[node.name], node_recipes[node.name], networks[node.name], notify, is_empty=is_empty
-            )
+            if (step := steps[node.name]) is not Step.KEEP:
+                is_empty = node.name in containers and containers[node.name].state == plan.NEVER_STARTED
+                step = self._apply_step(
+                    node, step, recipes[node.name], networks[node.name], notify, is_empty=is_empty
+                )
             access = (admin_user, authorized_key.strip())
             pid = containers[node.name].pid if step is Step.KEEP else 0
             report = prepare_node(
@@ -315,6 +308,14 @@ class Lab:
         created = network.create_networks(self.engine, self.name, self.subnets)
         return {purpose: bridge.name for purpose, bridge in created.items()}, containers
 
+    def _recipes(self, nodes: Sequence[LabNode]) -> dict[str, Recipe]:
+        """Return the recipe of each node's image, by the node's name."""
+        plain = {suite: image.make_recipe(self.base_image, suite) for suite in {node.suite for node in nodes}}
+        return {
+            node.name: image.with_mariadb(plain[node.suite]) if node.has_mariadb else plain[node.suite]
+            for node in nodes
+        }
+
     def _apply_step(
         self,
         node: LabNode,
@@ -331,8 +332,7 @@ class Lab:
         raised, because the node may have the only copy of some data.
         """
         container = self._container_name(node.name)
-        if step is not Step.KEEP:
-            notify(node.name, step.value)
+        notify(node.name, step.value)
         if step is Step.START:
             result = self.engine.run_unchecked("start", container, timeout=120)
             if result.returncode != 0 and not self.engine.dialect.needs_daemon:

@@ -1,6 +1,6 @@
 """Prepare a node that has started: wait for systemd, give the administrator access, read the host keys.
 
-For speed, a single script does all of this in one `exec` of the container engine. The script is idempotent.
+For speed, a single script does all of this, and it prefers the shell's built-in commands. It is idempotent.
 """
 
 import json
@@ -23,7 +23,8 @@ SSH_SECONDS = 20
 # While a database server or etcd is waiting for its peers, the boot does not finish. If only such servers are
 # still starting, the script stops waiting, because `up` needs access to the node in order to recover them.
 WAIT_SCRIPT = r"""set -eu
-end=$(($(date +%s) + $3))
+read -r uptime _ </proc/uptime
+end=$((${uptime%.*} + $3))
 only_waits_for_peers() {
   systemctl list-jobs --no-legend | awk '$4 != "running" { next }
     $2 ~ /^(mariadb|mysql|etcd)\.service$/ { waits = 1; next } { other = 1 } END { exit !waits || other }'
@@ -32,7 +33,8 @@ while :; do
   state=$(timeout 1 systemctl is-system-running --wait 2>/dev/null || true)
   case $state in running|degraded) break ;; esac
   if systemctl -q is-active ssh && only_waits_for_peers; then break; fi
-  if [ "$(date +%s)" -ge $end ]; then
+  read -r uptime _ </proc/uptime
+  if [ "${uptime%.*}" -ge $end ]; then
     echo "systemd is still '${state:-starting}' after $3 s: $(systemctl list-jobs --no-legend | head -3)" >&2
     exit 9
   fi
@@ -44,9 +46,7 @@ done
 # At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
 # both. Otherwise Ansible roles would be unable to write them: Ansible replaces a file by renaming a new file to
 # its path, and that fails for a mounted file.
-HOST_FILES_SCRIPT = r"""for file in hosts hostname; do
-  if grep -q " /etc/$file " /proc/mounts; then umount "/etc/$file"; fi
-done
+HOST_FILES_SCRIPT = r"""mounted=$(grep -oE ' /etc/(hosts|hostname) ' /proc/mounts) && umount $mounted
 [ -s /etc/hostname ] || echo "$1" > /etc/hostname
 [ -s /etc/hosts ] || printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s %s\n' "$2" "$1" > /etc/hosts
 """
@@ -56,8 +56,10 @@ BOOT_SCRIPT = WAIT_SCRIPT + HOST_FILES_SCRIPT
 # If authorized_keys already contains the key, the file is not changed, because a role may manage it.
 # If the key is missing, the script replaces authorized_keys. That would lock out any other account that is
 # running `cluster` on this node. So if such a run holds the node's lock, the script exits with 75 instead.
-ACCESS_SCRIPT = r"""id "$4" >/dev/null 2>&1 ||
+ACCESS_SCRIPT = r"""if ! account=$(getent passwd "$4"); then
   useradd --create-home --shell /bin/bash --groups sudo --password '*' "$4"
+  account=$(getent passwd "$4")
+fi
 rule="$4 ALL=(ALL) NOPASSWD: ALL"
 if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then
   (umask 337; rm -f /run/cluster-sudoers; echo "$rule" > /run/cluster-sudoers)
@@ -65,9 +67,13 @@ if [ "$(cat /etc/sudoers.d/90-cluster-admin 2>/dev/null)" != "$rule" ]; then
   cp --preserve=mode /run/cluster-sudoers /etc/sudoers.d/90-cluster-admin.new
   mv /etc/sudoers.d/90-cluster-admin.new /etc/sudoers.d/90-cluster-admin
 fi
-home=$(getent passwd "$4" | cut -d: -f6)
-blob=$(echo "$5" | cut -d' ' -f1,2)
-if ! grep -qF "$blob" "$home/.ssh/authorized_keys" 2>/dev/null; then
+IFS=: read -r _ _ _ _ _ home _ <<END
+$account
+END
+read -r kind key _ <<END
+$5
+END
+if ! grep -qF "$kind $key" "$home/.ssh/authorized_keys" 2>/dev/null; then
   until=$(sed -n 's/.*"until": \([0-9]*\).*/\1/p' /run/cluster-run.json 2>/dev/null || true)
   if [ "${until:-0}" -gt "$(cut -d. -f1 /proc/uptime)" ]; then
     cut -d' ' -f1 /proc/uptime; cat /run/cluster-run.json; exit 75
@@ -83,9 +89,14 @@ fi
 REPORT_SCRIPT = r"""if [ "$state" != running ]; then
   systemctl list-units --failed --plain --no-legend | sed 's/ .*//; s/^/failed /'
 fi
-for link in /sys/class/net/eth*; do echo "carrier $(cat "$link/carrier")"; done
+for link in /sys/class/net/eth*; do
+  read -r carrier <"$link/carrier" || carrier=0
+  echo "carrier $carrier"
+done
 for file in /etc/ssh/ssh_host_*_key.pub; do
-  [ ! -e "$file" ] || sed -E 's/^([^ ]+ [^ ]+).*/key \1/' "$file"
+  [ -s "$file" ] || continue
+  read -r kind key _ <"$file" || true # fails if the line does not end with a newline
+  echo "key $kind $key"
 done
 """
 
@@ -147,7 +158,7 @@ def _run_script(
 ) -> str:
     arguments = [node, address, str(BOOT_SECONDS), *access]
     shell = ["sh", "-s", "--", *arguments]
-    result = engine.exec(container, shell, stdin=script, timeout=BOOT_SECONDS + 30, pid=pid)
+    result = engine.enter(container, shell, stdin=script, timeout=BOOT_SECONDS + 30, pid=pid)
     if result.returncode == Exit.LOCKED:
         uptime, _, text = result.stdout.partition("\n")
         raise lock_taken_error({node: taken_reply(json.loads(text), float(uptime))})

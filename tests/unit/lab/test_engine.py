@@ -156,3 +156,19 @@ def test_a_container_without_processes_is_dead(monkeypatch):
     monkeypatch.setattr(Engine, "run_unchecked", lambda *_, **__: ProcessResult((), 0, json.dumps(rows), ""))
     states = {container.name: container.state for container in Engine(DOCKER).containers("lab")}
     assert states == {"live": "running", "ghost": DEAD}
+
+
+@pytest.mark.parametrize(
+    ("known", "reported", "expected"),
+    [
+        (7, (125, ""), ["nsenter", "--target=7"]),
+        (0, (0, "8\n"), ["nsenter", "--target=8"]),
+        (0, (0, "0\n"), ["podman", "exec"]),  # the container has stopped
+        (0, (125, ""), ["podman", "exec"]),  # the container does not exist
+    ],
+)
+def test_a_container_is_entered_with_nsenter_only_if_it_has_a_process(monkeypatch, known, reported, expected):
+    monkeypatch.setattr(engine.host, "program_path", lambda name: f"/usr/bin/{name}")
+    monkeypatch.setattr(engine.os, "geteuid", lambda: 0)
+    monkeypatch.setattr(command, "run_unchecked", lambda argv, **_: ProcessResult(argv, *reported))
+    assert Engine(PODMAN).enter("shop-db1", ["true"], pid=known).args[:2] == expected
