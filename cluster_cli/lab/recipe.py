@@ -77,7 +77,8 @@ DPKG_OPTIONS_HOOK = (
 # - The scripts for the message of the day are removed, because they would slow down every SSH login.
 # - apt's cache is generated here once, not on every node. The cache is valid only while the index files keep their
 #   modification times. But mmdebstrap changes the modification time of every file that is newer than the start
-#   of the build. So the script backdates the index files before it generates the cache.
+#   of the build. So the script backdates the index files before it generates the cache. Only srcpkgcache.bin is
+#   kept: pkgcache.bin also depends on the modification time of dpkg's status file, so apt would replace it anyway.
 # - wait-online is masked, because it can delay the boot by two minutes.
 # - Path units are masked, because each uses one of the host's 128 inotify instances.
 # - /usr/share/man/man1 is created, because Debian's Java packages cannot be installed without it.
@@ -139,6 +140,7 @@ rm -f /var/lib/dbus/machine-id
 for file in hosts hostname; do { : > /etc/$file; } 2>/dev/null || true; done
 find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
 apt-cache --quiet=2 gencaches
+rm -f /var/cache/apt/pkgcache.bin
 rm -rf /var/cache/apt/archives/*.deb /var/log/apt/* /var/log/dpkg.log /tmp/* /var/tmp/*
 """
 
