@@ -9,6 +9,7 @@ the standard node image, so that labs use the extended image.
 """
 
 import hashlib
+import shlex
 import sys
 import tempfile
 from pathlib import Path
@@ -25,19 +26,44 @@ from tests.paths import ROOT
 
 STANDARD_SUFFIX = "-usual"  # added to the standard image's name while the extended image replaces it
 TEST_PACKAGES = ("locales", "pebble")  # packages that several nodes of one test would otherwise install
-# The name prefixes of the systemd units for hardware, consoles and disks.
-UNUSED_UNITS = (
-    "initrd|modprobe@|getty|kmod-|proc-sys-fs-|dev-hugepages|sys-kernel-|(crypt|verity|integrity)setup|e2scrub|"
-    "systemd-(pcr|fsck|binfmt|firstboot|initctl|pstore|random-seed|repart|sysext|update-utmp|modules-load)"
+# The dependencies that no role uses: the desktop libraries and the servlet engine of ZooKeeper, and the
+# scripts of Prometheus's web pages. An empty package provides them.
+OMITTED_PACKAGES = (
+    *("default-jre", "libjetty9-extra-java", "fonts-glyphicons-halflings", "libjs-bootstrap4"),
+    *("libjs-eonasdan-bootstrap-datetimepicker", "libjs-jquery-hotkeys", "libjs-moment", "libjs-moment-timezone"),
+    *("libjs-popper.js", "libjs-rickshaw"),
 )
+# Large files that no role uses. The time that podman needs to store a layer grows with its size.
+OMITTED_FILES = (
+    *("/usr/bin/aria_*", "/usr/bin/myisam*", "/usr/bin/innochecksum", "/usr/bin/perror", "/usr/bin/replace"),
+    *(f"/usr/bin/mariadb-{tool}" for tool in ("conv", "import", "plugin", "show", "slap", "waitpid")),
+    *("/usr/bin/resolve_stack_dump", "/usr/lib/jvm/*/lib/ct.sym", "/usr/lib/jvm/*/classes_nocoops.jsa"),
+)
+# The name prefixes of the systemd units for hardware, consoles, disks and SysV init, and of unused templates.
+UNUSED_UNITS = (
+    "initrd|modprobe@|kmod-|proc-sys-fs-|dev-hugepages|sys-kernel-|(crypt|verity|integrity)setup|e2scrub|"
+    "systemd-(pcr|fsck|binfmt|firstboot|initctl|pstore|random-seed|repart|sysext|update-utmp|modules-load)|"
+    "systemd-(hibernate|boot-check|tpm2|bsod|battery|confext)|(console-|container-|serial-)?getty|autovt|"
+    "debug-shell|cryptdisks|hwclock|runlevel|rcS?[.]|x11-common|"
+    "apache-htcacheclean@|apache2@|chrony-dnssrv@|redis-(server|sentinel)@"
+)
+# This script removes UNUSED_UNITS, and masks the generators that look for hardware or for options of the kernel.
+# They slow down each daemon-reload. systemd also reads all links to units for each unit whose state it reports.
+TRIM_SYSTEMD = f"""units='/lib/systemd/system /etc/systemd/system'
+find $units -regextype egrep -regex '.*/({UNUSED_UNITS})[^/]*' -not -type d -delete
+find $units -name '*.wants' -empty -delete
+mkdir -p /etc/systemd/system-generators
+for name in debug getty gpt-auto hibernate-resume rc-local run system-update tpm2; do
+  ln -sf /dev/null /etc/systemd/system-generators/systemd-$name-generator
+done
+"""
 # This script installs the packages in the image. The reasons for its other steps:
-# - Services are disabled until a role configures them.
+# - Stubs replace the programs with which packages enable and start their services, because roles do that.
 # - overlayfs cannot rename directories that come from the image. So each node makes its own copy of the new
 #   directories in /var/lib at its first boot.
-# - logind, systemd's generators and UNUSED_UNITS are disabled, because they cause half of the cost of each
-#   daemon-reload, and no role needs them. The images of other Debian releases are not extended, and keep them.
-# - Two steps make the image a fifth smaller: the desktop libraries that ZooKeeper's package depends on are
-#   omitted, and MariaDB's initial redo log is small.
+# - logind and the remaining generators are masked, because they slow down each daemon-reload, and no role needs
+#   them. The node images of other Debian releases are not extended, and keep them.
+# - MariaDB's initial redo log is small, to make the image smaller.
 # - gsyncd is removed, because no role uses it, and glusterd would otherwise run it many times at each start.
 # - Java's optimizing compiler is disabled, because it does not pay off in a short test.
 # - A wrapper makes restic commands faster. `restic init` measures the machine's speed, and chooses a key
@@ -46,24 +72,27 @@ UNUSED_UNITS = (
 INSTALL = r"""set -eu
 export DEBIAN_FRONTEND=noninteractive
 folders() { find /var/lib -mindepth 1 -maxdepth 2 -type d | grep -Ev '/(apt|dpkg|systemd)/' | sort; }
-enabled() { systemctl --root=/ list-unit-files --state=enabled --no-legend | cut -d ' ' -f 1 | sort; }
-folders >/tmp/folders; enabled >/tmp/enabled
-printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
-echo 'path-exclude=/usr/share/javascript/moment-timezone/data/unpacked/*' >/etc/dpkg/dpkg.cfg.d/91-tests
-mkdir -p /tmp/jre/DEBIAN /etc/mysql/conf.d
-printf '%s\n' 'Package: jre-without-desktop' 'Version: 1' 'Architecture: all' 'Maintainer: test <test@localhost>' \
-  'Provides: default-jre' 'Depends: default-jre-headless' 'Description: test' >/tmp/jre/DEBIAN/control
-dpkg-deb --build /tmp/jre /tmp/jre.deb
+folders >/tmp/folders
+mkdir /tmp/stubs
+for program in deb-systemd-helper deb-systemd-invoke invoke-rc.d update-rc.d; do
+  ln -s /bin/true /tmp/stubs/$program
+done
+printf 'path-exclude=%s\n' OMITTED_FILES >/etc/dpkg/dpkg.cfg.d/91-tests
+mkdir -p /tmp/omitted/DEBIAN /etc/mysql/conf.d
+printf '%s\n' 'Package: omitted-packages' 'Version: 1' 'Architecture: all' 'Maintainer: test <test@localhost>' \
+  'Provides: OMITTED_PACKAGES' 'Depends: default-jre-headless' 'Description: test' >/tmp/omitted/DEBIAN/control
+dpkg-deb --build /tmp/omitted /tmp/omitted.deb
 printf '[mariadbd]\ninnodb_log_file_size = 4M\n' >/etc/mysql/conf.d/small.cnf
-add() { apt-get install --yes --no-install-recommends /tmp/jre.deb PACKAGES; }
+add() {
+  apt-get install --yes --no-install-recommends -o DPkg::Path="/tmp/stubs:$PATH" -o Dir::Cache::pkgcache= \
+    /tmp/omitted.deb NEEDED_PACKAGES
+}
 add || { apt-get update && add; }
-rm -f /usr/sbin/policy-rc.d /etc/mysql/conf.d/small.cnf /var/cache/apt/archives/*.deb
-enabled | comm -13 /tmp/enabled - | xargs --no-run-if-empty systemctl --root=/ disable
+rm -f /etc/mysql/conf.d/small.cnf /var/cache/apt/archives/*.deb
 systemctl mask systemd-logind.service
 for generator in systemd-sysv systemd-fstab rpc-pipefs; do
   ln -s /dev/null /etc/systemd/system-generators/$generator-generator
 done
-find /lib/systemd/system /etc/systemd/system -regextype egrep -regex '.*/(UNUSED_UNITS)[^/]*' -not -type d -delete
 rm -f /usr/lib/*/glusterfs/gsyncd
 mkdir -p /etc/systemd/system.conf.d
 printf '[Manager]\nDefaultEnvironment=JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1\n' \
@@ -116,6 +145,13 @@ def scenario_packages() -> list[str]:
     )
 
 
+def install_script() -> str:
+    """Return the script that builds the layer of the extended image."""
+    script = INSTALL.replace("NEEDED_PACKAGES", " ".join([*scenario_packages(), *TEST_PACKAGES]))
+    script = script.replace("OMITTED_PACKAGES", ", ".join(OMITTED_PACKAGES))
+    return script.replace("OMITTED_FILES", shlex.join(OMITTED_FILES)) + TRIM_SYSTEMD
+
+
 def build_layer(engine: Engine, name: str, script: str) -> str:
     """Add a layer to an image, unless an earlier run has done so. Return the name of the new image."""
     extended = f"{name}-{hashlib.sha256(script.encode()).hexdigest()[:12]}"
@@ -149,8 +185,7 @@ def main(args: list[str]) -> int:
         restore_standard_image(engine, standard.reference)
         if args != ["restore"]:
             name = ensure_image(engine, standard, print)
-            script = INSTALL.replace("PACKAGES", " ".join([*scenario_packages(), *TEST_PACKAGES]))
-            extended = build_layer(engine, name, script.replace("UNUSED_UNITS", UNUSED_UNITS))
+            extended = build_layer(engine, name, install_script())
             engine.run("tag", name, name + STANDARD_SUFFIX)
             engine.run("tag", extended, name)
     except ClusterError as error:
