@@ -30,7 +30,11 @@ from cluster_cli.lab import network
 from cluster_cli.lab.apt_sources import apt_options, host_sources
 from cluster_cli.lab.command import ProcessResult
 from cluster_cli.lab.engine import Engine
+from cluster_cli.lab.node_setup import BOOT_SECONDS, WAIT_SCRIPT
 from cluster_cli.lab.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS_HOOK
+from tests.node_image import TRIM_SYSTEMD
+
+from .lean import DRILL
 
 LABEL = "io.cluster.machines"
 USER = "admin"
@@ -54,15 +58,30 @@ systemctl mask systemd-networkd-wait-online.service systemd-networkd.service net
 useradd --create-home --shell /bin/bash --groups sudo USER
 echo 'USER ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/90-USER
 chmod 440 /etc/sudoers.d/90-USER
-find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
-apt-cache --quiet=2 gencaches
-rm -rf /var/cache/apt/archives/*.deb /tmp/* /var/tmp/*
 """.replace("USER", USER)
+# `make test` installs no package from these sections of Debian's archive. They are half of the package index, and
+# each call of apt takes time in proportion to the size of the index. `apt-get update` does not restore them.
+UNUSED_SECTIONS = (
+    "cli-mono|debug|doc|electronics|games|gnome|gnu-r|golang|graphics|hamradio|haskell|introspection|java|"
+    "javascript|kde|libdevel|lisp|math|ocaml|php|ruby|rust|science|sound|tex|video|x11"
+)
+TRIM_INDEX = rf"""for index in /var/lib/apt/lists/*_Packages; do
+  awk -v RS= -v ORS='\n\n' '!/\nSection: ({UNUSED_SECTIONS})\n/' "$index" >/tmp/index
+  mv /tmp/index "$index"
+done
+"""
+# The comment on FINISH_SCRIPT in cluster_cli/lab/recipe.py explains these steps.
+CACHE_SCRIPT = """find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
+apt-cache --quiet=2 gencaches
+rm -rf /var/cache/apt/pkgcache.bin /var/cache/apt/archives/*.deb /tmp/* /var/tmp/*
+"""
+IMAGE_SCRIPT = SETUP_SCRIPT + ("" if DRILL else TRIM_SYSTEMD + TRIM_INDEX) + CACHE_SCRIPT
+# $1: the machine's name. The public SSH key is on standard input.
 CONFIGURE_MACHINE = r"""for file in hosts hostname resolv.conf; do
   cat /etc/$file > /run/$file.was; umount /etc/$file
 done
-cat /run/resolv.conf.was > /etc/resolv.conf; echo NAME > /etc/hostname
-printf '127.0.0.1\tlocalhost\n127.0.1.1\tNAME\n' > /etc/hosts
+cat /run/resolv.conf.was > /etc/resolv.conf; echo "$1" > /etc/hostname
+printf '127.0.0.1\tlocalhost\n127.0.1.1\t%s\n' "$1" > /etc/hosts
 install -d -m 700 -o USER -g USER /home/USER/.ssh
 cat > /home/USER/.ssh/authorized_keys; chown USER: /home/USER/.ssh/authorized_keys
 """.replace("USER", USER)
@@ -111,14 +130,14 @@ def install_command(packages: str) -> str:
 def ensure_image(engine: Engine, suite: str) -> str:
     """Return the image of a Debian release. Build it first if it does not exist."""
     sources = host_sources(suite)
-    recipe = repr((suite, sources, PACKAGES, SETUP_SCRIPT))
+    recipe = repr((suite, sources, PACKAGES, IMAGE_SCRIPT))
     reference = f"localhost/cluster-machine:{suite}-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
     with FileLock(cache_dir() / f"machine-{suite}.lock"):
         if engine.has_image(reference):
             return reference
         with tempfile.TemporaryDirectory(dir=cache_dir()) as scratch:
             rootfs, finish = Path(scratch) / "rootfs.tar", Path(scratch) / "finish"
-            finish.write_text(SETUP_SCRIPT)
+            finish.write_text(IMAGE_SCRIPT)
             argv = [
                 *("mmdebstrap", "--variant=important", f"--include={','.join(PACKAGES)}", "--skip=cleanup/apt"),
                 DPKG_OPTIONS_HOOK,
@@ -169,11 +188,9 @@ def up(name: str, subnet: str, releases: Mapping[str, str], folder: Path, ipv6: 
         ]
         engine.run("run", "--detach", *args, timeout=120)
     for machine in addresses:
-        container = f"{name}-{machine}"
-        engine.exec(container, ["sh", "-c", "systemctl is-system-running --wait"], timeout=120)
+        args = ["sh", "-c", WAIT_SCRIPT + CONFIGURE_MACHINE, "sh", machine, addresses[machine], str(BOOT_SECONDS)]
         public = key.with_suffix(".pub").read_text()
-        args = ["sh", "-ec", CONFIGURE_MACHINE.replace("NAME", machine)]
-        result = engine.exec(container, args, stdin=public)
+        result = engine.enter(f"{name}-{machine}", args, stdin=public, timeout=BOOT_SECONDS + 30)
         assert result.returncode == 0, result
     network.pin_mac_address(ipv4_network)
     return Machines(name, ipv4_network, addresses, key, engine)
