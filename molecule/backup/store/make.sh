@@ -8,12 +8,15 @@ read -r key
 cd "$(dirname "$0")"
 umask 027
 
-printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # services must not start before they are configured
-chmod +x /usr/sbin/policy-rc.d
-ln -s /bin/true /usr/local/bin/py3compile # Swift imports few of the modules that it depends on
-DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends -o DPkg::Path="/usr/local/bin:$PATH" \
+# The packages must not start their services before they are configured. Stubs also save the time to enable the many
+# services that are not needed, and to compile the many modules that Swift depends on but does not import.
+stubs=$(mktemp -d)
+for program in deb-systemd-helper deb-systemd-invoke invoke-rc.d update-rc.d py3compile; do
+    ln -s /bin/true "$stubs/$program"
+done
+DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends -o DPkg::Path="$stubs:$PATH" \
     curl memcached swift-account swift-container swift-object swift-proxy >/dev/null
-rm /usr/sbin/policy-rc.d /usr/local/bin/py3compile
+rm -r "$stubs"
 
 conf=/etc/swift
 printf '[swift-hash]\nswift_hash_path_suffix = a\nswift_hash_path_prefix = b\n' >$conf/swift.conf
@@ -87,7 +90,7 @@ END
 chown -R root:swift $conf "$PWD"
 chmod -R g+rX "$PWD"
 
-systemctl start memcached swift-account swift-container swift-object swift-proxy
+SYSTEMCTL_SKIP_SYSV=1 systemctl --quiet enable --now memcached swift-account swift-container swift-object swift-proxy
 here=https://127.0.0.1:8443
 for address in http://127.0.0.1:6200 http://127.0.0.1:6201 http://127.0.0.1:6202 $here/info; do # the proxy needs the other services
     curl -sk --retry 100 --retry-delay 1 --retry-connrefused --output /dev/null $address
