@@ -65,6 +65,8 @@ done
 #   them. The node images of other Debian releases are not extended, and keep them.
 # - MariaDB's initial redo log is small, to make the image smaller.
 # - gsyncd is removed, because no role uses it, and glusterd would otherwise run it many times at each start.
+# - OpenSSL's directory of CAs is empty, because haproxy loads it at each start and for each check, although no
+#   role needs that. Other programs find the same CAs in the file cert.pem.
 # - Java's optimizing compiler is disabled, because it does not pay off in a short test.
 # - A wrapper makes restic commands faster. `restic init` measures the machine's speed, and chooses a key
 #   derivation that takes half a second. Each later command repeats the derivation. The wrapper pauses
@@ -94,6 +96,7 @@ for generator in systemd-sysv systemd-fstab rpc-pipefs; do
   ln -s /dev/null /etc/systemd/system-generators/$generator-generator
 done
 rm -f /usr/lib/*/glusterfs/gsyncd
+rm /usr/lib/ssl/certs && mkdir /usr/lib/ssl/certs
 mkdir -p /etc/systemd/system.conf.d
 printf '[Manager]\nDefaultEnvironment=JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1\n' \
   >/etc/systemd/system.conf.d/java.conf
