@@ -136,6 +136,7 @@ def command(
     from cluster_cli.commands.show.run import show_outcome
     from cluster_cli.operations.existing import data_machines
     from cluster_cli.operations.existing.consent import Consent
+    from cluster_cli.operations.up import is_lab_only
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.outcome import write_report
 
@@ -181,7 +182,9 @@ def command(
     )
     folder, outcome = apply(workspace, consent, request)
     report = write_report(workspace, folder)
-    show_outcome(workspace, folder, outcome, report, as_json=output == "json", detail=detail)
+    show_outcome(
+        workspace, folder, outcome, report, as_json=output == "json", detail=detail, lab_only=is_lab_only(only)
+    )
     context.exit(int(outcome.code))
 
 

@@ -337,8 +337,10 @@ def test_down_restores_machines(tmp_path: Path) -> None:
     (base / "topology.yml").write_text(
         "name: e2e-base\nprovider: podman\nnetwork: {subnet: 10.89.63.0/24}\nnodes:\n  n1: {}\n  n2: {}\n"
     )
-    assert cluster("up", base, "--only", "lab").code == 0
+    created = cluster("up", base, "--only", "lab")
     try:
+        assert created.code == 0, created
+        assert "next: cluster up" in created.err
         lab = Stack(base, cluster("validate", base))
         (tmp_path / "topology.yml").write_text(MACHINES.format(key=lab.workspace.paths.operator_key))
         lab.on("n1", "echo '10.9.9.9 printer' >> /etc/hosts")

@@ -29,12 +29,14 @@ def show_outcome(
     as_json: bool,
     detail: Detail = None,
     show_checks: bool = False,
+    lab_only: bool = False,
 ) -> None:
     """Print the errors, timings, addresses and next step after `up` or `verify`. Only JSON goes to stdout.
 
     Args:
         detail: "quiet" prints only the errors.
         show_checks: Whether to print the results of the checks for each node.
+        lab_only: Whether the run only created the nodes of a lab, and set up no service.
     """
     quiet = detail == "quiet"
     if outcome.verified and outcome.verified.results and show_checks and not quiet:
@@ -43,14 +45,14 @@ def show_outcome(
     show_errors(collect_errors(outcome, run, short_path(workspace)))
     if outcome.converged.changed and not quiet:
         show_timings(run)
-    if outcome.code == Exit.OK and run.verb == "up" and not quiet:
+    if outcome.code == Exit.OK and run.verb == "up" and not (quiet or lab_only):
         show_endpoints(workspace)
     if outcome.code != Exit.OK or not quiet:
         click.echo(f"report: {report}", err=True)
     if as_json:
         click.echo(json.dumps(json_summary(outcome, list(read(run.journal)), report), indent=1))
     elif outcome.code == Exit.OK and not quiet:
-        click.echo(f"next: cluster status {short_path(workspace)}", err=True)
+        click.echo(f"next: cluster {'up' if lab_only else 'status'} {short_path(workspace)}", err=True)
     elif outcome.code == Exit.INTERRUPTED:
         click.echo(f"interrupted; to continue: cluster up {short_path(workspace)}", err=True)
 
