@@ -90,6 +90,8 @@ class Service:
         may_fail: Whether a run continues after this service's stage failed.
         starts_jointly: Whether the nodes decide jointly which of them starts first. If so, the stage can fail when
             it is limited to a single node. Error messages therefore advise repeating the stage on all nodes.
+        independent: Whether the stage can run in parallel with other independent stages, on different nodes. Set
+            it only for a stage that spends much time waiting, because the extra Ansible processes cost seconds.
     """
 
     name: str
@@ -115,6 +117,7 @@ class Service:
     stop_if_removed: tuple[str, ...] = ()
     may_fail: bool = False
     starts_jointly: bool = False
+    independent: bool = False
 
 
 Services = tuple[Service, ...]

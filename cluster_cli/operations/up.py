@@ -18,11 +18,12 @@ from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
-from cluster_cli.runs.in_order import converge_in_order, merge_results
+from cluster_cli.runs.in_order import converge_in_order
 from cluster_cli.runs.node_state.work import Work, delete_records, plan_work, record_applied_roles, report_skipped
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.run import Run
-from cluster_cli.runs.runner import ConvergeResult, converge
+from cluster_cli.runs.runner import ConvergeResult, converge, merge_results
+from cluster_cli.runs.schedule import has_core_per_node
 from cluster_cli.runs.verify import VerifyResult, preload_test_modules, verify
 from cluster_cli.security.access.operator_key import ssh_authority_of
 from cluster_cli.security.certificates.cluster_certificates import prepare_certificates, tls_authority_of
@@ -117,7 +118,8 @@ def up(
         prepare_rebuild(run, reachable)
     inventory = workspace.render()
     work = plan_work(run, inventory, inspection.states, full=full or is_rebuild)
-    outcome.converged = apply(run, work, stages, reachable, debug=debug)
+    parallel = inspection.all_unused and has_core_per_node(workspace.topology)
+    outcome.converged = apply(run, work, stages, reachable, parallel=parallel, debug=debug)
     if outcome.converged.stopped:
         delete_records(run, nodes_with_user_playbooks(work, stages, reachable))
         return outcome
@@ -179,6 +181,7 @@ def apply(
     nodes: Sequence[str],
     *,
     listener: Listener | None = None,
+    parallel: bool = False,
     check: bool = False,
     debug: bool = False,
 ) -> ConvergeResult:
@@ -186,6 +189,7 @@ def apply(
 
     Args:
         listener: An additional listener for the run's events.
+        parallel: Whether independent stages may run at the same time.
         check: Whether to report what would change, without changing it.
     """
     for name, node_state in work.known.items():
@@ -196,7 +200,9 @@ def apply(
     if not due_stages:
         return ConvergeResult()
     emit = fan_out(run.emit, listener) if listener else run.emit
-    return converge_in_order(run, work.inventory, due_stages, nodes, emit, check=check, debug=debug)
+    return converge_in_order(
+        run, work.inventory, due_stages, nodes, emit, parallel=parallel, check=check, debug=debug
+    )
 
 
 def replace_services(run: Run, replaced: Sequence[ReplacedService], consent: Consent) -> None:

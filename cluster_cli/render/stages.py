@@ -17,10 +17,11 @@ class Stage:
     """One step of a run. A playbook of the same name applies each of the stage's roles to the nodes that need it.
 
     Attributes:
-        title: The prefix that the names of the stage's plays must have. All stages run in one Ansible process, so
+        title: The prefix that the names of the stage's plays must have. Stages can share an Ansible process, so
             the prefix is needed to tell which stage an Ansible event belongs to.
         may_fail: Whether the run continues after a failure in this stage. Even then, the run counts as failed.
         together: Whether the stage's nodes decide jointly which of them starts first.
+        independent: Whether the stage can run in parallel with other independent stages, on different nodes.
         file: The playbook's path if the stage runs one of the user's playbooks, and None otherwise.
     """
 
@@ -29,6 +30,7 @@ class Stage:
     roles: tuple[str, ...]
     may_fail: bool = False
     together: bool = False
+    independent: bool = False
     file: Path | None = None
 
     @property
@@ -38,7 +40,9 @@ class Stage:
 
 
 STAGES = tuple(
-    Stage(service.name, service.title, service.roles, service.may_fail, service.starts_jointly)
+    Stage(
+        service.name, service.title, service.roles, service.may_fail, service.starts_jointly, service.independent
+    )
     for service in SERVICES
 )
 # The names of the stages that deploy certificates.

@@ -1,19 +1,14 @@
-"""Run the built-in stages and the user's playbooks in order.
+"""Run the built-in stages and the user's playbooks in order."""
 
-Consecutive built-in stages share one Ansible process. Each user playbook runs in a separate process, so that the
-playbook's variables, plugins and settings do not affect the built-in roles.
-"""
-
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from itertools import groupby
+from collections.abc import Sequence
 
 from cluster_cli.base.events import Listener
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import Stage
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.run import Run
-from cluster_cli.runs.runner import ConvergeResult, converge
+from cluster_cli.runs.runner import ConvergeResult, converge, merge_results
+from cluster_cli.runs.schedule import schedule
 
 LOCALHOST = "localhost"  # added to `--limit`, which would otherwise exclude plays for the control machine
 
@@ -25,6 +20,7 @@ def converge_in_order(
     nodes: Sequence[str],
     emit: Listener,
     *,
+    parallel: bool = False,
     check: bool = False,
     debug: bool = False,
 ) -> ConvergeResult:
@@ -34,9 +30,10 @@ def converge_in_order(
 
     Args:
         inventory: An inventory with one group per role. A group has only the nodes that need the role applied.
+        parallel: Whether independent stages may run at the same time.
     """
     total = ConvergeResult()
-    for group in group_stages(stages):
+    for group, *alongside in schedule(stages, inventory, parallel=parallel):
         targets = [name for name in nodes if name not in total.unreachable]
         is_user_playbook = group[0].file is not None
         if is_user_playbook:
@@ -48,6 +45,7 @@ def converge_in_order(
             group,
             run.folder.path,
             emit,
+            alongside=alongside,
             limit=[*targets, LOCALHOST] if is_user_playbook else targets,
             keep_sessions=not any(map(may_break_sessions, group)),
             check=check,
@@ -63,15 +61,6 @@ def converge_in_order(
     return total
 
 
-def group_stages(stages: Sequence[Stage]) -> Iterator[list[Stage]]:
-    """Split the stages into groups that each run in one Ansible process."""
-    for is_user_playbook, group in groupby(stages, key=lambda stage: stage.file is not None):
-        if is_user_playbook:
-            yield from ([stage] for stage in group)
-        else:
-            yield list(group)
-
-
 def may_break_sessions(stage: Stage) -> bool:
     """Return whether a stage can make the open sessions to the nodes unusable.
 
@@ -79,14 +68,3 @@ def may_break_sessions(stage: Stage) -> bool:
     the sessions stay open, which makes the renewal of locks and the start of the verification faster.
     """
     return stage.file is not None or stage.name == "network"
-
-
-def merge_results(first: ConvergeResult, second: ConvergeResult) -> ConvergeResult:
-    """Return the combined result of two Ansible processes."""
-    return replace(
-        second,
-        changed=first.changed + second.changed,
-        failures=(*first.failures, *second.failures),
-        unreachable=tuple(sorted({*first.unreachable, *second.unreachable})),
-        error="\n".join(filter(None, (first.error, second.error))),
-    )

@@ -6,15 +6,15 @@ import shutil
 import sys
 import tempfile
 import time
-from collections import deque
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial, reduce
 from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.events import Listener, TaskEnded
-from cluster_cli.base.files import open_private, write_private
+from cluster_cli.base.files import write_private
 from cluster_cli.base.paths import PACKAGE, bundled_path, private_directory, runtime_root
 from cluster_cli.nodes import sessions
 from cluster_cli.nodes.lock.lease import lease_environment, refuse_expired
@@ -22,6 +22,7 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.inventory_file import format_inventory
 from cluster_cli.render.stages import STAGES_THAT_MAY_FAIL, Stage
 from cluster_cli.runs.ansible_events import Translator, failed_hosts
+from cluster_cli.runs.ansible_output import AnsibleOutput
 from cluster_cli.runs.ansible_settings import WITHOUT_ARGUMENT_CHECKS, collections, launcher, strategy
 from cluster_cli.runs.leftovers import RUN_FOLDER_VARIABLE, SupervisedCommand
 from cluster_cli.runs.mitogen_inventory import for_mitogen
@@ -31,7 +32,6 @@ from cluster_cli.runs.stopping import StopController
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 
 FORKS = 25
-MAX_OUTPUT_LINES = 200
 ONE_INVENTORY_PLUGIN = {"ANSIBLE_INVENTORY_ENABLED": "yaml"}  # also reads JSON; loading more plugins takes time
 
 
@@ -64,12 +64,24 @@ class ConvergeResult:
         return bool(self.interrupted or self.error or fatal)
 
 
+def merge_results(first: ConvergeResult, second: ConvergeResult) -> ConvergeResult:
+    """Return the combined result of two Ansible processes."""
+    return ConvergeResult(
+        changed=first.changed + second.changed,
+        failures=(*first.failures, *second.failures),
+        unreachable=tuple(sorted({*first.unreachable, *second.unreachable})),
+        interrupted=first.interrupted or second.interrupted,
+        error="\n".join(filter(None, (first.error, second.error))),
+    )
+
+
 def converge(
     inventory: Inventory,
     stages: Sequence[Stage],
     folder: Path,
     emit: Listener,
     *,
+    alongside: Sequence[Sequence[Stage]] = (),
     limit: Sequence[str] = (),
     keep_sessions: bool = False,
     check: bool = False,
@@ -83,6 +95,7 @@ def converge(
 
     Args:
         folder: The run's directory. The inventory is written there and, with `debug`, also Ansible's output.
+        alongside: More lists of stages to run at the same time, each in its own process and on its own nodes.
         limit: The nodes to run on. If it is empty, all nodes are used.
         keep_sessions: Whether the sessions to the nodes stay open. If so, Mitogen uses their SSH connections.
             By default, the sessions are closed while Ansible runs.
@@ -90,94 +103,54 @@ def converge(
         redact: Removes secrets from output and files.
         user_playbook: The settings for a user playbook. Set this only if that playbook is the only stage.
     """
-    with (
-        sessions.suspended(() if keep_sessions else inventory.hosts),
-        scratch_folder() as data_dir,
-        AnsibleOutput(folder / "ansible.log" if debug else None, redact) as output,
-    ):
+    with sessions.suspended(() if keep_sessions else inventory.hosts), scratch_folder() as data_dir:
         inventory_file = (user_playbook.inventory_folder(data_dir) if user_playbook else folder) / "inventory.json"
         if strategy() and not user_playbook:
             with_roles = {host.name for host in inventory.hosts if host.groups}
             inventory = for_mitogen(inventory, connected=with_roles if keep_sessions else ())
         write_private(inventory_file, format_inventory(inventory))
         stopper = StopController(data_dir / "stop", emit)
-        translator = Translator(emit, time.monotonic, redact, stages[0] if user_playbook else None)  # type: ignore[arg-type]
-        stopper.stage = lambda: translator.name
+        run_variables = {RUN_FOLDER_VARIABLE: str(folder), **lease_environment(folder)}
+        run_stages = partial(
+            run_ansible,
+            inventory_file=inventory_file,
+            stopper=stopper,
+            limit=limit,
+            check=check,
+            variables=ansible_environment(stopper.stop_file, user_playbook) | run_variables,
+        )
+        processes = [stages, *alongside]
+        playbook_stage = stages[0] if user_playbook else None
+        translators = [Translator(emit, time.monotonic, redact, playbook_stage) for _ in processes]  # type: ignore[arg-type]
+        stopper.stage = lambda: next((translator.name for translator in translators if translator.name), "")
 
-        correct_check_mode = CheckModeCorrector()
+        def run_process(number: int) -> ConvergeResult:
+            with AnsibleOutput(folder / "ansible.log" if debug else None, redact) as output:
+                process_dir = private_directory(data_dir / str(number))
+                return run_stages(process_dir, processes[number], translators[number], output)
 
-        def handle_event(raw: dict[str, Any]) -> bool:
-            output(raw)
-            translator(correct_check_mode(raw) if check else raw)
-            return False  # tells ansible-runner not to store the event; the journal already has the events
-
-        with stopper.handling_signals():
-            run_variables = {RUN_FOLDER_VARIABLE: str(folder), **lease_environment(folder)}
-            variables = ansible_environment(stopper.stop_file, user_playbook) | run_variables
-            finished_runner = run_ansible(
-                data_dir,
-                inventory_file,
-                stages,
-                handle_event,
-                stopper,
-                limit=limit,
-                check=check,
-                variables=variables,
-            )
-        translator.end()
+        results = stopper.run_all([partial(run_process, number) for number in range(len(processes))])
         refuse_expired(folder)
-        return build_result(translator, finished_runner, stopper, output)
-
-
-class AnsibleOutput:
-    """Redacts Ansible's output and remembers the last lines. With a path, it also writes all output there."""
-
-    def __init__(self, path: Path | None, redact: Redactor) -> None:
-        self._redact = redact
-        self._lines: deque[str] = deque(maxlen=MAX_OUTPUT_LINES)
-        self._file = open_private(path, "a") if path else None
-
-    def __call__(self, raw: dict[str, Any]) -> None:
-        """Store the output of one ansible-runner event."""
-        if stdout := self._redact(str(raw.get("stdout") or "")):
-            self._lines += stdout.splitlines()
-            if self._file:
-                self._file.write(stdout + "\n")
-
-    def last(self) -> str:
-        """Return the error text for a failure that no event explains.
-
-        The text consists of the last lines that contain "ERROR". If there are none, it is the end of the output.
-        """
-        lines = [line.strip() for line in self._lines if line.strip()]
-        errors = [line for line in lines if "ERROR" in line]
-        return "\n".join((errors or lines)[-6:]) or "Ansible exited without a message"
-
-    def __enter__(self) -> "AnsibleOutput":
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        if self._file:
-            self._file.close()
+        return replace(reduce(merge_results, results), interrupted=stopper.signal_count > 0)
 
 
 def run_ansible(
     data_dir: Path,
-    inventory_file: Path,
     stages: Sequence[Stage],
-    handle_event: Callable[[dict[str, Any]], bool],
-    stopper: StopController,
+    translator: Translator,
+    output: AnsibleOutput,
     *,
+    inventory_file: Path,
+    stopper: StopController,
     limit: Sequence[str],
     check: bool,
     variables: Mapping[str, str],
-) -> Any:
-    """Run the stages' playbooks in one ansible-playbook process. Return ansible-runner's Runner.
+) -> ConvergeResult:
+    """Run the stages' playbooks in one ansible-playbook process. Pass its events to `translator` and `output`.
 
-    This function writes no output to disk. When it returns or raises, all of Ansible's processes have exited.
+    When this function returns or raises, all of Ansible's processes have exited.
 
     Args:
-        handle_event: Receives each event.
         variables: The environment variables. Some of them mark the processes as belonging to this run.
     """
     from ansible_runner.interface import init_runner  # slow to import
@@ -189,6 +162,12 @@ def run_ansible(
         options.append(WITHOUT_ARGUMENT_CHECKS)
 
     supervised = SupervisedCommand(data_dir / "supervisor.pid")
+    correct_check_mode = CheckModeCorrector()
+
+    def handle_event(raw: dict[str, Any]) -> bool:
+        output(raw)
+        translator(correct_check_mode(raw) if check else raw)
+        return False  # tells ansible-runner not to store the event; the journal already has the events
 
     def cancelled() -> bool:
         if stopper.must_stop_now:
@@ -210,7 +189,8 @@ def run_ansible(
     runner.config.command = supervised.command([*([] if stages[0].file else launcher()), *runner.config.command])
     with supervised:
         runner.run()
-    return runner
+    translator.end()
+    return build_result(translator, runner, stopper, output)
 
 
 def playbook_path(stage: Stage) -> Path:

@@ -4,12 +4,14 @@ The first Ctrl-C lets the current task finish. A second Ctrl-C stops Ansible at 
 """
 
 import signal
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from time import monotonic
 from types import FrameType
+from typing import TypeVar
 
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_handler
@@ -17,6 +19,8 @@ from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_h
 # The time limit for the current task after SIGTERM or SIGHUP. Unlike after Ctrl-C, no user is there to send a
 # second signal.
 UNATTENDED_SECONDS = 20
+POLL_SECONDS = 0.1  # a signal that the kernel delivers to another thread does not wake the main thread
+T = TypeVar("T")
 
 
 @dataclass
@@ -28,9 +32,10 @@ class StopController:
     signal_count: int = 0
     limit: float = float("inf")
     stage: Callable[[], str] = field(default=lambda: "")
+    messages: list[Step] = field(default_factory=list)  # not yet emitted
 
     def handle_signal(self, number: int, _frame: FrameType | None) -> None:
-        """Handle a signal."""
+        """Handle a signal. Only queue the message, because the interrupted code may hold a listener's lock."""
         self.signal_count += 1
         self.stop_file.touch()
         if number == signal.SIGHUP:
@@ -40,12 +45,13 @@ class StopController:
         hint = (
             "Ctrl-C again stops at once" if number == signal.SIGINT else f"waiting at most {UNATTENDED_SECONDS} s"
         )
-        self.emit(
-            Step(
-                self.stage(),
-                f"stopping after the current task; {hint}" if self.signal_count == 1 else "stopping now",
-            )
-        )
+        text = f"stopping after the current task; {hint}" if self.signal_count == 1 else "stopping now"
+        self.messages.append(Step(self.stage(), text))
+
+    def emit_messages(self) -> None:
+        """Emit the queued messages."""
+        while self.messages:
+            self.emit(self.messages.pop(0))
 
     @property
     def must_stop_now(self) -> bool:
@@ -57,3 +63,22 @@ class StopController:
         """During the block, handle the signals that stop a run."""
         with use_signal_handler(self.handle_signal):
             yield
+
+    def run_all(self, jobs: Sequence[Callable[[], T]]) -> list[T]:
+        """Run the jobs in parallel while handling signals, and return their results.
+
+        Each job must poll `must_stop_now`. If a job raises an exception, the other jobs are stopped first, and
+        then the exception is raised.
+        """
+        with self.handling_signals(), ThreadPoolExecutor(len(jobs)) as pool:
+            try:
+                futures = [pool.submit(job) for job in jobs]
+                running = set(futures)
+                while running:
+                    done, running = wait(running, POLL_SECONDS)
+                    self.emit_messages()
+                    for future in done:
+                        future.result()  # raises the job's exception
+            finally:
+                self.limit = 0  # stops any job that is still running
+        return [future.result() for future in futures]

@@ -55,6 +55,11 @@ class Inspection:
     initial_data: tuple[databases.InitialData, ...] = ()
     states: Mapping[str, Any] = field(default_factory=dict)
 
+    @property
+    def all_unused(self) -> bool:
+        """Whether `cluster` has not changed any of the nodes yet, and takes over no service or data on them."""
+        return all(state["new"] for state in self.states.values()) and not (self.replaced or self.initial_data)
+
 
 def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> Inspection:
     """Inspect these nodes. `stages` has the names of the stages that will run.

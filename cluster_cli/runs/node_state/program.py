@@ -32,6 +32,7 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_uti
 
 FOLDER = Path("/var/lib/cluster")
 RECORD_FILE = FOLDER / "state.json"
+LEDGER_FILE = FOLDER / "ledger.json"  # missing on a node that `cluster` has not changed yet
 # the old versions of replaced files, kept in case a service fails with the new versions
 PREVIOUS_FOLDER = Path("/run/cluster/previous")
 TREES = ("/etc", "/usr/local", "/root/.ssh", "/var/spool/cron")
@@ -61,7 +62,8 @@ def main(request: Row) -> None:
     if "roles" in request:
         write_record(request)
         return
-    print(json.dumps({"state": state_digests(request), "record": read_document(RECORD_FILE), "now": time.time()}))
+    state, record = state_digests(request), read_document(RECORD_FILE)
+    print(json.dumps({"state": state, "record": record, "now": time.time(), "new": not LEDGER_FILE.exists()}))
 
 
 def write_record(request: Row) -> None:
@@ -85,7 +87,7 @@ def state_digests(request: Row) -> dict[str, str]:
     In the request, `trees` lists further directories to cover, and `virtual` lists the virtual IPs. The digests
     ignore virtual IPs, because these move between nodes.
     """
-    ledger = read_document(FOLDER / "ledger.json")
+    ledger = read_document(LEDGER_FILE)
     return {
         "files": digest([*file_rows({*TREES, *ssh_folders(), *request["trees"]}), *other_file_rows(ledger)]),
         "units": digest(unit_rows(ledger.get("services", []))),
@@ -183,7 +185,7 @@ def unit_properties(names: Iterable[str]) -> list[Row]:
 
 def stopped_services() -> list[str]:
     """Return the services that are not running, although a role started them and they are enabled at boot."""
-    started = read_document(FOLDER / "ledger.json").get("services", [])
+    started = read_document(LEDGER_FILE).get("services", [])
     long_running = (unit for unit in unit_properties(started) if unit.get("Type") != "oneshot")
     return [unit["Id"] for unit in long_running if (unit["UnitFileState"], unit["ActiveState"]) in STOPPED_STATES]
 

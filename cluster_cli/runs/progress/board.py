@@ -113,9 +113,9 @@ class Board:
         return self.stages.setdefault(name, Stage(name))
 
     @property
-    def running(self) -> Stage | None:
-        """The current stage."""
-        return next((s for s in reversed(self.stages.values()) if s.state == "running"), None)
+    def running(self) -> list[Stage]:
+        """The stages that are running."""
+        return [stage for stage in self.stages.values() if stage.state == "running"]
 
     @property
     def verb(self) -> str:

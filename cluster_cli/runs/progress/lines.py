@@ -72,11 +72,11 @@ class Lines:
                     self._write(f"{summary_line(self._board, event.seconds)}\n")
 
     def write_heartbeat(self) -> None:
-        """Write the current stage's activity, if nothing was written for a while."""
+        """Write the activity of each running stage, if nothing was written for a while."""
         with self._lock:
-            stage = self._board.running
-            if stage and self._board.ended is None and self._clock() - self._last_line_at >= HEARTBEAT_SECONDS:
-                self._write_line(stage.name, _heartbeat_text(stage))
+            if self._board.ended is None and self._clock() - self._last_line_at >= HEARTBEAT_SECONDS:
+                for stage in self._board.running:
+                    self._write_line(stage.name, _heartbeat_text(stage))
 
     def _write_failure(self, stage: Stage) -> None:
         failure = stage.failures[-1]

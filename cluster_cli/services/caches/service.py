@@ -106,4 +106,5 @@ CACHES = Service(
         memcached.METRICS_UNIT,
     ),
     starts_jointly=True,
+    independent=True,
 )

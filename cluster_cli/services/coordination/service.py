@@ -139,4 +139,5 @@ COORDINATION = Service(
         *(engine.metrics_unit for engine in ENGINES.values() if engine.metrics_unit),
     ),
     starts_jointly=True,
+    independent=True,
 )

@@ -82,4 +82,5 @@ DATABASE = Service(
     drills=drills,
     status=(STATUS,),
     starts_jointly=True,
+    independent=True,
 )

@@ -63,4 +63,5 @@ SHARES = Service(
     status=(STATUS,),
     precheck=PRECHECK,
     stop_if_removed=(NFS_UNIT, ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT, SERVER_UNIT, BRICK_METRICS_UNIT),
+    independent=True,
 )

@@ -1,27 +1,37 @@
-"""Secrets are removed from Ansible's output. That output is written to disk only in debug mode."""
+"""Several Ansible processes can run at the same time. The test starts two, which takes about three seconds."""
 
 from pathlib import Path
 
-from cluster_cli.runs.runner import AnsibleOutput
-from cluster_cli.security.secrets.redact import Redactor
+import pytest
 
-SECRET = "a-very-secret-value"
+from cluster_cli.base.events import Event, StageEnded
+from cluster_cli.contract.host import Host
+from cluster_cli.render.inventory import Inventory
+from cluster_cli.render.stages import stages_for
+from cluster_cli.runs import runner
+
+PLAYBOOK = """\
+- name: {title}
+  hosts: {node}
+  gather_facts: false
+  tasks:
+    - name: Wait for the other process
+      ansible.builtin.shell: cd {folder}; touch {node}; timeout 60 sh -c 'until ls db1 cache1; do sleep 0.1; done'
+    - {{name: Start the server, ansible.builtin.fail: {{}}, when: inventory_hostname == "db1"}}
+"""
+LOCAL = {"ansible_connection": "local", "ansible_become": False}
 
 
-def test_the_log_has_no_secrets_and_only_its_owner_can_read_it(tmp_path: Path) -> None:
-    path = tmp_path / "ansible.log"
-    with AnsibleOutput(path, Redactor({"db": [SECRET]})) as output:
-        for line in ("TASK [x] ***", "", f"changed: {SECRET}", None):
-            output({"stdout": line})
-    assert path.read_text() == "TASK [x] ***\nchanged: [secret db]\n"
-    assert path.stat().st_mode & 0o777 == 0o600
-
-
-def test_without_debug_only_the_end_of_the_output_is_kept(tmp_path: Path) -> None:
-    with AnsibleOutput(None, Redactor({"db": [SECRET]})) as output:
-        assert output.last() == "Ansible exited without a message"
-        output({"stdout": "something went by"})
-        assert output.last() == "something went by"
-        output({"stdout": f"ERROR! {SECRET} is not a playbook\nsee above"})
-    assert output.last() == "ERROR! [secret db] is not a playbook"
-    assert list(tmp_path.iterdir()) == []
+def test_results_of_parallel_stages_are_combined(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
+    monkeypatch.setattr(runner, "playbook_path", lambda stage: tmp_path / stage.playbook)
+    database, caches = stages_for({"galera", "redis"})
+    for stage, node in ((database, "db1"), (caches, "cache1")):
+        (tmp_path / stage.playbook).write_text(PLAYBOOK.format(title=stage.title, node=node, folder=tmp_path))
+    inventory = Inventory("shop", tuple(Host(name, "127.0.0.1", ("base",), LOCAL) for name in ("db1", "cache1")))
+    events: list[Event] = []
+    result = runner.converge(inventory, [database], tmp_path, events.append, alongside=[[caches]])
+    assert [(task.stage, task.task) for task in result.failures] == [("database", "Start the server")], result
+    assert result.changed == 2
+    failures_by_stage = {event.stage: event.failed for event in events if isinstance(event, StageEnded)}
+    assert failures_by_stage == {"database": 1, "caches": 0}

@@ -2,6 +2,7 @@
 
 import os
 import signal
+import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,6 +13,7 @@ from ansible_collections.cluster.core.plugins.callback.stop_between_tasks import
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs import stopping as brake
 from cluster_cli.runs.interruption import interrupt_on_signals
+from tests.e2e.support.command import wait_for
 
 SECONDS = 1000
 
@@ -42,6 +44,7 @@ def test_the_first_ctrl_c_stops_after_the_task_and_the_second_stops_at_once(
     assert handler.limit == float("inf")
     os.kill(os.getpid(), signal.SIGINT)
     assert handler.must_stop_now
+    handler.emit_messages()
     assert messages == ["stopping after the current task; Ctrl-C again stops at once", "stopping now"]
 
 
@@ -59,6 +62,34 @@ def test_other_signals_give_the_task_a_time_limit(
     deadline = time.monotonic() + brake.UNATTENDED_SECONDS
     monkeypatch.setattr(brake, "monotonic", lambda: deadline)
     assert handler.must_stop_now
+
+
+def test_a_signal_can_be_reported_while_a_job_writes_to_the_journal(tmp_path: Path) -> None:
+    journal_lock, acquired = threading.Lock(), []
+    handler = brake.StopController(tmp_path / "stop", lambda _: acquired.append(journal_lock.acquire(timeout=10)))
+
+    def job() -> None:
+        with journal_lock:
+            signal.pthread_kill(threading.get_ident(), signal.SIGINT)  # the kernel may choose any thread
+            wait_for("the signal", handler.stop_file.exists, 10, every=0.01)
+
+    handler.run_all([job])
+    assert acquired == [True]
+
+
+def test_an_exception_in_one_job_stops_the_others_first(tmp_path: Path) -> None:
+    handler, stopped = brake.StopController(tmp_path / "stop", lambda _: None), threading.Event()
+
+    def long_job() -> None:
+        wait_for("the request to stop", lambda: handler.must_stop_now, 10, every=0.01)
+        stopped.set()
+
+    def failing_job() -> None:
+        raise OSError("the disk is full")
+
+    with pytest.raises(OSError, match="the disk is full"):
+        handler.run_all([long_job, failing_job])
+    assert stopped.is_set()
 
 
 def test_sigterm_outside_ansible_interrupts_as_ctrl_c_does() -> None:

@@ -86,7 +86,7 @@ def log_output(events: list[Event], clock: Clock | None = None, *, verbose: bool
 def test_a_task_waits_for_the_nodes_of_the_previous_task() -> None:
     board = board_after(*WEB)
     assert board.stage("web").waits_for == ("web2",)
-    assert board.running is board.stage("web")
+    assert board.running == [board.stage("web")]
 
 
 def test_the_first_task_waits_for_the_nodes_of_its_stage() -> None:
