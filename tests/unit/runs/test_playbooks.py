@@ -1,5 +1,7 @@
 """The user's playbooks run in separate Ansible processes, in order with the built-in playbooks (stages)."""
 
+import time
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -13,6 +15,7 @@ from cluster_cli.render.stages import STAGES, Stage
 from cluster_cli.runs import in_order
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.runner import ConvergeResult, converge
+from cluster_cli.runs.stopping import StopController
 from cluster_cli.security.secrets.vault import VaultKey, encrypt
 
 PLAYBOOK = """\
@@ -39,6 +42,19 @@ RESCUES = """\
         - {name: Second attempt, ansible.builtin.fail: {}, when: inventory_hostname == "web2"}
       always:
         - {name: Clean up, ansible.builtin.debug: {}}
+"""
+# An action that requests a stop. Its worker keeps the lock of Ansible's result queue after sending the result.
+SLOW_WORKER = """\
+import os, pathlib, time
+from multiprocessing.connection import Connection
+from ansible.plugins.action import ActionBase
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        send = Connection.send_bytes
+        Connection.send_bytes = lambda *args: (send(*args), time.sleep(0.5))
+        pathlib.Path(os.environ["CLUSTER_STOP_FILE"]).touch()
+        return {}
 """
 LOCAL = {"ansible_connection": "local", "ansible_become": False}
 
@@ -99,6 +115,22 @@ def test_a_failure_counts_only_if_it_is_not_rescued(tmp_path: Path, monkeypatch:
         ("Second attempt", "web2", False),
     ]
     assert [event.failed for event in events if isinstance(event, StageEnded)] == [1]
+
+
+def test_ansible_stops_while_a_worker_is_still_exiting(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
+    monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
+    deadline = time.monotonic() + 120
+    monkeypatch.setattr("cluster_cli.runs.runner.StopController", partial(StopController, limit=deadline))
+    playbook = "- {hosts: web, gather_facts: false, tasks: [{name: First, slow: {}}, {name: Second, debug: {}}]}"
+    write(tmp_path, {"app.yml": playbook, "action_plugins/slow.py": SLOW_WORKER})
+    inventory = Inventory("shop", (Host("web1", "127.0.0.1", ("web",), LOCAL),))
+    stage = Stage("app", "Run app.yml", ("app",), file=tmp_path / "app.yml")
+    events: list[Event] = []
+    settings = PlaybookSettings(tmp_path / "topology.yml", "shop")
+    converge(inventory, [stage], tmp_path, events.append, user_playbook=settings)
+    assert time.monotonic() < deadline, "Ansible hung, and was killed"
+    assert [(event.task, event.status) for event in events if isinstance(event, TaskEnded)] == [("First", "ok")]
 
 
 def failure(stage: str, status: TaskStatus = "failed") -> TaskEnded:

@@ -6,7 +6,6 @@ The run stops between two tasks, so that no task is interrupted.
 from __future__ import annotations
 
 import os
-import signal
 from pathlib import Path
 from time import CLOCK_BOOTTIME, clock_gettime, sleep
 from typing import Any
@@ -46,7 +45,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         if (stop_file and Path(stop_file).exists()) or (
             lease_file and has_expired(Path(lease_file), RENEWAL_SECONDS)
         ):
-            os.kill(os.getpid(), signal.SIGINT)
+            # Do not send SIGINT, because Ansible forwards it to the workers of the previous task. If a worker dies
+            # while it still holds the lock of the result queue, Ansible waits for that lock forever.
+            raise KeyboardInterrupt
 
 
 def has_expired(lease: Path, timeout: float) -> bool:
