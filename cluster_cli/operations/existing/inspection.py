@@ -57,7 +57,7 @@ class Inspection:
 
     @property
     def all_unused(self) -> bool:
-        """Whether `cluster` has not changed any of the nodes yet, and takes over no service or data on them."""
+        """Whether all nodes are new to `cluster`, and have no services or data that the run would take over."""
         return all(state["new"] for state in self.states.values()) and not (self.replaced or self.initial_data)
 
 
