@@ -1,14 +1,15 @@
 """Install the packages of all roles in the node image, so that the labs of a test run do not install them again.
 
 The package list is computed from the packages that the roles declare for the molecule scenarios. If a role fails
-to declare a package that it needs, the image therefore lacks that package too. The extended image gets the name of
-the standard node image, so that labs use the extended image.
+to declare a package that it needs, the image therefore lacks that package too.
 
-    python -m tests.node_image            build the extended image
-    python -m tests.node_image restore    make labs use the standard image again
+The program prints the name of the extended image. Labs use that image only if CLUSTER_TEST_IMAGE names it:
+
+    export CLUSTER_TEST_IMAGE=$(python -m tests.node_image)
 """
 
 import hashlib
+import os
 import shlex
 import sys
 import tempfile
@@ -18,13 +19,12 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
 from cluster_cli.lab import host
 from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.image import ensure_image, make_recipe
+from cluster_cli.lab.image import TEST_IMAGE_VARIABLE, ensure_image, make_recipe
 from cluster_cli.lab.recipe import DEFAULT_SUITE
 from cluster_cli.lab.workspace_lab import node_suite
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
-STANDARD_SUFFIX = "-usual"  # added to the standard image's name while the extended image replaces it
 TEST_PACKAGES = ("locales", "pebble")  # packages that several nodes of one test would otherwise install
 # The dependencies that no role uses: the desktop libraries and the servlet engine of ZooKeeper, and the
 # scripts of Prometheus's web pages. An empty package provides them.
@@ -171,30 +171,16 @@ def build_layer(engine: Engine, name: str, script: str) -> str:
     return extended
 
 
-def restore_standard_image(engine: Engine, name: str) -> None:
-    """Give the standard image its name back, if the extended image has taken it."""
-    if engine.has_image(name + STANDARD_SUFFIX):
-        engine.run("tag", name + STANDARD_SUFFIX, name)
-        engine.run("rmi", name + STANDARD_SUFFIX)
-
-
-def main(args: list[str]) -> int:
-    """Tag the extended image as the node image. With the argument "restore", tag the standard image again.
-
-    If the extended image cannot be built, the tests use the standard image, and take longer.
-    """
+def main() -> None:
+    """Build the extended image, and print its name. If that fails, print only the reason, to standard error."""
+    os.environ.pop(TEST_IMAGE_VARIABLE, None)  # build on the standard image
     try:
-        engine, standard = Engine.detect("podman"), make_recipe()
-        restore_standard_image(engine, standard.reference)
-        if args != ["restore"]:
-            name = ensure_image(engine, standard, print)
-            extended = build_layer(engine, name, install_script())
-            engine.run("tag", name, name + STANDARD_SUFFIX)
-            engine.run("tag", extended, name)
+        engine = Engine.detect("podman")
+        standard = ensure_image(engine, make_recipe(), lambda text: print(text, file=sys.stderr))
+        print(build_layer(engine, standard, install_script()))
     except ClusterError as error:
-        print(f"each node installs its packages: {error}")
-    return 0
+        print(f"the tests use the standard node image, and take longer: {error}", file=sys.stderr)
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    main()

@@ -35,6 +35,8 @@ from cluster_cli.lab.recipe import (
 )
 
 LABEL = "io.cluster.image-source"
+# `make test` sets this variable to an image with more packages. Its name is a recipe's reference plus a suffix.
+TEST_IMAGE_VARIABLE = "CLUSTER_TEST_IMAGE"
 BUILD_SECONDS = 1200
 TIMED_OUT = 124  # used as the exit code of a builder that ran longer than BUILD_SECONDS
 NEEDED_GIB = 2.0
@@ -76,6 +78,9 @@ def ensure_image(engine: Engine, recipe: Recipe, notify: Notify) -> str:
 
     Raises ClusterError with a hint, for example if the disk is full or the mirror is unreachable.
     """
+    test_image = os.environ.get(TEST_IMAGE_VARIABLE, "")
+    if test_image.startswith(recipe.reference) and engine.has_image(test_image):
+        return test_image
     if engine.has_image(recipe.reference):
         return recipe.reference
     with FileLock(cache_dir() / f"image-{engine.name}.lock"):  # concurrent labs build the image only once

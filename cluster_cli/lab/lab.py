@@ -66,6 +66,7 @@ class Lab:
     ) -> None:
         self.name, self.engine, self.subnets, self.topology_path = name, engine, subnets, topology_path
         self.base_image = image
+        self._images: dict[str, str] = {}  # the images known to exist, by the reference of their recipe
 
     @staticmethod
     def names(engine: Engine) -> list[str]:
@@ -130,9 +131,9 @@ class Lab:
         reason = "they lack a network of the topology, or the engine cannot start them"
         plan.require_consent(unusable, reason, "restore `networks` in the topology", agreed=may_delete)
         recipes = self._recipes([node for node in nodes if steps[node.name] is not Step.KEEP])
-        needed = {recipe.reference: recipe for name, recipe in recipes.items() if steps[name] in CREATE_STEPS}
-        for recipe in needed.values():
-            image.ensure_image(self.engine, recipe, lambda text: notify("", text))
+        for name, recipe in recipes.items():
+            if steps[name] in CREATE_STEPS:
+                self._ensure_image(recipe, notify)
 
         def bring_up(node: LabNode) -> NodeState:
             if (step := steps[node.name]) is not Step.KEEP:
@@ -316,6 +317,11 @@ class Lab:
             for node in nodes
         }
 
+    def _ensure_image(self, recipe: Recipe, notify: Notify) -> None:
+        """Build the recipe's image if it is missing, and remember its name."""
+        if recipe.reference not in self._images:
+            self._images[recipe.reference] = image.ensure_image(self.engine, recipe, lambda text: notify("", text))
+
     def _apply_step(
         self,
         node: LabNode,
@@ -350,14 +356,14 @@ class Lab:
                     f"cluster node replace {node.name}",
                 )
             notify(node.name, f"failed to start ({command.error_text(result)}); re-creating it")
-            image.ensure_image(self.engine, recipe, lambda text: notify(node.name, text))
+            self._ensure_image(recipe, notify)
             step = Step.RECREATE
         if step is Step.UNPAUSE:
             self.engine.run("unpause", container)
         if step is Step.RECREATE:
             self.engine.remove([container])
         if step in CREATE_STEPS:
-            self._create(node, recipe.reference, networks)
+            self._create(node, self._images[recipe.reference], networks)
         return step
 
     def _create(self, node: LabNode, reference: str, networks: NetworkAddresses) -> None:

@@ -3,6 +3,7 @@
 import os
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -44,6 +45,19 @@ def test_the_image_with_mariadb_does_not_replace_the_plain_one():
     assert "mariadb.service" not in RECIPE.finish_script
     assert other.finish_script.startswith(RECIPE.finish_script)
     assert "rm -rf /var/lib/mysql" in other.finish_script
+
+
+def test_the_image_of_the_tests_is_used_only_on_request_and_for_its_own_recipe(monkeypatch):
+    extended, other = f"{RECIPE.reference}-0123", with_mariadb(RECIPE)
+    stored = {RECIPE.reference, other.reference, extended}
+    engine = SimpleNamespace(has_image=stored.__contains__)
+    monkeypatch.delenv(image.TEST_IMAGE_VARIABLE, raising=False)
+    assert image.ensure_image(engine, RECIPE, print) == RECIPE.reference
+    monkeypatch.setenv(image.TEST_IMAGE_VARIABLE, extended)
+    assert image.ensure_image(engine, RECIPE, print) == extended
+    assert image.ensure_image(engine, other, print) == other.reference
+    stored.remove(extended)
+    assert image.ensure_image(engine, RECIPE, print) == RECIPE.reference
 
 
 def test_containerfile_builds_on_the_stock_image():
