@@ -14,10 +14,19 @@ def update(digests_file: str, path: str, max_age: float) -> None:
     """Write the metrics to `path` if that file is older than the last run of `cluster`, or older than `max_age`.
 
     `digests_file` has the digests of all managed files. `max_age` is in seconds.
+
+    Metrics that list a changed file are always written again, because a file also seems changed while `cluster`
+    replaces it.
     """
     recorded_at = os.stat(digests_file).st_mtime if os.path.exists(digests_file) else 0
-    if not is_current(path, max_age, recorded_at):
+    if not is_current(path, max_age, recorded_at) or lists_changed_files(path):
         write_atomically(path, format_metrics(rows(digests_file)), durable=False)
+
+
+def lists_changed_files(path: str) -> bool:
+    """Return whether the metrics in the file `path` list a changed file."""
+    with open(path, encoding="utf-8") as file:
+        return "cluster_file_changed{" in file.read()
 
 
 def rows(digests_file: str) -> Iterator[Row]:

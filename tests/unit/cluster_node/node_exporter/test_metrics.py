@@ -242,6 +242,17 @@ def test_files_are_checked_after_a_run_and_periodically(tmp_path: Path, monkeypa
     assert value_after_update(written=1061, now=1060) == "4", "the clock was set back"
 
 
+def test_a_file_that_was_read_during_a_run_is_checked_again_at_once(tmp_path, monkeypatch):
+    record, managed, output = tmp_path / "files.json", tmp_path / "managed", tmp_path / "output"
+    monkeypatch.setattr(managed_files, "EXCLUSIVE_DIRS", (str(tmp_path),))
+    managed.write_text("new")
+    for digest, changed in (("the old digest", 1), (managed_files.file_digest(str(managed)), 0)):
+        record.write_text(json.dumps({str(managed): digest}))
+        os.utime(record, (1000, 1000))  # the run ended before the first check wrote its result
+        managed_files.update(str(record), str(output), 60)
+        assert f"cluster_files_changed{{}} {changed}" in output.read_text()
+
+
 def test_certificates_are_read_after_a_change_and_periodically(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
