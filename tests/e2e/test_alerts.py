@@ -86,14 +86,20 @@ now, day, key = datetime.datetime.utcnow(), datetime.timedelta(days=1), ec.gener
 name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "old")])
 times = (now - since * day, now + left * day)
 made = x509.CertificateBuilder(name, name, key.public_key(), x509.random_serial_number(), *times)
-os.makedirs(folder)
+os.makedirs(folder, exist_ok=True)
 with open(f"{folder}/cert.pem", "wb") as file:
     file.write(made.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 """
 # Tests restart these units after a mount, because a unit in a lab does not see mounts made after its start.
 METRICS_UNITS = "cluster-metrics prometheus-node-exporter"
+# Only certificates in use have metrics. So the unit that writes the metrics sees an old certificate in place of
+# one that is in use. The exporters keep the valid one, because Prometheus must still trust them.
+DROP_IN = "/run/systemd/system/cluster-metrics.service.d/old-certificate.conf"
+REREAD = f"systemctl daemon-reload; systemctl restart {METRICS_UNITS}; touch /etc/cluster/certificates"
+RESTORE_CERTIFICATE = f"rm {DROP_IN}; {REREAD}"
 NGINX_CONF = "/etc/nginx/nginx.conf"
-ZONE = "limit_req_zone $server_name zone=slow:1m rate=1r/s;"
+# The rate must be higher than that of the probes, because AnswersSlow fires only if there are real clients.
+ZONE = "limit_req_zone $server_port zone=slow:1m rate=5r/s;"
 LOCATIONS = (
     "location = /broken { return 500; }",
     "location = /slow { limit_req zone=slow burst=100; try_files /index.html =404; }",
@@ -102,6 +108,17 @@ BREAK_NGINX = f"""cp -p {NGINX_CONF} /root/nginx.conf
 sed -i -e 's|^http {{|&\\n{ZONE}|' -e 's|^    server {{.*|&\\n{" ".join(LOCATIONS)}|' {NGINX_CONF}
 nginx -t -q && systemctl reload nginx"""
 REPAIR_NGINX = f"cp -p /root/nginx.conf {NGINX_CONF} && systemctl reload nginx"
+
+
+def age_certificate(days_old: int, days_left: int) -> str:
+    """Return a script that makes a node report a certificate that expires soon."""
+    return f"""python3 -c '{CERTIFICATE}' /run/old {days_old} {days_left}
+mkdir -p $(dirname {DROP_IN})
+cat >{DROP_IN} <<END
+[Service]
+BindReadOnlyPaths=/run/old/cert.pem:/etc/cluster/certificates/monitoring/cert.pem
+END
+{REREAD}"""
 
 
 def memory_usage() -> tuple[int, float]:
@@ -218,24 +235,20 @@ def test_resource_shortages_fire_alerts(lab: Stack, receiver: Receiver, limit: i
         ("CertificateAlmostExpired", "lb1"),
     }
     fill = "head -c {1}m /dev/zero > /srv/{0}/file"
-    create_certificate = "python3 -c '{}' /etc/cluster/certificates/old {} {}; systemctl restart " + METRICS_UNITS
     faults = {
         "web1": "\n".join(
             (
                 MOUNT_DISK.format("filling", "size=50m", fill.format("filling", 44)),
                 MOUNT_DISK.format("many", "size=50m,nr_inodes=200", CREATE_FILES),
-                create_certificate.format(CERTIFICATE, 80, 20),
+                age_certificate(80, 20),
             )
         ),
-        "lb1": MOUNT_DISK.format("full", "size=50m", fill.format("full", 49))
-        + "\n"
-        + create_certificate.format(CERTIFICATE, 99, 1),
+        "lb1": MOUNT_DISK.format("full", "size=50m", fill.format("full", 49)) + "\n" + age_certificate(99, 1),
     }
     with memory_allocated(limit + EXCESS):
         trigger_alerts(lab, receiver, faults, alerts, LONG_TIMEOUT)
-    cleanup = f"rm -r /etc/cluster/certificates/old; systemctl restart {METRICS_UNITS}"
-    lab.on("web1", "; ".join((UNMOUNT_DISK.format("filling"), UNMOUNT_DISK.format("many"), cleanup)))
-    lab.on("lb1", "; ".join((UNMOUNT_DISK.format("full"), cleanup)))
+    lab.on("web1", "; ".join((UNMOUNT_DISK.format("filling"), UNMOUNT_DISK.format("many"), RESTORE_CERTIFICATE)))
+    lab.on("lb1", "; ".join((UNMOUNT_DISK.format("full"), RESTORE_CERTIFICATE)))
     wait_until_resolved(receiver, alerts)
 
 
@@ -340,12 +353,9 @@ def test_faults_of_the_monitoring_fire_alerts(lab: Stack, receiver: Receiver) ->
 def test_alerts_continue_after_a_monitoring_node_fails(lab: Stack, receiver: Receiver) -> None:
     """With two monitoring nodes, each notification arrives once. If one node fails, alerts still arrive."""
     alerts = {("CertificateExpiring", "web1")}
-    create_certificate = (
-        f"python3 -c '{CERTIFICATE}' /etc/cluster/certificates/old 80 20; systemctl restart cluster-metrics"
-    )
     receiver.summaries.clear()
-    trigger_alerts(lab, receiver, {"web1": create_certificate}, alerts, LONG_TIMEOUT)
-    lab.on("web1", "rm -r /etc/cluster/certificates/old; systemctl restart cluster-metrics")
+    trigger_alerts(lab, receiver, {"web1": age_certificate(80, 20)}, alerts, LONG_TIMEOUT)
+    lab.on("web1", RESTORE_CERTIFICATE)
     wait_until_resolved(receiver, alerts)
     notifications = [summary for summary in receiver.summaries if "web1" in summary]
     assert len(notifications) == 2, notifications  # one when it fires, one when it is resolved
