@@ -50,8 +50,12 @@ def test_metrics_include_the_machine(observed):
 
 def test_metrics_include_every_unit(node, observed):
     metrics = metrics_client.values(observed["metrics"], "cluster_unit_active")
-    for unit in node.vars["node_exporter_units"]:
-        assert [labels for labels in metrics if f'unit="{unit["name"]}"' in labels], unit
+    names = [unit["name"] for unit in node.vars["node_exporter_units"]]
+    missing = [name for name in names if not any(f'unit="{name}"' in labels for labels in metrics)]
+    assert not missing, (
+        f"no metrics for {', '.join(missing)}; if the node was overloaded, run `cluster verify` again, "
+        "otherwise see `journalctl -u cluster-metrics` on the node"
+    )
 
 
 def test_metrics_include_the_clock(node, observed):
