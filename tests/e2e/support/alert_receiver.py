@@ -31,8 +31,8 @@ class Receiver:
     failing: bool = False  # whether the receiver responds with status 500
 
     def store_alerts(self, document: dict[str, list[dict[str, dict[str, str]]]]) -> None:
-        """Store the alerts of a request from Alertmanager."""
-        for alert in document["alerts"]:
+        """Store the alerts of a request from Alertmanager. If several have the same key, a firing one wins."""
+        for alert in sorted(document["alerts"], key=lambda alert: alert["status"] == "firing"):
             labels = alert["labels"]
             subject = next((labels[label] for label in SUBJECT_LABELS if labels.get(label)), "")
             self.state[labels["alertname"], subject] = str(alert["status"])
