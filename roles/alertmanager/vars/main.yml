@@ -8,8 +8,8 @@ __alertmanager_gossip_config: /etc/prometheus/alertmanager-gossip.yml
 __alertmanager_data: /var/lib/prometheus/alertmanager
 __alertmanager_sandbox: /etc/systemd/system/prometheus-alertmanager.service.d/40-sandbox.conf
 __alertmanager_healthy: "python3 -I -c {{ lookup('cluster.core.template', 'healthy.py.j2') | quote }}"
-# Each Alertmanager waits this long per peer that comes before it, and sends a notification only if no peer has sent it. The whole wait
-# must be shorter than the group interval. Otherwise it reports an alert as firing after a peer has reported it as resolved.
+# Alertmanagers take turns to send a notification, and this is the time between two turns. All turns must fit into one group interval.
+# Otherwise the last Alertmanager can report an alert as firing after the first one has reported it as resolved.
 __alertmanager_peer_timeout_ms: "{{ [15000, alertmanager_group_interval_seconds * 1000 // (alertmanager_peers | length + 1)] | min }}"
 # Rules by which one alert suppresses others. While an alert that matches `source` fires, no notifications are sent for alerts
 # that match `target`. This applies only if both alerts have the same values for the labels in `equal`.
