@@ -51,8 +51,8 @@ class Job:
 
 
 def say(name: str, text: str) -> None:
-    """Print a line about a test."""
-    print(f"{name:{NAME_WIDTH}} {text}", flush=True)
+    """Print a line about a test. The line is written in one piece, so that lines of parallel tests do not mix."""
+    print(f"{name:{NAME_WIDTH}} {text}\n", end="", flush=True)
 
 
 def conclude(name: str, log: Path, passed: bool, details: str) -> None:
