@@ -2,7 +2,8 @@
 
 In check mode, Ansible writes no files. The task that restarts or reloads a service therefore sees the old
 configuration file, and wrongly reports no change. `CheckModeCorrector` corrects that result by remembering which
-files would change on each node.
+files would change on each node. It also remembers which packages would be installed, because otherwise every role
+that needs a missing package would report it.
 """
 
 from collections.abc import Iterator, Mapping
@@ -10,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 SERVICE_MODULE, STOP_MODULE = "cluster.core.service_config", "cluster.core.ended_units"
+PACKAGES_MODULE = "cluster.core.packages"
 Raw = Mapping[str, Any]
 
 
@@ -31,13 +33,15 @@ def module_arguments(result: Raw) -> Raw:
 
 @dataclass
 class CheckModeCorrector:
-    """Corrects the results of service tasks in check mode.
+    """Corrects the results of service and package tasks in check mode.
 
     Attributes:
         files: The files that would change, by node. Unit files in which only comments would change are left out.
+        packages: The packages that would be installed, by node.
     """
 
     files: dict[str, set[str]] = field(default_factory=dict)
+    packages: dict[str, set[str]] = field(default_factory=dict)
 
     def __call__(self, raw: dict[str, Any]) -> dict[str, Any]:
         """Return an ansible-runner event as it would be without check mode, as far as that can be predicted."""
@@ -45,7 +49,12 @@ class CheckModeCorrector:
         result = data.get("res")
         if raw.get("event") != "runner_on_ok" or not isinstance(result, dict):
             return raw
-        if result.get("changed"):
+        if data.get("task_action") == PACKAGES_MODULE and result.get("missing"):
+            planned = self.packages.setdefault(data["host"], set())
+            if planned.issuperset(result["missing"]):
+                return raw | {"event_data": data | {"res": result | {"changed": False}}}
+            planned.update(result["missing"])
+        elif result.get("changed"):
             written = set(written_files(result)).difference(result.get("comments_only") or ())
             self.files.setdefault(data["host"], set()).update(written)
         elif data.get("task_action") == SERVICE_MODULE and (

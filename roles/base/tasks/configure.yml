@@ -44,6 +44,7 @@
   cluster.core.run_program:
     source: "{{ lookup('cluster.core.program', 'preparation.node') }}"
     arguments: ["{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __base_request | to_json }}"]
+    output_as_diff: true
   register: __base_apply
   when: (__base_state.stdout | from_json).live | length > 0
   changed_when: __base_apply.stdout | length > 0 # the program prints what it changed

@@ -43,6 +43,7 @@
   cluster.core.run_program:
     source: "{{ lookup('cluster.core.program', 'hardening.node') }}"
     arguments: ["{{ 'list' if ansible_check_mode else 'apply' }}", "{{ __hardening_request | to_json }}"]
+    output_as_diff: true
   register: __hardening_apply_result
   when: (__hardening_compare_result.stdout | from_json).live | length > 0
   changed_when: __hardening_apply_result.stdout | length > 0 # the program prints what it changed

@@ -4,7 +4,13 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.runs.service_effects import SERVICE_MODULE, STOP_MODULE, CheckModeCorrector, describe_effect
+from cluster_cli.runs.service_effects import (
+    PACKAGES_MODULE,
+    SERVICE_MODULE,
+    STOP_MODULE,
+    CheckModeCorrector,
+    describe_effect,
+)
 
 
 def event(module: str, changed: bool, args: dict[str, Any], node: str = "lb1", **result: Any) -> dict[str, Any]:
@@ -67,3 +73,15 @@ def test_changed_comments_in_a_unit_file_restart_nothing() -> None:
     )
     unchanged = event(SERVICE_MODULE, False, HAPROXY, action="none")
     assert corrector(unchanged) == unchanged
+
+
+def test_a_missing_package_is_one_change_on_each_node() -> None:
+    corrector = CheckModeCorrector()
+
+    def is_change(node: str, *missing: str) -> bool:
+        return corrector(event(PACKAGES_MODULE, True, {}, node, missing=missing))["event_data"]["res"]["changed"]
+
+    assert is_change("lb1", "haproxy", "chrony")
+    assert not is_change("lb1", "haproxy")
+    assert is_change("lb1", "haproxy", "socat")
+    assert is_change("lb2", "haproxy")

@@ -22,7 +22,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         installed = self._installed_versions(wanted)
         missing = [name for name in wanted if name not in installed]
         if not missing or self._task.check_mode:
-            return {"changed": bool(missing), "missing": missing, "versions": installed}
+            diff = {"prepared": "".join(f"+{name}\n" for name in missing)}
+            return {"changed": bool(missing), "missing": missing, "versions": installed, "diff": diff}
         result: dict[str, Any] = self._execute_module(
             module_name="cluster.core.packages", module_args={"name": wanted}, task_vars=task_vars
         )

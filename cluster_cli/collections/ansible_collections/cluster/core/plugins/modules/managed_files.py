@@ -14,6 +14,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     file_digests,
     folders,
     ledger,
+    permissions,
     ports,
     previous_files,
     unit_comments,
@@ -291,8 +292,10 @@ def main():
     if not module.check_mode:
         ledger.record_modes([item["path"] for item in unchanged])
     for item in unchanged:
+        before = os.lstat(item["path"])
         if module.set_fs_attributes_if_different(file_attributes(module, item, item["path"]), changed=False):
             changed.append(item["path"])
+            diff.append(permissions.make_diff(item, before))
     for item in () if module.check_mode else module.params["files"]:
         if item["folder"] and item["validate"] == PYTHON_VALIDATOR and item["state"] == "present":
             bytecode.update(item["path"])

@@ -21,6 +21,10 @@ description:
 options:
   source: {description: 'The source, usually from the lookup C(cluster.core.program).', type: str, required: true}
   arguments: {description: The command-line arguments., type: list, elements: str, default: []}
+  output_as_diff:
+    description: Whether to show the output as the task's diff. Use it if the program prints what it changes.
+    type: bool
+    default: false
 author: the cluster maintainers
 """
 
@@ -71,6 +75,7 @@ def main() -> None:
         argument_spec={
             "source": {"type": "str", "required": True},
             "arguments": {"type": "list", "elements": "str", "default": []},
+            "output_as_diff": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -78,7 +83,8 @@ def main() -> None:
     code, output, errors = run(module.params.pop("source"), module.params["arguments"])
     if code:
         module.fail_json(msg=f"the program exited with code {code}", rc=code, stdout=output, stderr=errors)
-    module.exit_json(changed=False, rc=code, stdout=output, stderr=errors)
+    diff = {"prepared": output} if module.params["output_as_diff"] else {}
+    module.exit_json(changed=False, rc=code, stdout=output, stderr=errors, diff=diff)
 
 
 if __name__ == "__main__":
