@@ -1,6 +1,5 @@
 """Fixtures that provide labs (clusters of containers). Tests share these labs, and must repair what they break."""
 
-import json
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -179,7 +178,6 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     text = (CHECKOUT / "inventories/lab/topology.yml").read_text()
     text = text.replace("name: lab", "name: e2e").replace("10.89.40.", "10.89.60.")
     with running_lab(folder, text) as running_stack:
-        print(json.dumps(running_stack.first.json["stages"]))
         yield running_stack
 
 

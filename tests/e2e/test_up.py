@@ -10,34 +10,20 @@ from .conftest import Stack
 from .support.client import get
 from .support.command import CHECKOUT, CLUSTER, cluster
 from .support.data_tier import DRILL
+from .support.manual_changes import change_all_files, make_other_changes
 
 VIP = "10.89.60.100"
 COLD_SECONDS = 120  # limit for seven nodes on two idle cores
 BIN = Path(sys.executable).parent
 ONE_OF_EACH_KIND = ("lb1", "web1", "ops1")
 WITH_ALL_ROLES = ("lb1", "web1")  # few nodes, because plain Ansible takes three times as long as `cluster up`
-# This command appends a line to all files that roles have written, and prints the files' names. It skips those in
-# SHARED, because other programs are allowed to add lines to them.
-APPEND_TO_FILES = """python3 -c '
-import json
-SHARED = ("authorized_keys", "-cert.pub", "/login.defs", "/pam.d/su")
-for path in json.load(open("/var/lib/cluster/files.json")):
-    if not path.endswith(SHARED):
-        print(path)
-        with open(path, "a") as file:
-            file.write("# drift\\n")'"""
-FIREWALL_TASK = "Load the rules, and restore the old ones if the control machine loses access"
-OTHER_MANUAL_CHANGES = {  # maps each task to the manual change on web2 that the task must report
-    "Run nginx with this configuration": "systemctl stop nginx",
-    "Apply the kernel settings to the running system": "sysctl -qw net.ipv4.tcp_syncookies=0",
-    FIREWALL_TASK: "nft delete table inet cluster",
-}
 BROKEN = (("web2", "web"), ("ops2", "ntp"), ("web3", "web"), ("web3", "firewall"))  # node and role
 
 
 def test_the_first_up_is_verified_in_time(stack: Stack) -> None:
     summary = stack.first.json
     print(f"cold up: {summary['seconds']} s, {summary['changed']} changes, {summary['verify']}")
+    print(json.dumps(summary["stages"]))
     assert summary["failed"] == summary["unreachable"] == summary["verify"]["failed"] == 0
     assert summary["verify"]["passed"] > 50
     assert not DRILL or summary["seconds"] < COLD_SECONDS
@@ -97,15 +83,14 @@ def test_plain_ansible_changes_nothing(stack: Stack) -> None:
 def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
     """`cluster plan` reports every manual change, and `cluster up` undoes all of them.
 
-    The test changes all managed files on one node of each kind. It also changes a service, a sysctl and the
-    firewall on web2. All changes are made together, so that one `plan` and one `up` are enough. The file list
-    comes from the node, so the files of new roles are covered too.
+    The test changes all managed files on one node of each kind. The file list comes from the node, so the files of
+    new roles are covered too. On web2, it changes a file's mode, a file's owner, an account, a package, a service,
+    a sysctl and the firewall. All changes are made together, so that one `plan` and one `up` are enough.
     """
     clean = cluster("plan", stack.folder, "-o", "json")
     assert (clean.code, clean.json["changes"]) == (0, []), clean
-    modified = {(node, path) for node in ONE_OF_EACH_KIND for path in stack.on(node, APPEND_TO_FILES).split()}
-    for command in OTHER_MANUAL_CHANGES.values():
-        stack.on("web2", command)
+    modified = {(node, path) for node in ONE_OF_EACH_KIND for path in change_all_files(stack, node)}
+    expected = make_other_changes(stack, "web2")
     planned = cluster("plan", stack.folder, "-o", "json")
     assert planned.code == 3, planned
     changes = planned.json["changes"]
@@ -114,7 +99,8 @@ def test_plan_names_every_change_by_hand_and_up_undoes_it(stack: Stack) -> None:
     }
     assert len(modified) > 60
     assert modified - reported == set()
-    assert OTHER_MANUAL_CHANGES.keys() <= {row["task"] for row in changes if row["node"] == "web2"}
+    shown = "\n".join(row[key] for row in changes if row["node"] == "web2" for key in ("task", "action", "diff"))
+    assert {text for text in expected if text not in shown} == set(), shown
     assert "# drift" in stack.on("web1", "cat /etc/nginx/nginx.conf")
     repaired = cluster("up", stack.folder, "--no-verify", "-o", "json")
     assert (repaired.code, repaired.json["changed"]) == (0, len(changes)), repaired
