@@ -38,8 +38,8 @@ def change_all_files(stack: Stack, node: str) -> list[str]:
 def make_other_changes(stack: Stack, node: str) -> set[str]:
     """Make OTHER_CHANGES on a web server, and return the texts that must be in the plan.
 
-    One noticed change makes `cluster plan` check all roles of the node, so `plan` would also report a change that
-    it cannot notice alone. This function therefore asserts that each command changes the node's state.
+    If any digest of a node differs, `cluster plan` checks all its roles. The plan therefore does not prove that
+    every digest works. This function asserts that each command changes the expected digest.
     """
     state = read_state(stack, node)
     for command, kind, _ in OTHER_CHANGES:
