@@ -8,6 +8,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from cluster_cli.base.paths import ClusterPaths
+from cluster_cli.contract.jump_hosts import jump_hops, proxy_command
 from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Node, Ssh, Topology
@@ -81,7 +82,12 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
     ]
     if is_lab:  # traffic stays on this machine, so avoid the post-quantum key exchange, which is six times slower
         options.append("KexAlgorithms=^curve25519-sha256")
-    return options + ([f"ProxyJump={ssh.jump}"] if ssh.jump else [])
+    if ssh.jump and ssh.jump_key:
+        key = resolve_path(Path(access.topology), ssh.jump_key)
+        options.append(f"ProxyCommand={proxy_command(jump_hops(ssh.jump), str(key))}")
+    elif ssh.jump:
+        options.append(f"ProxyJump={ssh.jump}")
+    return options
 
 
 def ssh_destination(ssh: Ssh, address: str) -> tuple[str, int]:

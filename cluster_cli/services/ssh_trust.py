@@ -7,6 +7,7 @@ from typing import Any
 from cluster_cli.base.keys import ssh_private_key
 from cluster_cli.contract.connection import SSH_PORT, ssh_destination, ssh_settings
 from cluster_cli.contract.declarations import Listener, SecretDeclaration
+from cluster_cli.contract.jump_hosts import jump_hops
 from cluster_cli.contract.secret_names import SSH_AUTHORITIES
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.topology.addresses import address_texts, cluster_addresses, ipv6_addresses
@@ -101,7 +102,7 @@ def non_default_destinations(topology: Topology, own_user: str) -> list[dict[str
 def jump_hosts(topology: Topology) -> set[str]:
     """Return the names or addresses of the SSH jump hosts. These hosts must allow TCP forwarding."""
     jumps = [ssh_settings(topology, node).jump for node in topology.nodes.values()]
-    return {jump.rpartition("@")[2].split(":")[0] for jump in jumps if jump}
+    return {hop.host for jump in jumps for hop in jump_hops(jump)}
 
 
 def key_id(topology: Topology, name: str) -> str:

@@ -289,12 +289,13 @@ NamePattern = Annotated[
     str,
     TextFormat(rf"(\*\.)?{HOST}", "a host name", "such as shop.example.com, or *.example.com"),
 ]
+JUMP_HOST = rf"({USER}@)?({HOST}|\[{IPV6}\])(:{PORT})?"
 JumpHost = Annotated[
     str,
     TextFormat(
-        rf"({USER}@)?({HOST}|\[{IPV6}\])(:{PORT})?",
+        f"{JUMP_HOST}(,{JUMP_HOST}){{0,4}}",
         "a jump host",
-        "host, user@host or user@host:port, such as ops@bastion",
+        "host, user@host or user@host:port, such as ops@bastion; up to five, joined by commas",
     ),
 ]
 UserName = Annotated[

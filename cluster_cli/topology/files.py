@@ -28,8 +28,9 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
             hint = f"create {resolve_path(path, web.site)}, or omit `site` for a default page"
             yield Problem(("web", name, "site"), f"there is no directory {web.site}", hint)
     for field_path, ssh in ssh_settings(topology) if not topology.is_lab else ():
-        if ssh.key and not exists(resolve_path(path, ssh.key), folder=False):
-            yield Problem((*field_path, "key"), f"there is no private key {ssh.key}", "specify an existing file")
+        for field, key in (("key", ssh.key), ("jump_key", ssh.jump_key)):
+            if key and not exists(resolve_path(path, key), folder=False):
+                yield Problem((*field_path, field), f"there is no private key {key}", "specify an existing file")
     yield from site_hook_problems(topology, path)
     yield from repository_key_problems(topology, path)
     yield from error_page_problems(topology, path)

@@ -76,7 +76,13 @@ class Ssh(Model):
         "and your default SSH keys.",
     )
     jump: JumpHost | None = Field(
-        default=None, description="Jump host, in the format `host`, `user@host` or `user@host:port`."
+        default=None,
+        description="Jump host, in the format `host`, `user@host` or `user@host:port`. Join up to five jump "
+        "hosts with commas, in the order in which they are passed: `ops@outer,ops@inner`.",
+    )
+    jump_key: FilePath | None = Field(
+        default=None,
+        description="Private key file for the jump hosts. Default: the keys that `ssh` uses for these hosts.",
     )
     sudo: bool | None = Field(default=None, description="Whether the user becomes root with sudo. Default: true.")
     host_key: HostKey | None = Field(

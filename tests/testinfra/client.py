@@ -39,7 +39,8 @@ def is_reachable(node: Any) -> bool:
 
     A working SSH connection does not prove that, because SSH might use another address or a jump host.
     """
-    direct = node.vars["ansible_host"] == node.address and "ProxyJump" not in node.vars["ansible_ssh_common_args"]
+    has_jump = any(option in node.vars["ansible_ssh_common_args"] for option in ("ProxyJump=", "ProxyCommand="))
+    direct = node.vars["ansible_host"] == node.address and not has_jump
     return direct or any(port_responds(node.address, port) for port in {SSH_PORT, node.vars["ansible_port"]})
 
 

@@ -86,7 +86,7 @@ def check_lab_ssh_settings(topology: Topology) -> Iterator[Problem]:
     sections: list[tuple[FieldPath, object]] = [(("ssh",), topology.ssh)]
     sections += [(("nodes", name, "ssh"), node.ssh) for name, node in topology.nodes.items()]
     for path, ssh in sections if topology.is_lab else ():
-        for field in ("host", "jump", "port", "key", "host_key"):
+        for field in ("host", "jump", "jump_key", "port", "key", "host_key"):
             if getattr(ssh, field) is not None:
                 yield Problem((*path, field), f"`{field}` is set automatically in a lab", "remove it")
 

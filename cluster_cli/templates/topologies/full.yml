@@ -21,7 +21,8 @@ network:
 #   user: admin # the login user, who must be able to become root with sudo
 #   port: 22
 #   key: ~/.ssh/id_ed25519 # private key file; default: your SSH agent and default keys
-#   jump: ops@bastion.example.com # SSH jump host, as host, user@host or user@host:port
+#   jump: ops@bastion.example.com # SSH jump host, as host, user@host or user@host:port; two in a row: outer,inner
+#   jump_key: ~/.ssh/bastion.pem # private key file for the jump hosts; default: the keys that ssh uses for them
 #   sudo: true # false when the user is root
 
 lab: # only for podman and docker

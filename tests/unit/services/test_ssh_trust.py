@@ -16,7 +16,13 @@ nodes:
 
 @pytest.mark.parametrize(
     ("jump", "forwarding"),
-    [("gate", "local"), ("admin@10.0.0.11:22", "local"), ("bastion.example.com", None)],
+    [
+        ("gate", "local"),
+        ("admin@10.0.0.11:22", "local"),
+        ("ops@gate:22,ops@inner", "local"),
+        ("outer,gate", "local"),
+        ("bastion.example.com", None),
+    ],
 )
 def test_node_that_is_a_jump_host_forwards_connections(jump: str, forwarding: str | None) -> None:
     topology = parse(TOPOLOGY.format(jump=jump))
