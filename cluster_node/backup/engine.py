@@ -13,6 +13,8 @@ from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 
 FULL_COPY_DIR = "0"  # directory of the unpacked full copy; its incremental copies are in the directories 1, 2, ...
+# Without a character set, a client takes that of the locale, and may then misread the names of tables.
+CLIENT_OPTIONS = ("--binary-mode", "--default-character-set=utf8mb4", "-BN", "--raw")
 Query = Callable[[str], list[list[str]]]  # executes statements and returns the rows
 
 

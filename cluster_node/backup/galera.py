@@ -14,13 +14,15 @@ import uuid
 from collections.abc import Iterable, Sequence
 
 from cluster_node.backup.mariadb import MariaDB
+from cluster_node.backup.restore_steps import printed_lines
+from cluster_node.backup.statements import EVENT
 from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb.gtid import parse_one
 
 POSITION = re.compile(r"Recovered position:\s*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):(-?\d+)")
 NO_GROUP = uuid.UUID(int=0)
-GTID, XID = re.compile(r"\sGTID (\d+-\d+-\d+)"), re.compile(r"\sXid = (\d+)\s*$")
+GTID, XID = re.compile(r"GTID (\d+-\d+-\d+)"), re.compile(r"Xid = (\d+)\s*$")
 # With these options, the server prints its position and exits, without loading Galera or contacting other nodes.
 # The options do not ask the server to roll back prepared transactions. If they did, the server would exit without
 # printing its position.
@@ -44,25 +46,17 @@ DELETE_MEMBERS_SQL = "DELETE FROM mysql.wsrep_cluster_members; DELETE FROM mysql
 def find_last_seqno(lines: Iterable[str], domain: int) -> tuple[str, int] | None:
     """Search printed binary logs for a domain's last transaction that has a seqno. Return its GTID and seqno."""
     last, gtid = None, ""
-    for line in lines:
-        if match := GTID.search(line):
+    for event in filter(None, map(EVENT.match, lines)):  # the other lines hold statements, with any text
+        if match := GTID.match(event[3]):
             gtid = match[1]
-        elif gtid.startswith(f"{domain}-") and (xid := XID.search(line)):
+        elif gtid.startswith(f"{domain}-") and (xid := XID.match(event[3])):
             last = gtid, int(xid[1])
     return last
 
 
 def find_last_seqno_in_logs(paths: Sequence[str], domain: int) -> tuple[str, int] | None:
     """Search these binary logs for a domain's last transaction that has a seqno. Return its GTID and seqno."""
-    process = subprocess.Popen(
-        [*MariaDB.binlog_command, *paths], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, encoding="utf-8",
-        errors="replace",
-    )  # fmt: skip
-    assert process.stdout
-    last = find_last_seqno(process.stdout, domain)
-    if process.wait() != 0:
-        raise RefusedError(f"{', '.join(paths)} cannot be read")
-    return last
+    return find_last_seqno(printed_lines(MariaDB.binlog_command, paths, ", ".join(paths)), domain)
 
 
 def read_position(data_dir: str) -> tuple[str, int]:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from cluster_node.backup import mariadb_statements
 from cluster_node.backup.backup import Backup
-from cluster_node.backup.engine import FULL_COPY_DIR, Engine, Query, run_prepare_command
+from cluster_node.backup.engine import CLIENT_OPTIONS, FULL_COPY_DIR, Engine, Query, run_prepare_command
 from cluster_node.backup.statements import Statement
 from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb import gtid
@@ -56,7 +56,7 @@ class MariaDB(Engine):
 
     def client_command(self, socket: str) -> list[str]:
         """See the base class."""
-        return ["mariadb", "--no-defaults", "--skip-ssl", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
+        return ["mariadb", "--no-defaults", "--skip-ssl", f"--socket={socket}", *CLIENT_OPTIONS]
 
     def position(self, _query: Query, expected: str) -> str:
         """See the base class. A MariaDB copy's recorded position is exact, so no query is needed."""

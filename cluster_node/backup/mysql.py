@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from cluster_node.backup import mysql_statements
 from cluster_node.backup.backup import Backup
-from cluster_node.backup.engine import FULL_COPY_DIR, Engine, Query
+from cluster_node.backup.engine import CLIENT_OPTIONS, FULL_COPY_DIR, Engine, Query
 from cluster_node.backup.statements import Statement
 
 SERVER_OPTIONS = (
@@ -54,7 +54,7 @@ class MySQL(Engine):
 
     def client_command(self, socket: str) -> list[str]:
         """See the base class."""
-        return ["mysql", "--no-defaults", f"--socket={socket}", "--binary-mode", "-BN", "--raw"]
+        return ["mysql", "--no-defaults", f"--socket={socket}", *CLIENT_OPTIONS]
 
     def position(self, query: Query, _expected: str) -> str:
         """See the base class. Only the server knows a copy's exact position. The reply has one line per UUID."""

@@ -74,7 +74,7 @@ class Repository:
         output, errors = process.communicate()
         if process.returncode != 0:
             raise RepositoryError(explain_error(args[0], errors.decode(errors="replace")))
-        return output.decode()
+        return output.decode(errors="replace")
 
     @cached_property
     def lock_options(self) -> list[str]:

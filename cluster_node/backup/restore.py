@@ -94,11 +94,16 @@ def prepare_plan(
     settings: Settings, database: Database, repository: Repository, request: Request
 ) -> tuple[dict[str, Any], Plan]:
     """Return a description of the restore, and its plan. Raises RefusedError if disk space is too low."""
-    fetch_needed_binlogs(settings, database, repository, request)
+    fetch_error = fetch_needed_binlogs(settings, database, repository, request)
     backups, _ = repository.snapshots()
     if not any(request.get(key) for key in ("at", "gtid", "backup", "seat")):
         refuse_if_ambiguous(backups, database["name"], time.time() - settings["keep"]["binlogs_seconds"])
-    plan, extra_fields = choose_plan(database, backups, request), {}
+    try:
+        plan, extra_fields = choose_plan(database, backups, request), {}
+    except RefusedError as error:
+        if fetch_error:
+            raise RefusedError(f"{error}; later binary logs cannot be downloaded: {fetch_error}") from error
+        raise
     if request.get("seat"):
         start = plan.copies[-1].position
         logs, position = shared_position.last_position(database, repository, plan.logs, start)
@@ -119,15 +124,17 @@ def prepare_plan(
     return description, plan
 
 
-def fetch_needed_binlogs(settings: Settings, database: Database, repository: Repository, request: Request) -> None:
+def fetch_needed_binlogs(settings: Settings, database: Database, repository: Repository, request: Request) -> str:
     """Download binary logs if the request needs changes that are not in the repository yet.
+
+    Return why the download failed, or "". A failure is not fatal, because the existing logs may be enough.
 
     If only one node is restored, all changes up to now are downloaded. The restored node then has only a few
     changes left to fetch from the other nodes.
     """
     name = database["name"]
     if moved_repository.awaits_restore(name):
-        return
+        return ""
     started = time.time()
     for _ in range(FETCH_ATTEMPTS):
         backups, _ = repository.snapshots()
@@ -141,11 +148,12 @@ def fetch_needed_binlogs(settings: Settings, database: Database, repository: Rep
         )
         is_behind = until > results.fetched_until(name)
         if not reached or (not is_behind and positions.reaches(reached, request.get("gtid", ""))):
-            return
+            return ""
         try:
             binlogs.fetch(settings, database, repository)
         except BusyError:
             time.sleep(1)
-        except RefusedError as error:  # the existing logs may be enough
+        except RefusedError as error:
             print(f"cannot download more binary logs: {error}", file=sys.stderr)
-            return
+            return str(error)
+    return ""

@@ -3,6 +3,7 @@
 A "copy" is a full or incremental backup of a database's data files.
 """
 
+import io
 import json
 import os
 import shutil
@@ -15,6 +16,7 @@ from cluster_node.backup.backup import Backup
 from cluster_node.backup.engine import Engine
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import Database
+from cluster_node.backup.streams import OutputReader
 from cluster_node.backup.temporary_server import TemporaryServer
 from cluster_node.base.errors import RefusedError
 from cluster_node.mysql import positions
@@ -117,7 +119,9 @@ def pipe_to_client(reader: Sequence[str], client: Sequence[str], backup: Backup)
     )
     assert reader_process.stdout
     assert reader_process.stderr
-    result = subprocess.run(client, stdin=reader_process.stdout, capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        client, stdin=reader_process.stdout, capture_output=True, text=True, errors="replace", check=False
+    )
     reader_process.stdout.close()
     errors = reader_process.stderr.read().decode(errors="replace").strip()
     exit_code = reader_process.wait()
@@ -125,6 +129,22 @@ def pipe_to_client(reader: Sequence[str], client: Sequence[str], backup: Backup)
         raise RefusedError(f"{backup.id} cannot be applied: {result.stderr.strip()[-300:]}")
     if exit_code != 0 or "ERROR" in errors:
         raise RefusedError(f"{backup.id} cannot be read: {errors[-300:]}")
+
+
+def printed_lines(command: Sequence[str], paths: Sequence[str], name: str) -> Iterator[str]:
+    """Yield the lines that a binlog tool prints. If it fails, raise RefusedError that calls the logs `name`.
+
+    Statements hold any bytes. Only a line feed ends a line, and bytes that are not UTF-8 become surrogates.
+    """
+    with subprocess.Popen(
+        [*command, *paths], stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=utc_environment()
+    ) as process:
+        assert process.stdout
+        messages = OutputReader(process, stdout=False)
+        yield from io.TextIOWrapper(process.stdout, "utf-8", "surrogateescape", newline="\n")
+        if process.wait() != 0:
+            raise RefusedError(f"{name} cannot be read: {messages.text('stderr').strip()[-300:]}")
+        messages.text("stderr")  # waits for the reader, so that its pipe can be closed
 
 
 def utc_environment() -> dict[str, str]:

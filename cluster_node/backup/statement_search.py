@@ -3,7 +3,6 @@
 import os
 import re
 import shutil
-import subprocess
 import time
 from collections.abc import Iterator
 from dataclasses import asdict
@@ -13,7 +12,7 @@ from cluster_node.backup.backup import BINLOGS, Backup
 from cluster_node.backup.engines import get_engine
 from cluster_node.backup.histories import backups_in_history, history_at, select_backups
 from cluster_node.backup.repository import Repository
-from cluster_node.backup.restore_steps import unpack_logs, utc_environment
+from cluster_node.backup.restore_steps import printed_lines, unpack_logs
 from cluster_node.backup.settings import REQUESTS_DIR, Database, Settings, hold_lock
 from cluster_node.backup.statements import Statement
 from cluster_node.backup.temporary_folder import temporary_folder
@@ -22,6 +21,7 @@ from cluster_node.base.files import read_json
 from cluster_node.mysql import positions
 
 MAX_RESULTS, MAX_TEXT_LENGTH = 20, 300  # statements per result, and characters per statement
+CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")  # a terminal would act on these
 
 
 def find(_settings: Settings, database: Database, repository: Repository) -> dict[str, Any]:
@@ -59,7 +59,7 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
                 break
     return {
         "statements": [
-            {**asdict(entry), "text": entry.text[:MAX_TEXT_LENGTH]}
+            {**asdict(entry), "text": printable(entry.text[:MAX_TEXT_LENGTH])}
             for entry in [*statements.values()][:MAX_RESULTS]
         ],
         "fetches": len(logs),
@@ -67,6 +67,12 @@ def find(_settings: Settings, database: Database, repository: Repository) -> dic
         "request": request,
         "from": time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(request["since"])),
     }
+
+
+def printable(text: str) -> str:
+    r"""Return a statement in which control characters and bytes that are not UTF-8 are escapes like `\x8c`."""
+    decoded = text.encode(errors="surrogateescape").decode(errors="backslashreplace")
+    return CONTROL_CHARACTER.sub(lambda match: f"\\x{ord(match[0]):02x}", decoded)
 
 
 def compile_pattern(pattern: str) -> re.Pattern[str]:
@@ -83,16 +89,10 @@ def matching_statements(
     """Yield the matching statements in one backup of binary logs. Yield None for a transaction with no text."""
     engine, domain = get_engine(database), database["domain"]
     for logs in unpack_logs(repository, [backup], folder):
-        process = subprocess.Popen(
-            [*engine.binlog_command, *logs.paths], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-            env=utc_environment(), encoding="utf-8", errors="replace",
-        )  # fmt: skip
-        assert process.stdout
-        for statement in engine.statements(process.stdout, domain, positions.in_domain(logs.start, domain)):
+        lines = printed_lines(engine.binlog_command, logs.paths, backup.id)
+        for statement in engine.statements(lines, domain, positions.in_domain(logs.start, domain)):
             if not statement.text:
                 yield None
             elif pattern.search(statement.text):
                 yield statement
-        if process.wait() != 0:
-            raise RefusedError(f"{backup.id} cannot be read")
         shutil.rmtree(logs.folder, ignore_errors=True)

@@ -47,7 +47,9 @@ class TemporaryServer:
 
     def query(self, sql: str) -> list[list[str]]:
         """Execute statements and return their rows. If they fail, raise RefusedError with the server's error."""
-        result = subprocess.run(self.client_command(), input=sql, capture_output=True, text=True, check=False)
+        result = subprocess.run(
+            self.client_command(), input=sql, capture_output=True, text=True, errors="replace", check=False
+        )
         if result.returncode != 0:
             raise RefusedError(f"the restored server reports an error: {result.stderr.strip()[-300:]}")
         return [line.split("\t") for line in result.stdout.splitlines()]

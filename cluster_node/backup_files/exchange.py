@@ -83,7 +83,11 @@ def unpack(name: str, folder: str) -> None:
     target = os.path.join(folder, SNAPSHOT) if program else folder
     os.makedirs(target, mode=0o700)
     result = subprocess.run(
-        [*UNPACK_COMMAND, f"--directory={target}"], stderr=subprocess.PIPE, text=True, check=False
+        [*UNPACK_COMMAND, f"--directory={target}"],
+        stderr=subprocess.PIPE,
+        text=True,
+        errors="replace",
+        check=False,
     )
     if result.returncode != 0:
         raise RefusedError(f"the received files cannot be unpacked: {result.stderr.strip()[-300:]}")

@@ -123,7 +123,7 @@ class MariaDB(Engine):
 def read_metadata(folder: str, name: str) -> str:
     """Return the text of a mariabackup metadata file. The file names' prefix changed in MariaDB 11.4."""
     paths = [os.path.join(folder, prefix + name) for prefix in ("mariadb_backup_", "xtrabackup_")]
-    with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8") as file:
+    with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8", errors="replace") as file:
         return file.read()
 
 

@@ -60,7 +60,9 @@ def data_files_id() -> str:
     data files as the backup on which it builds.
     """
     path = os.path.join(DATA_DIR, "ibdata1")
-    result = subprocess.run(["stat", "--format=%W:%i", path], capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        ["stat", "--format=%W:%i", path], capture_output=True, text=True, errors="replace", check=False
+    )
     if result.returncode != 0:
         raise RequestError(f"the data files cannot be read: {result.stderr.strip()}", 503)
     return result.stdout.strip()

@@ -3,6 +3,7 @@
 import json
 import ssl
 import sys
+import traceback
 import urllib.parse
 from collections.abc import Callable, Iterable, Mapping
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -21,6 +22,7 @@ class RequestHandler(BaseHTTPRequestHandler):
     disable_nagle_algorithm = True  # otherwise TCP would delay the short length line before each chunk
     settings: Mapping[str, Any] = {}
     forbidden_message = "this certificate does not belong to a backup node"
+    has_responded = False
 
     def respond(self, path: str, parameters: Mapping[str, str]) -> None:
         """Respond to a backup node's request."""
@@ -34,11 +36,23 @@ class RequestHandler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Serve the request if the client is a backup node."""
+        self.has_responded = False
         url = urllib.parse.urlsplit(self.path)
         if not set(dns_names(self.connection.getpeercert())) & set(self.settings["askers"]):
             self.send_json(403, {"why": self.forbidden_message})
-        else:
+            return
+        try:
             self.respond(url.path, dict(urllib.parse.parse_qsl(url.query)))
+        except Exception as error:
+            if self.has_responded:
+                raise
+            traceback.print_exc()  # without a response, the client would report that this node does not answer
+            self.send_json(500, {"why": f"unexpected error: {type(error).__name__}: {error}"})
+
+    def end_headers(self) -> None:
+        """Send the headers. After that, no error can be sent instead."""
+        self.has_responded = True
+        super().end_headers()
 
     def send_stream(self, chunks: Iterable[bytes | memoryview], is_complete: Callable[[], bool]) -> None:
         """Send a chunked response. If the data is incomplete, omit the final chunk, so that the client notices."""

@@ -1,5 +1,6 @@
 """Connect to the MySQL or MariaDB server on this node."""
 
+import codecs
 from types import TracebackType
 from typing import Any
 
@@ -9,6 +10,21 @@ import pymysql.cursors
 SOCKET = "/run/mysqld/mysqld.sock"
 CONNECT_TIMEOUT = 3
 TOO_MANY_CONNECTIONS = 1040
+# A server returns statements with the bytes that a client sent, in binary logs, the process list and replication
+# errors. PyMySQL decodes strictly and has no option against that, so connections get this variant of UTF-8.
+ESCAPING_UTF8 = codecs.CodecInfo(
+    lambda text, errors="strict": codecs.utf_8_encode(text, errors),
+    lambda data, errors="strict": codecs.utf_8_decode(data, "backslashreplace", True),  # noqa: ARG005
+    name="escaping_utf8",
+)
+codecs.register({ESCAPING_UTF8.name: ESCAPING_UTF8}.get)
+
+
+def open_connection(**options: Any) -> Any:
+    r"""Connect with PyMySQL's `options`. In results, a byte that is not UTF-8 appears as an escape like `\x8c`."""
+    connection = pymysql.connect(**options)
+    connection.encoding = ESCAPING_UTF8.name
+    return connection
 
 
 def error_message(error: pymysql.MySQLError) -> str:
@@ -31,7 +47,7 @@ class Server:
     """
 
     def __init__(self, socket: str = SOCKET, *, account: str = "root", seconds: float = 60) -> None:
-        self.connection = pymysql.connect(
+        self.connection = open_connection(
             unix_socket=socket,
             user=account,
             ssl_disabled=True,  # otherwise new versions of PyMySQL load all system CAs for each connection

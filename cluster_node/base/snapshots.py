@@ -11,7 +11,8 @@ PROGRAMS_DIR = "/usr/local/lib/cluster"
 def run(program: str, *args: str) -> str:
     """Run a step of a snapshot program and return the output. `program` is a module name. Raises RefusedError."""
     path = f"{PROGRAMS_DIR}/{program.replace('.', '-')}"
-    result = subprocess.run([sys.executable, "-IB", path, *args], capture_output=True, text=True, check=False)
+    command = [sys.executable, "-IB", path, *args]
+    result = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
     if result.returncode != 0:
         lines = result.stderr.strip().splitlines() or [f"{path} {args[0]} exited with code {result.returncode}"]
         raise RefusedError(lines[-1])

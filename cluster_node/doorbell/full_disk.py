@@ -19,6 +19,8 @@ from typing import Any
 
 import pymysql
 
+from cluster_node.base.mysql import open_connection
+
 SOCKET, DATA_DIR = "/run/mysqld/mysqld.sock", "/var/lib/mysql"
 INTERVAL = 1.0  # seconds between two checks
 FULL_BYTES = 2**20  # the disk counts as full if less space than this is free
@@ -114,7 +116,7 @@ class Server:
 def connect() -> Any:
     """Return a connection with short time limits."""
     timeouts = {"connect_timeout": 2, "read_timeout": 3, "write_timeout": 3}
-    return pymysql.connect(unix_socket=SOCKET, user="root", ssl_disabled=True, autocommit=True, **timeouts)
+    return open_connection(unix_socket=SOCKET, user="root", ssl_disabled=True, autocommit=True, **timeouts)
 
 
 def free_bytes() -> int:

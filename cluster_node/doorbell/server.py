@@ -7,6 +7,7 @@ from typing import Any
 
 import pymysql
 
+from cluster_node.base.mysql import open_connection
 from cluster_node.doorbell.mode import Mode, State
 
 SOCKET, ACCOUNT = "/run/mysqld/mysqld.sock", "cluster-doorbell"
@@ -49,7 +50,7 @@ class Server:
 def connect() -> Any:
     """Return a connection with short time limits."""
     timeouts = {"connect_timeout": 1, "read_timeout": QUERY_TIMEOUT, "write_timeout": QUERY_TIMEOUT}
-    return pymysql.connect(unix_socket=SOCKET, user=ACCOUNT, ssl_disabled=True, autocommit=True, **timeouts)
+    return open_connection(unix_socket=SOCKET, user=ACCOUNT, ssl_disabled=True, autocommit=True, **timeouts)
 
 
 def free_bytes() -> int:

@@ -30,7 +30,7 @@ def replica_status(server: Server, channel: str = "") -> ReplicaStatus | None:
 def stored_password(data_dir: str) -> str | None:
     """Return the password with which a replica logs in to its source."""
     try:
-        with open(os.path.join(data_dir, "master.info"), encoding="utf-8") as handle:
+        with open(os.path.join(data_dir, "master.info"), encoding="utf-8", errors="replace") as handle:
             return handle.read().split("\n")[5]
     except (OSError, IndexError):
         return None

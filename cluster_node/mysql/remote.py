@@ -2,10 +2,9 @@
 
 import ssl
 
-import pymysql
 import pymysql.cursors
 
-from cluster_node.base.mysql import Server
+from cluster_node.base.mysql import Server, open_connection
 
 
 class RemoteServer(Server):
@@ -20,7 +19,7 @@ class RemoteServer(Server):
     def __init__(
         self, host: str, port: int, account: tuple[str, str], ca_file: str, *, seconds: float = 10
     ) -> None:
-        self.connection = pymysql.connect(
+        self.connection = open_connection(
             host=host,
             port=port,
             user=account[0],

@@ -18,7 +18,7 @@ from cluster_cli.topology.problems import did_you_mean
 
 LIST_SECONDS = 120.0
 POLL_SECONDS, UNREACHABLE_SECONDS = 1.0, 120.0
-JOURNAL_TAIL = "journalctl --sync; journalctl -u {} --since @{} -o cat --no-pager | tail -n 20"
+JOURNAL_TAIL = "journalctl --sync; journalctl -u {} --since @{} -o cat --no-pager | tail -n 100"
 WAIT_FOR_FETCH = (
     "for i in $(seq 150); do [ $(systemctl show -P ActiveState cluster-backup@binlogs:{}.service) = activating ] "
     "|| exit 0; sleep 0.1; done"
@@ -116,14 +116,19 @@ def run_unit(host: Host, verb: str, database: str, notify: Notify) -> dict[str, 
     notify(host.name, f"{verb} of {database}")
     while (state := ssh_run(host, f"systemctl show -P ActiveState {unit}").strip()) in ("activating", "reloading"):
         time.sleep(POLL_SECONDS)
-    output = ssh_run(host, JOURNAL_TAIL.format(unit, start_time)).strip()
-    line = next(
-        (candidate for candidate in reversed(output.splitlines()) if candidate.startswith(("{", "error: "))),
-        output,
-    )
-    if state == "failed" or not line.startswith("{"):
-        return {"ok": False, "why": line.removeprefix("error: "), "result": None}
-    return {"ok": True, "why": "", "result": json.loads(line)}
+    return job_outcome(ssh_run(host, JOURNAL_TAIL.format(unit, start_time)).strip(), failed=state == "failed")
+
+
+def job_outcome(journal: str, *, failed: bool) -> dict[str, Any]:
+    """Return the last result or error in a job's journal. The journal splits a result that exceeds 48 kB."""
+    lines = journal.split("\n")
+    for number, line in reversed(list(enumerate(lines))):
+        if line.startswith("error: "):
+            return {"ok": False, "why": line.removeprefix("error: "), "result": None}
+        if line.startswith('{"verb"') and not failed:
+            result, _ = json.JSONDecoder().raw_decode("".join(lines[number:]))
+            return {"ok": True, "why": "", "result": result}
+    return {"ok": False, "why": "\n".join(lines[-20:]), "result": None}
 
 
 def fetch_binlogs(host: Host, database: str) -> dict[str, Any]:

@@ -95,7 +95,7 @@ class Servers:
     @property
     def client(self) -> str:
         """The command line of the engine's SQL client."""
-        return f"{CLIENTS[self.engine]} --max-allowed-packet=1G"
+        return f"{CLIENTS[self.engine]} --max-allowed-packet=1G --default-character-set=utf8mb4"
 
 
 def split_name(name: str, schemas: Iterable[str]) -> tuple[str, str]:
@@ -170,7 +170,7 @@ def stream_table(servers: Servers, schema: str, table: str) -> None:
     sender = start_piped(servers.source, command, stdin=DEVNULL)
     receiver = start_piped(
         servers.target,
-        f"{servers.client} --binary-mode --default-character-set=utf8mb4 {ssh.shell_quote(schema)}",
+        f"{servers.client} --binary-mode {ssh.shell_quote(schema)}",
         sender.stdout,
     )
     assert sender.stdout is not None

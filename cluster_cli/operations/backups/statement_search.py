@@ -57,6 +57,13 @@ def find_statement(
         if without_text := reply["mute"]:
             summary += f"; the binary logs do not contain the SQL text of {without_text} transactions"
             hint += "; or give the point in time: --at"
+        if fetch_error := reply.get("fetch_error"):
+            raise ClusterError(
+                f"the latest binary logs cannot be downloaded, and no earlier statement matches {pattern!r}",
+                where=host.name,
+                why=f"{fetch_error}; {summary}",
+                hint=f"fix the cause, then run the same command again; or {hint}",
+            )
         raise ClusterError(f"no statement matches {pattern!r}", why=summary, hint=hint)
     if len(rows) > 1 and request.dry:
         return RestoreResult(database, host.name, True, reply)
@@ -71,7 +78,10 @@ def find_statement(
 
 
 def search_statements(host: Host, database: str, pattern: str, since: datetime) -> dict[str, Any]:
-    """Fetch the latest binary logs, and return the matching statements. Raises ClusterError on failure."""
+    """Fetch the latest binary logs, and return the matching statements. Raises ClusterError on failure.
+
+    If the latest logs cannot be fetched, the earlier logs are searched, and the key `fetch_error` has the reason.
+    """
     if not (fetched := fetch_binlogs(host, database))["ok"]:  # not fatal: the database may be down
         click.echo(f"warning: the latest statements will not be searched: {fetched['why']}", err=True)
     query = {"pattern": pattern, "since": since.timestamp()}
@@ -79,5 +89,4 @@ def search_statements(host: Host, database: str, pattern: str, since: datetime) 
     if not outcome["ok"]:
         hint = "fix the cause, then run the same command again; or use --at with a time"
         raise ClusterError(f"the search failed on {host.name}", where=REQUESTS_DIR, why=outcome["why"], hint=hint)
-    result: dict[str, Any] = outcome["result"]
-    return result
+    return {**outcome["result"], **({} if fetched["ok"] else {"fetch_error": fetched["why"]})}

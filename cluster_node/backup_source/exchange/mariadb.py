@@ -104,7 +104,9 @@ class MariaDB(Engine):
     def read_option(self, name: str) -> str:
         """Return a setting from the server's configuration, or "" if it is not set."""
         args = ["my_print_defaults", "mysqld", "mariadbd"]
-        lines = subprocess.run(args, capture_output=True, text=True, check=False).stdout.splitlines()
+        lines = subprocess.run(
+            args, capture_output=True, text=True, errors="replace", check=False
+        ).stdout.splitlines()
         options = [line[2:].partition("=") for line in lines]
         return next((value for key, _, value in reversed(options) if key.replace("-", "_") == name), "")
 

@@ -28,7 +28,9 @@ def apply(position: str, names: Sequence[str]) -> str:
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as reader:
         assert reader.stdout
         assert reader.stderr
-        result = subprocess.run(CLIENT_COMMAND, stdin=reader.stdout, capture_output=True, text=True, check=False)
+        result = subprocess.run(
+            CLIENT_COMMAND, stdin=reader.stdout, capture_output=True, text=True, errors="replace", check=False
+        )
         reader.stdout.close()
         errors = reader.stderr.read().decode(errors="replace").strip()  # the last transaction may be incomplete
     return f"{result.stderr.strip()} {errors}".strip()

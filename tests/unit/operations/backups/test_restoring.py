@@ -35,6 +35,17 @@ def test_the_search_returns_the_position_before_the_statement(found: list[dict[s
     assert request.at == "9-7-1749"
 
 
+def test_a_failed_download_is_the_error_if_nothing_matches(monkeypatch: pytest.MonkeyPatch) -> None:
+    reply = {"statements": [], "fetches": 3, "mute": 0, "from": "2026-11-27T04:31:14"}
+    monkeypatch.setattr(statement_search, "fetch_binlogs", lambda *_: {"ok": False, "why": "db1: disk error"})
+    monkeypatch.setattr(statement_search, "run_request", lambda *_: {"ok": True, "result": reply})
+    monkeypatch.setattr(statement_search, "source_node", lambda *_: SimpleNamespace(name="bak1"))
+    monkeypatch.setattr(statement_search, "selected_databases", lambda *_: ("main",))
+    with pytest.raises(ClusterError, match="latest binary logs cannot be downloaded") as caught:
+        statement_search.find_statement(WORKSPACE, RestoreRequest("main"), "drop", None)
+    assert "db1: disk error" in caught.value.why
+
+
 def test_several_matching_statements_are_shown(
     found: list[dict[str, str]], capsys: pytest.CaptureFixture[str]
 ) -> None:
