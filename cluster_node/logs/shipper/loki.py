@@ -18,7 +18,9 @@ ACCEPTED, INVALID = (200, 204), 400
 LABELS = ("node", "service", "severity", "stream")
 IGNORED = re.compile(r"total ignored: (\d+) out of")
 LATE = re.compile(r"too far behind|out of order")
-INVALID_RECORDS = re.compile(r"too far behind|out of order|too old|too new|exceeded")
+INVALID_RECORDS = re.compile(r"too far behind|out of order|too old|too new|[Mm]ax entry size")
+TEMPORARY = re.compile(r"limit exceeded|ingestion blocked")  # a response can list these beside invalid records
+ERROR_GROUP = re.compile(r"(?:^|; )(\d+) errors(?: like)?: ")
 
 
 def headers(settings: Settings) -> dict[str, str]:
@@ -48,8 +50,20 @@ def parse_refusals(settings: Settings, status: int, text: str) -> tuple[int, str
     """
     if status in ACCEPTED:
         return 0, ""
-    if status != INVALID or not INVALID_RECORDS.search(text):
+    groups = error_groups(text)
+    if status != INVALID or TEMPORARY.search(text) or not all(INVALID_RECORDS.search(why) for _, why in groups):
         raise NotAcceptedError(error_text(status, text))
-    if LATE.search(text) and not settings["alone"]:
-        return 0, ""
-    return sum(map(int, IGNORED.findall(text))) or 1, " ".join(text.split())[:200]
+    refused = [(count, why) for count, why in groups if settings["alone"] or not LATE.search(why)]
+    return sum(count for count, _ in refused), " ".join(refused[0][1].split())[:200] if refused else ""
+
+
+def error_groups(text: str) -> list[tuple[int, str]]:
+    """Return the errors of a response, each as (number of records, message).
+
+    Loki's distributor writes "2 errors like: A; 5 errors like: B", or only the message of a single error. Its
+    ingester ends a message with "total ignored: 3 out of 9".
+    """
+    first, *rest = ERROR_GROUP.split(text)
+    groups = [("1", first)] if first or not rest else []
+    groups += zip(rest[::2], rest[1::2], strict=True)
+    return [(sum(map(int, IGNORED.findall(why))) or int(count), why) for count, why in groups]

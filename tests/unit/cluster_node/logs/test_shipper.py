@@ -453,6 +453,12 @@ def test_large_batches_are_split(folder: Folder, tmp_path: Path) -> None:
     assert (shipper.progress.sent, shipper.progress.refused) == (8, 0)
 
 
+def refusal(kind: str, reason: str = "", cause: str = "") -> dict[str, Any]:
+    """Return the result of a record that Elasticsearch refused."""
+    caused_by = {"caused_by": {"type": cause}} if cause else {}
+    return {"status": 400, "error": {"type": kind, "reason": reason, **caused_by}}
+
+
 @pytest.mark.parametrize(
     ("items", "found"),
     [
@@ -460,7 +466,22 @@ def test_large_batches_are_split(folder: Folder, tmp_path: Path) -> None:
         ([{"status": 201}, {"status": 429, "error": {"reason": "full"}}], "it is overloaded (429: full)"),
         ([{"status": 201}, {"status": 403, "error": {"reason": "no"}}], "writing is not permitted (403: no)"),
         ([{"status": 400, "error": {"reason": "shards"}}] * 2, "it answers (400: shards)"),
-        ([{"status": 201}, {"status": 400, "error": {"reason": "parse"}}], 1),
+        ([{"status": 201}, refusal("mapper_parsing_exception"), refusal("document_parsing_exception")], 2),
+        ([{"status": 201}, refusal("illegal_argument_exception", "", "max_bytes_length_exceeded_exception")], 1),
+        *(
+            (
+                [{"status": 201}, refusal("mapper_parsing_exception"), refusal(kind, why)],
+                f"it answers (400: {why})",
+            )
+            for kind, why in (
+                ("validation_exception", "this cluster currently has [1000]/[1000] maximum shards open"),
+                ("index_closed_exception", "closed"),
+                ("illegal_argument_exception", "no write index is defined for alias [logs]"),
+                ("mapper_parsing_exception", "Failed to parse mapping [_doc]"),
+                ("document_parsing_exception", "failed to parse: Limit of total fields [5] has been exceeded"),
+                ("an_exception_of_a_later_version", "new"),
+            )
+        ),
     ],
 )
 def test_each_record_of_a_bulk_request_has_its_own_status(items: list[dict[str, Any]], found: Any) -> None:
@@ -480,7 +501,20 @@ def test_an_invalid_bulk_response_is_retried(code: int, text: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("code", "text"), [(400, "unmarshal error"), (429, ""), (500, "too old"), (401, "no org id")]
+    ("code", "text"),
+    [
+        (400, "unmarshal error"),
+        (400, ""),
+        (429, ""),
+        (500, "too old"),
+        (401, "no org id"),
+        (400, "Maximum active stream limit exceeded"),
+        (400, "3 errors like: has timestamp too old; 1 errors like: missing required labels"),
+        (
+            400,
+            "reason: 'Per stream rate limit exceeded',\nreason: 'entry too far behind', total ignored: 2 out of 9",
+        ),
+    ],
 )
 def test_records_are_resent_to_loki_unless_they_are_invalid(code: int, text: str) -> None:
     with pytest.raises(endpoint.NotAcceptedError):
@@ -490,3 +524,18 @@ def test_records_are_resent_to_loki_unless_they_are_invalid(code: int, text: str
 def test_records_that_loki_ignored_are_counted() -> None:
     text = "has timestamp too old\nuser 'x', total ignored: 3 out of 9\nuser 'x', total ignored: 1 out of 2"
     assert loki.parse_refusals({"alone": True}, 400, text)[0] == 4
+
+
+@pytest.mark.parametrize(
+    ("text", "alone", "refused"),
+    [
+        ("entry for stream '{a=\"b\"}' has timestamp too old", True, 1),
+        ("1500 errors like: entry for stream '{a=\"b\"}' has timestamp too old", False, 1500),
+        ("7 errors like: has timestamp too old; 1 errors like: Max entry size '9' bytes exceeded", True, 8),
+        ("2 errors: has timestamp too old; has timestamp too new", True, 2),
+        ("7 errors like: has timestamp too old; 2 errors like: entry too far behind", True, 9),
+        ("7 errors like: has timestamp too old; 2 errors like: entry too far behind", False, 7),
+    ],
+)
+def test_grouped_errors_of_loki_are_counted(text: str, alone: bool, refused: int) -> None:
+    assert loki.parse_refusals({"alone": alone}, 400, text)[0] == refused
