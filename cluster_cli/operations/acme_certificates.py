@@ -58,11 +58,19 @@ def is_due(current: ExternalCertificate | None, names: Sequence[str], moment: da
     return moment >= certificate.renewal_time() or not all(covers(certificate, name) for name in names)
 
 
+def is_sufficient(current: ExternalCertificate | None, names: Sequence[str], moment: datetime) -> bool:
+    """Return whether a certificate can serve all of `names` until a later run renews it."""
+    if current is None:
+        return False
+    certificate = describe(read_chain(current.chain)[0])
+    return certificate.ends - moment >= EXPIRY_MARGIN and all(covers(certificate, name) for name in names)
+
+
 def order_due(run: Run, names: Sequence[str] = (), *, force: bool = False) -> bool:
     """Order certificates that are due. Return whether any certificate was issued.
 
-    If an automatic renewal fails while the old certificate is valid for at least 14 more days, a warning is shown
-    and the next run tries again. Other failures raise ClusterError.
+    If an automatic renewal fails while the old certificate is valid for all names and at least 14 more days, a
+    warning is shown and the next run tries again. Other failures raise ClusterError.
 
     Args:
         names: If given, only the certificates with these names are considered.
@@ -92,7 +100,7 @@ def order_if_due(run: Run, secrets: Secrets, requested: RequestedCertificate, *,
     try:
         issued = order_certificate(acme_service(run.workspace, secrets), requested.names)
     except ClusterError as error:
-        if force or current is None or describe(read_chain(current.chain)[0]).ends - now() < EXPIRY_MARGIN:
+        if force or not is_sufficient(current, requested.names, now()):
             raise
         run.emit(Step(STAGE, f"{error.what}: {error.why}; the old certificate is still valid", keep=True))
         return False

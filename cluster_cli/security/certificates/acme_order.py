@@ -21,6 +21,20 @@ from cluster_cli.security.certificates.external import ExternalCertificate, with
 
 TIMEOUT = timedelta(seconds=90)
 USER_AGENT = "cluster"
+PORT_HINT = "the ACME service must be able to reach the load balancer at these names, on port 80"
+# What to do about an error, by the last part of its type (RFC 8555 section 6.7).
+HINTS = {
+    "connection": PORT_HINT,
+    "incorrectResponse": PORT_HINT,
+    "dns": "each name needs a DNS record that the ACME service can resolve to the load balancer",
+    "caa": "allow this ACME service in the CAA records of these names",
+    "rateLimited": "wait until the limit of the ACME service has ended, then repeat this command",
+    "rejectedIdentifier": "the ACME service does not issue certificates for such a name; correct `tls.names`",
+    "invalidContact": "correct `certificates.acme.email`",
+    "unsupportedContact": "correct `certificates.acme.email`",
+    "externalAccountRequired": "use an ACME service that needs no external account",
+    "serverInternal": "repeat this command later",
+}
 
 
 @dataclass(frozen=True)
@@ -59,7 +73,7 @@ def order_certificate(service: AcmeService, names: Sequence[str]) -> ExternalCer
             f"the ACME service issued no certificate for {', '.join(names)}",
             where=service.directory,
             why=error_text(error),
-            hint="the ACME service must be able to reach the load balancer at these names, on port 80",
+            hint=error_hint(error),
         ) from None
 
 
@@ -117,7 +131,7 @@ def error_text(error: Exception) -> str:
     """Return the service's error as one line, with the reason for each failed challenge."""
     failed = getattr(error, "failed_authzrs", None)
     if not failed:
-        return str(error) or type(error).__name__
+        return str(getattr(error, "error", error)) or "it did not finish the order"
     reasons = (
         f"{authorization.body.identifier.value}: {challenge.error.detail}"
         for authorization in failed
@@ -125,3 +139,25 @@ def error_text(error: Exception) -> str:
         if challenge.error
     )
     return "; ".join(reasons)
+
+
+def error_hint(error: Exception) -> str:
+    """Return what to do about an error of an order."""
+    import acme.errors
+    import requests
+
+    if failed := getattr(error, "failed_authzrs", None):
+        errors = (challenge.error for row in failed for challenge in row.body.challenges if challenge.error)
+        return "; ".join(dict.fromkeys(HINTS.get(error_type(item), PORT_HINT) for item in errors)) or PORT_HINT
+    if isinstance(error, requests.exceptions.SSLError):
+        return "if the ACME service has a private CA, put its certificate in `certificates.acme.authority`"
+    if isinstance(error, acme.errors.TimeoutError):
+        return f"the ACME service did not finish within {TIMEOUT.seconds} s; repeat this command later"
+    if kind := error_type(error.error if isinstance(error, acme.errors.IssuanceError) else error):
+        return HINTS.get(kind, "correct what the ACME service objects to, then repeat this command")
+    return "check `certificates.acme.directory`, and that this machine can reach it"
+
+
+def error_type(error: object) -> str:
+    """Return the last part of the type of an error that the service sent; "" for any other error."""
+    return str(getattr(error, "typ", "")).rpartition(":")[2]
