@@ -2,6 +2,7 @@
 
 import gc
 import importlib
+import io
 import json
 import os
 import sys
@@ -100,6 +101,8 @@ def main(arguments: list[str] | None = None) -> None:
     session, args = Session(), sys.argv[1:] if arguments is None else arguments
     os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # stops pydantic's slow search for plugins
     gc.set_threshold(100_000)  # collect garbage rarely, because most objects come from imports and stay in use
+    if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.errors == "strict":
+        sys.stdout.reconfigure(errors="backslashreplace")  # names from nodes may hold bytes that are not UTF-8
     try:
         code = cluster.main(args, prog_name="cluster", standalone_mode=False, obj=session)
     except click.exceptions.Abort:

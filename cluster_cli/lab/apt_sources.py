@@ -31,7 +31,7 @@ def host_sources(suite: str, apt: Path = APT_DIR) -> list[str]:
         *sorted(apt.glob("sources.list.d/*.list")),
         *apt.glob("sources.list.d/*.sources"),
     ]
-    texts = [(path.suffix, path.read_text()) for path in paths if path.is_file()]
+    texts = [(path.suffix, path.read_text(errors="replace")) for path in paths if path.is_file()]
     return translate_sources(texts, codename, suite)
 
 

@@ -21,6 +21,12 @@ MAX_DIFF_LENGTH = 20_000
 # see plugin_utils/progress.py
 PROGRESS_LINE = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)")
 RESCUED_MARKER = "the failure is rescued"  # callback/report_rescues.py prints this right after a rescued failure
+SURROGATE = re.compile("[\udc80-\udcff]")  # how Ansible passes on a byte that is not UTF-8
+
+
+def escape_bytes(text: str) -> str:
+    r"""Return text that can be printed and stored: a byte that is not UTF-8 becomes an escape like `\x8c`."""
+    return SURROGATE.sub(lambda match: f"\\x{ord(match[0]) & 0xFF:02x}", text)
 
 
 class Translator:
@@ -40,7 +46,8 @@ class Translator:
         redact: Callable[[str], str] = lambda text: text,
         playbook: Stage | None = None,
     ) -> None:
-        self.emit, self.clock, self.redact = emit, clock, redact
+        self.emit, self.clock = emit, clock
+        self.redact: Callable[[str], str] = lambda text: escape_bytes(redact(text))
         self.stage: Stage | None = None
         self.playbook = playbook
         self.started = 0.0

@@ -55,7 +55,9 @@ def main() -> None:
 
 def run(*args: str) -> None:
     """Run a program. If it fails, exit with its error message."""
-    result = subprocess.run(args, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+    result = subprocess.run(
+        args, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL, check=False
+    )
     if result.returncode != 0:
         sys.exit(f"{' '.join(args)}: {result.stderr.strip() or result.stdout.strip()}")
 

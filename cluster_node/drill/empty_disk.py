@@ -104,6 +104,6 @@ def free_memory_kb() -> int:
 
 def is_hidden(path: str) -> bool:
     """Return whether the empty file system hides a directory. The directory may be a mount point itself."""
-    with open(MOUNTINFO, encoding="utf-8") as file:
+    with open(MOUNTINFO, encoding="utf-8", errors="surrogateescape") as file:
         mounts = [(line.split()[4], line.partition(" - ")[2].split()[1]) for line in file]
     return (os.path.realpath(path), MOUNT_SOURCE) in mounts

@@ -31,7 +31,7 @@ def replace(request: Mapping[str, Any]) -> None:
 
 def edited_text(path: str, pattern: str, replacement: str) -> str:
     """Return the text of a file with all matches of a pattern replaced. Raises RefusedError if nothing matches."""
-    with open(path, encoding="utf-8") as file:
+    with open(path, encoding="utf-8", errors="surrogateescape") as file:
         text, matches = re.subn(pattern, replacement, file.read())
     if not matches:
         raise RefusedError(f"{path} lacks the setting that the drill changes; run: cluster up")
@@ -42,7 +42,7 @@ def write_substitute(path: str, text: str, name: str) -> str:
     """Write a file in FOLDER that has the owner and the mode of `path`, and return its path."""
     os.makedirs(FOLDER, mode=0o755, exist_ok=True)
     substitute_path = f"{FOLDER}/{name}"
-    with open(substitute_path, "w", encoding="utf-8") as file:
+    with open(substitute_path, "w", encoding="utf-8", errors="surrogateescape") as file:
         file.write(text)
     copy_owner_and_mode(path, substitute_path)
     return substitute_path
@@ -85,5 +85,5 @@ def restart_readers(request: Mapping[str, Any]) -> None:
 
 def is_replaced(path: str) -> bool:
     """Return whether another file is mounted on top of this one (see proc_pid_mountinfo(5))."""
-    with open("/proc/self/mountinfo", encoding="utf-8") as file:
+    with open("/proc/self/mountinfo", encoding="utf-8", errors="surrogateescape") as file:
         return os.path.realpath(path) in (line.split()[4] for line in file)

@@ -37,7 +37,7 @@ class Client:
         connection = self.connection(seconds)
         try:
             response = self.request(connection, path, fields)
-            text = response.read().decode()
+            text = response.read().decode(errors="replace")
         except (OSError, http.client.HTTPException) as error:
             raise EtcdError(f"etcd on {self.node} does not answer: {error}") from error
         finally:

@@ -44,7 +44,7 @@ class WaitingState(NamedTuple):
 
 def main() -> None:
     """Exchange reports, and pause the server as long as necessary. Exit when the server accepts clients."""
-    config = "\n".join(Path(name).read_text(encoding="utf-8") for name in sys.argv[1:])
+    config = "\n".join(Path(name).read_text(encoding="utf-8", errors="replace") for name in sys.argv[1:])
     members = read_option(config, "wsrep_cluster_address").removeprefix("gcomm://").split(",")
     peers, pause = Peers(read_option(config, "wsrep_node_address"), members), ServerPauser()
     while not accepts_clients():
@@ -85,7 +85,11 @@ def waiting_server() -> tuple[int, WaitingState | None]:
         with suppress(OSError):  # the process has exited
             match = START_POSITION.search((process / "cmdline").read_text(errors="replace"))
             # Galera removes the UUID from grastate.dat while the data is not consistent.
-            if match and match[1] in grastate and "/mariadb.service" in (process / "cgroup").read_text():
+            if (
+                match
+                and match[1] in grastate
+                and "/mariadb.service" in (process / "cgroup").read_text(errors="replace")
+            ):
                 return int(process.name), WaitingState(match[1], int(match[2]), view)
     return 0, None
 

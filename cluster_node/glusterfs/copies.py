@@ -36,7 +36,7 @@ def brick_pid(share: str) -> int | None:
         try:
             with open(path, encoding="utf-8") as file:
                 pid = file.read().strip()
-            with open(f"/proc/{pid}/comm", encoding="utf-8") as file:
+            with open(f"/proc/{pid}/comm", encoding="utf-8", errors="replace") as file:
                 return int(pid) if file.read().startswith("glusterfsd") else None
         except OSError:
             continue
@@ -46,7 +46,7 @@ def brick_pid(share: str) -> int | None:
 def process_age(pid: int) -> float:
     """Return the seconds since a process started, or 0 if it has exited."""
     try:
-        fields = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()
+        fields = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8", errors="replace").rpartition(")")[2].split()
     except OSError:
         return 0.0
     return seconds_since_boot() - int(fields[START_TIME_FIELD]) / os.sysconf("SC_CLK_TCK")

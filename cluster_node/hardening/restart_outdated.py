@@ -41,7 +41,9 @@ def restart(unit: str) -> bool:
     if not unit.endswith(".service") or NEVER_RESTARTED.match(unit):
         print(f"{unit}: uses replaced files until the next reboot")
         return True
-    result = subprocess.run(["systemctl", "try-restart", unit], capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        ["systemctl", "try-restart", unit], capture_output=True, text=True, errors="replace", check=False
+    )
     print(f"{unit}: restarted" if result.returncode == 0 else f"{unit}: {result.stderr.strip()}")
     return result.returncode == 0
 

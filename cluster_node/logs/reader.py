@@ -81,7 +81,7 @@ def is_receiving() -> bool:
 def parse_time(text: str) -> float:
     """Convert a time in journalctl's format to seconds since the epoch. Raise ValueError if it is invalid."""
     args = ["systemd-analyze", "timestamp", "--", text]
-    result = subprocess.run(args, capture_output=True, text=True, check=False)
+    result = subprocess.run(args, capture_output=True, text=True, errors="replace", check=False)
     times = [line.split("@")[1] for line in result.stdout.splitlines() if "UNIX seconds: @" in line]
     if not times:
         raise ValueError(f"{text!r} is not a time. Use a value such as -1h, today or 2026-01-31 12:00")

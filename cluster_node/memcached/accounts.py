@@ -19,7 +19,9 @@ def write_accounts(settings: Settings, database: Path = DATABASE) -> None:
     for account, password in settings.accounts.items():
         # Memcached uses its host name as the SASL realm, so create the account in that realm.
         args = ["/usr/sbin/saslpasswd2", "-c", "-p", "-f", str(temp_path), "-u", socket.gethostname(), account]
-        result = subprocess.run(args, input=password, capture_output=True, text=True, check=False)
+        result = subprocess.run(
+            args, input=password, capture_output=True, text=True, errors="replace", check=False
+        )
         if result.returncode:
             raise RefusedError(f"cannot create account {account}: {result.stderr.strip()}")
     temp_path.replace(database)

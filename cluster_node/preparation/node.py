@@ -345,7 +345,7 @@ def generate_locale(name: str) -> None:
         sys.exit(f"There is no locale {name}. See /usr/share/i18n/SUPPORTED for the valid names.")
     locale_gen = read_text("/etc/locale.gen")
     if line not in locale_gen.splitlines():
-        with open("/etc/locale.gen", "w", encoding="utf-8") as file:
+        with open("/etc/locale.gen", "w", encoding="utf-8", errors="surrogateescape") as file:
             file.write(locale_gen.rstrip("\n") + f"\n{line}\n")
     code, out, message = run("locale-gen")
     if code != 0:

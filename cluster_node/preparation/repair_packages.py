@@ -57,6 +57,7 @@ def run(*args: str) -> tuple[int, str]:
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
+        errors="replace",
         env=NONINTERACTIVE_ENV,
         check=False,
     )
@@ -85,7 +86,7 @@ def wait_for_lock() -> None:
 @contextlib.contextmanager
 def block_service_starts() -> Iterator[None]:
     """Keep newly installed services from starting in a `with` block. A leftover policy-rc.d is removed first."""
-    with contextlib.suppress(FileNotFoundError), open(POLICY, encoding="utf-8") as file:
+    with contextlib.suppress(FileNotFoundError), open(POLICY, encoding="utf-8", errors="replace") as file:
         if file.read() == NO_START_POLICY:
             os.unlink(POLICY)
             print(f"removed {POLICY}, which an interrupted package installation had left behind")
@@ -106,7 +107,7 @@ def block_service_starts() -> Iterator[None]:
 def package_states() -> list[list[str]]:
     """Return the name, the error flag and the status of all packages."""
     command = ("dpkg-query", "-W", "-f", "${binary:Package} ${db:Status-Eflag} ${db:Status-Status}\n")
-    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    output = subprocess.run(command, capture_output=True, text=True, errors="replace", check=True).stdout
     return [line.split() for line in output.splitlines()]
 
 

@@ -28,7 +28,9 @@ def main() -> None:
 def is_in_use(unit: str) -> bool:
     """Return whether a unit is active or starts at boot. An alias of another unit does not count."""
     active = subprocess.run(["systemctl", "-q", "is-active", unit], check=False).returncode == 0
-    result = subprocess.run(["systemctl", "is-enabled", unit], capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        ["systemctl", "is-enabled", unit], capture_output=True, text=True, errors="replace", check=False
+    )
     return active or result.stdout.strip() in ("enabled", "enabled-runtime")
 
 
@@ -36,7 +38,9 @@ def is_primary() -> bool:
     """Return whether the server is a primary, even if `cluster db fence` has made it read-only."""
     if not os.path.exists(REPLICATION_PROGRAM):
         return False
-    result = subprocess.run(["python3", REPLICATION_PROGRAM, "look"], capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        ["python3", REPLICATION_PROGRAM, "look"], capture_output=True, text=True, errors="replace", check=False
+    )
     state = json.loads(result.stdout) if result.returncode == 0 else {}
     is_source = state.get("running") and not state.get("blank") and not state.get("follows")
     return bool(is_source and (state.get("master") or not state.get("read_only")))

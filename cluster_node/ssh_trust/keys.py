@@ -67,7 +67,9 @@ def read_text(path: str) -> str:
 
 def run(*args: str) -> str:
     """Run a program, and return its output. If the program fails, exit with its error message."""
-    result = subprocess.run(args, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+    result = subprocess.run(
+        args, capture_output=True, text=True, errors="replace", stdin=subprocess.DEVNULL, check=False
+    )
     if result.returncode != 0:
         sys.exit(f"{' '.join(args)}: {result.stderr.strip() or result.stdout.strip()}")
     return result.stdout
@@ -103,14 +105,14 @@ def make_user_key(user: str, key: str) -> None:
 def is_revoked(key: str, revoked: Collection[str]) -> bool:
     """Return whether the certificate of a key is revoked, which means that the key may be compromised."""
     args = ["ssh-keygen", "-Lf", f"{key}-cert.pub"]
-    output = subprocess.run(args, capture_output=True, text=True, check=False).stdout
+    output = subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout
     match = re.search(r'^\s*Key ID: "(.*)"$', output, re.MULTILINE)
     return match is not None and match[1] in revoked
 
 
 def find_problems(entry: pwd.struct_passwd | None, *, over_ssh: bool) -> Iterator[str]:
     """Yield a message for each problem that would lock users out, or make the settings ineffective."""
-    result = subprocess.run([prepare_sshd(), "-t"], capture_output=True, text=True, check=False)
+    result = subprocess.run([prepare_sshd(), "-t"], capture_output=True, text=True, errors="replace", check=False)
     if result.returncode != 0 and SETTINGS not in result.stderr:
         yield (
             f"The configuration of the SSH server is invalid: {' '.join(result.stderr.split())} "
@@ -146,7 +148,9 @@ def can_use_a_key(name: str) -> bool:
 
 def effective_settings() -> str:
     """Return all settings of the SSH server, one on each line."""
-    return subprocess.run([prepare_sshd(), "-T"], capture_output=True, text=True, check=False).stdout
+    return subprocess.run(
+        [prepare_sshd(), "-T"], capture_output=True, text=True, errors="replace", check=False
+    ).stdout
 
 
 def prepare_sshd() -> str:

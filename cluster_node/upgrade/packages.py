@@ -227,6 +227,7 @@ def run_in_unit(command: list[str]) -> None:
         [*args, *(f"--setenv={pair}" for pair in ENVIRONMENT), *command],
         capture_output=True,
         text=True,
+        errors="replace",
         check=False,
     )
     if result.returncode:
@@ -243,7 +244,9 @@ def wait_for_interrupted() -> None:
 def run(command: list[str]) -> str:
     """Return the output of a command. Raise UpgradeError if it fails."""
     environment = {**os.environ, "LC_ALL": "C.UTF-8"}
-    result = subprocess.run(command, capture_output=True, text=True, env=environment, check=False)
+    result = subprocess.run(
+        command, capture_output=True, text=True, errors="replace", env=environment, check=False
+    )
     if result.returncode:
         raise UpgradeError(f"{command[0]} failed: {result.stderr.strip() or result.stdout.strip()[-600:]}")
     return result.stdout

@@ -88,7 +88,7 @@ def read_machines(destinations: Sequence[str], ssh_config: Path | None = None) -
 def resolve_ssh_config(destination: str, options: Sequence[str]) -> dict[str, str]:
     """Return the settings that ssh uses for a destination (ssh(1), option -G)."""
     process = subprocess.run(
-        ["ssh", *options, "-G", "--", destination], capture_output=True, text=True, check=False
+        ["ssh", *options, "-G", "--", destination], capture_output=True, text=True, errors="replace", check=False
     )
     if process.returncode:
         raise ClusterError(

@@ -63,6 +63,7 @@ def fetch_own_files(destination: str, ssh_key: Path | None) -> CommandResult:
             input=copies.request_program("give"),
             capture_output=True,
             text=True,
+            errors="replace",
             check=False,
         )
     return CommandResult(destination, process.returncode, process.stdout, process.stderr)

@@ -103,6 +103,7 @@ def copy_over_sftp(host: str, path: str, folder: Path) -> None:
         input=lines,
         capture_output=True,
         text=True,
+        errors="replace",
         check=False,
     )
     if process.returncode != 0:

@@ -61,6 +61,7 @@ def run_with_input(command: Sequence[str], text: str, timeout: float) -> tuple[s
             stdout=subprocess.PIPE,
             stderr=errors,
             text=True,
+            errors="replace",
             start_new_session=True,  # Ctrl-C reaches only `cluster`, which then stops the program
         ) as process,
     ):

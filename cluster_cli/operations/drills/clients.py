@@ -84,6 +84,7 @@ class Clients:
             stdout=subprocess.PIPE,
             stderr=self.errors,
             text=True,
+            errors="replace",
             start_new_session=True,  # Ctrl-C reaches only the drill, which then stops the clients
         )
         assert self.process.stdin

@@ -100,6 +100,11 @@ class Feeds:
                 return None
             pipe = subprocess.PIPE
             self.processes[node] = subprocess.Popen(
-                self.commands[node], stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, text=True
+                self.commands[node],
+                stdin=pipe,
+                stdout=pipe,
+                stderr=subprocess.DEVNULL,
+                text=True,
+                errors="replace",
             )
             return self.processes[node]

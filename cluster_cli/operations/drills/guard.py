@@ -56,6 +56,7 @@ class Guard:
                 stdout=subprocess.PIPE,
                 stderr=log,
                 text=True,
+                errors="replace",
                 start_new_session=True,  # signals to the drill and its terminal do not reach the guard
             )
         return self

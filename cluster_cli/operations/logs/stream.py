@@ -14,7 +14,8 @@ def stream_lines(hosts: Sequence[Host], command: str) -> Iterator[tuple[str, str
     queue: Queue[tuple[str, str] | None] = Queue()
     commands = [[*ssh.argv(host), ssh.as_root(host, command)] for host in hosts]
     processes = [
-        subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) for argv in commands
+        subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+        for argv in commands
     ]
     for host, process in zip(hosts, processes, strict=True):
         threading.Thread(target=enqueue_output, args=(host.name, process, queue), daemon=True).start()

@@ -61,7 +61,8 @@ def append_record(path: Path, kind: str, details: Mapping[str, object]) -> Head:
             "what": kind,
             **details,
         }
-        line = json.dumps(record, ensure_ascii=False, separators=(",", ":"), default=str).encode()
+        text = json.dumps(record, ensure_ascii=False, separators=(",", ":"), default=str)
+        line = text.encode(errors="backslashreplace")  # an argument may hold bytes that are not UTF-8
         with os.fdopen(fd, "ab", closefd=False) as buffered:  # unlike os.write, this writes all bytes or fails
             buffered.write(line + b"\n")
         os.fsync(fd)

@@ -36,7 +36,9 @@ def revocation_list(revoked: Iterable[str], authorities: Iterable[str]) -> bytes
 
 def ssh_keygen(folder: Path, *args: str) -> None:
     """Run ssh-keygen in a directory. Raises ClusterError with its message if it fails."""
-    result = subprocess.run(["ssh-keygen", "-q", *args], cwd=folder, capture_output=True, text=True, check=False)
+    result = subprocess.run(
+        ["ssh-keygen", "-q", *args], cwd=folder, capture_output=True, text=True, errors="replace", check=False
+    )
     if result.returncode != 0:
         raise ClusterError(
             "the list of revoked certificates cannot be created",

@@ -17,7 +17,9 @@ PLAYBOOK = """\
   tasks:
     - name: Wait for the other process
       ansible.builtin.shell: cd {folder}; touch {node}; timeout 60 sh -c 'until ls db1 cache1; do sleep 0.1; done'
-    - {{name: Start the server, ansible.builtin.fail: {{}}, when: inventory_hostname == "db1"}}
+    - name: Start the server
+      ansible.builtin.shell: printf 'bad byte \\214' >&2; exit 1
+      when: inventory_hostname == "db1"
 """
 LOCAL = {"ansible_connection": "local", "ansible_become": False}
 
@@ -32,6 +34,7 @@ def test_results_of_parallel_stages_are_combined(tmp_path: Path, monkeypatch: py
     events: list[Event] = []
     result = runner.converge(inventory, [database], tmp_path, events.append, alongside=[[caches]])
     assert [(task.stage, task.task) for task in result.failures] == [("database", "Start the server")], result
+    assert r"bad byte \x8c" in result.failures[0].message
     assert result.changed == 2
     failures_by_stage = {event.stage: event.failed for event in events if isinstance(event, StageEnded)}
     assert failures_by_stage == {"database": 1, "caches": 0}

@@ -11,3 +11,9 @@ def test_sudo_is_only_used_if_needed(monkeypatch: pytest.MonkeyPatch, become: bo
     monkeypatch.setattr(stream.ssh, "argv", lambda _: ["echo"])
     host = Host(name="web1", address="10.0.0.1", groups=(), vars={"ansible_become": become})
     assert list(stream.stream_lines([host], "journalctl -f")) == [("web1", sent)]
+
+
+def test_output_with_any_bytes_is_streamed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(stream.ssh, "argv", lambda _: ["sh", "-c"])
+    host = Host(name="web1", address="10.0.0.1", groups=(), vars={"ansible_become": False})
+    assert [line for _, line in stream.stream_lines([host], r"printf 'a\214\nb\n'")] == ["a\ufffd", "b"]

@@ -85,5 +85,7 @@ def broken_links():
 def systemctl_rows(*args):
     """Return the rows of a systemctl list, each split into words."""
     command = ["systemctl", "--plain", "--no-legend", "--no-pager", *args]
-    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, universal_newlines=True)
+    result = subprocess.run(
+        command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, universal_newlines=True, errors="replace"
+    )
     return [line.split() for line in result.stdout.splitlines() if len(line.split()) > 1]
