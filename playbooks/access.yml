@@ -1,6 +1,6 @@
 ---
 - name: Set up operator accounts
-  hosts: access
+  hosts: "{{ 'cluster_role_access' if 'cluster_role_access' in groups else 'access' }}"
   gather_facts: true
   become: true
   roles:

@@ -14,7 +14,7 @@
     - role: backup_files
 
 - name: Set up backups on the nodes that store the backups
-  hosts: backup
+  hosts: "{{ 'cluster_role_backup' if 'cluster_role_backup' in groups else 'backup' }}"
   gather_facts: true
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Issue certificates
-  hosts: certificates
+  hosts: "{{ 'cluster_role_certificates' if 'cluster_role_certificates' in groups else 'certificates' }}"
   gather_facts: true
   become: true
   roles:

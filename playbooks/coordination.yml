@@ -1,6 +1,6 @@
 ---
 - name: Run coordination services with etcd
-  hosts: etcd
+  hosts: "{{ 'cluster_role_etcd' if 'cluster_role_etcd' in groups else 'etcd' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false
@@ -8,7 +8,7 @@
     - role: etcd
 
 - name: Run coordination services with ZooKeeper
-  hosts: zookeeper
+  hosts: "{{ 'cluster_role_zookeeper' if 'cluster_role_zookeeper' in groups else 'zookeeper' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false

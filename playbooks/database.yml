@@ -1,14 +1,14 @@
 ---
 # Each play's name must start with "Set up databases". `cluster` uses this prefix to tell which stage of `cluster up` is running.
 - name: Set up databases (stop the servers on spare nodes)
-  hosts: spare
+  hosts: "{{ 'cluster_role_spare' if 'cluster_role_spare' in groups else 'spare' }}"
   gather_facts: false
   become: true
   roles:
     - role: spare
 
 - name: Set up databases with Galera
-  hosts: galera
+  hosts: "{{ 'cluster_role_galera' if 'cluster_role_galera' in groups else 'galera' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false
@@ -16,7 +16,7 @@
     - role: galera
 
 - name: Set up databases (Galera arbiters)
-  hosts: garbd
+  hosts: "{{ 'cluster_role_garbd' if 'cluster_role_garbd' in groups else 'garbd' }}"
   gather_facts: true
   become: true
   roles:
@@ -31,7 +31,7 @@
     - role: group_replication
 
 - name: Set up databases with a primary and replicas
-  hosts: replication
+  hosts: "{{ 'cluster_role_replication' if 'cluster_role_replication' in groups else 'replication' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false
@@ -39,7 +39,7 @@
     - role: replication
 
 - name: Set up databases (health checks)
-  hosts: doorbell
+  hosts: "{{ 'cluster_role_doorbell' if 'cluster_role_doorbell' in groups else 'doorbell' }}"
   gather_facts: true
   become: true
   roles:

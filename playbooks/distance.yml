@@ -1,6 +1,6 @@
 ---
 - name: Delay packets between sites
-  hosts: distance
+  hosts: "{{ 'cluster_role_distance' if 'cluster_role_distance' in groups else 'distance' }}"
   gather_facts: false
   become: true
   roles:

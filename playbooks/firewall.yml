@@ -1,6 +1,6 @@
 ---
 - name: Set up the firewall
-  hosts: firewall
+  hosts: "{{ 'cluster_role_firewall' if 'cluster_role_firewall' in groups else 'firewall' }}"
   gather_facts: true
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Set up Grafana
-  hosts: grafana
+  hosts: "{{ 'cluster_role_grafana' if 'cluster_role_grafana' in groups else 'grafana' }}"
   gather_facts: true
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Set up virtual IPs
-  hosts: keepalived
+  hosts: "{{ 'cluster_role_keepalived' if 'cluster_role_keepalived' in groups else 'keepalived' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false

@@ -1,6 +1,6 @@
 ---
 - name: Set up load balancers with haproxy
-  hosts: haproxy
+  hosts: "{{ 'cluster_role_haproxy' if 'cluster_role_haproxy' in groups else 'haproxy' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false
@@ -8,7 +8,7 @@
     - role: haproxy
 
 - name: Set up load balancers with nginx
-  hosts: nginx
+  hosts: "{{ 'cluster_role_nginx' if 'cluster_role_nginx' in groups else 'nginx' }}"
   gather_facts: true
   become: true
   any_errors_fatal: false

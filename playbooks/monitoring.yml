@@ -21,14 +21,14 @@
     - role: blackbox_exporter
 
 - name: Set up monitoring with Alertmanager (notifications)
-  hosts: alertmanager
+  hosts: "{{ 'cluster_role_alertmanager' if 'cluster_role_alertmanager' in groups else 'alertmanager' }}"
   gather_facts: true
   become: true
   roles:
     - role: alertmanager
 
 - name: Set up monitoring with Prometheus (metrics and alerts)
-  hosts: prometheus
+  hosts: "{{ 'cluster_role_prometheus' if 'cluster_role_prometheus' in groups else 'prometheus' }}"
   gather_facts: true
   become: true
   roles:

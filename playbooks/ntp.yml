@@ -1,6 +1,6 @@
 ---
 - name: Synchronise the clocks
-  hosts: ntp
+  hosts: "{{ 'cluster_role_ntp' if 'cluster_role_ntp' in groups else 'ntp' }}"
   gather_facts: true
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Share files (GlusterFS servers)
-  hosts: glusterfs
+  hosts: "{{ 'cluster_role_glusterfs' if 'cluster_role_glusterfs' in groups else 'glusterfs' }}"
   gather_facts: true
   become: true
   roles:

@@ -1,6 +1,6 @@
 ---
 - name: Connect the sites of databases and shares
-  hosts: sites
+  hosts: "{{ 'cluster_role_sites' if 'cluster_role_sites' in groups else 'sites' }}"
   gather_facts: false
   become: true
   roles:

@@ -10,6 +10,7 @@ from cluster_cli.render.stages import ROLES
 
 Vars = dict[str, Any]
 MISSING = object()
+ROLE_GROUP_PREFIX = "cluster_role_"  # no node's name has an underscore
 
 
 @dataclass(frozen=True)
@@ -27,6 +28,19 @@ class Inventory:
         """Return the host names of each group. Empty groups are omitted."""
         hosts_by_role = {role: [host.name for host in self.group(role)] for role in ROLES}
         return {role: names for role, names in hosts_by_role.items() if names}
+
+    def ansible_groups(self) -> dict[str, list[str]]:
+        """Return the host names of each group, by the name that the group has in Ansible.
+
+        Hosts and groups share one namespace in Ansible. If a node has the name of a role, that role's group
+        therefore gets ROLE_GROUP_PREFIX. This group exists even if it is empty, because the role's play would
+        otherwise select the node.
+        """
+        groups = self.groups()
+        for role in ROLES:
+            if role in self._by_name:
+                groups[ROLE_GROUP_PREFIX + role] = groups.pop(role, [])
+        return groups
 
     def host(self, name: str) -> Host:
         """Return the host with this name. Raises KeyError if there is none."""

@@ -32,7 +32,7 @@ def build_document(inventory: Inventory, mark: Callable[[str], str] = str) -> Va
         }
         for host in inventory.hosts
     }
-    children = {name: {"hosts": dict.fromkeys(names)} for name, names in inventory.groups().items()}
+    children = {name: {"hosts": dict.fromkeys(names)} for name, names in inventory.ansible_groups().items()}
     return {"all": {"vars": {**shared, **long_lists.variables()}, "hosts": hosts, "children": children}}
 
 

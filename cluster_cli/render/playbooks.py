@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from cluster_cli.render.inventory import Inventory
+from cluster_cli.render.inventory import ROLE_GROUP_PREFIX, Inventory
 from cluster_cli.render.stages import LAB, ROLES, STAGES, Stage
 from cluster_cli.topology.files import exists, resolve_path
 from cluster_cli.topology.model import Topology
@@ -13,7 +13,16 @@ from cluster_cli.topology.playbook_files import host_patterns
 from cluster_cli.topology.problems import Problem, did_you_mean, suggest_similar
 
 STAGE_NAMES = tuple(stage.name for stage in STAGES)
-RESERVED_NAMES = {LAB, "contact", "existing", "own", "verify", "remove", "all", *STAGE_NAMES, *ROLES}
+# The steps of a run that are not stages. A new name here would make existing topologies invalid.
+RESERVED_NAMES = {LAB, "contact", "existing", "own", "verify", "remove", "all"}
+
+
+def stage_name(topology: Topology, playbook: str) -> str:
+    """Return the name of a playbook's stage. It gets a suffix if a built-in stage or role has the same name."""
+    name, taken = playbook, {*STAGE_NAMES, *ROLES, *(set(topology.playbooks) - {playbook})}
+    while name in taken:
+        name += "-playbook"
+    return name
 
 
 def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
@@ -25,10 +34,7 @@ def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
     Args:
         path: The path of the topology file.
     """
-    user_stages = {
-        name: Stage(name, f"Run {playbook.file}", (name,), file=resolve_path(path, playbook.file).absolute())
-        for name, playbook in topology.playbooks.items()
-    }
+    user_stages = {name: playbook_stage(topology, path, name) for name in topology.playbooks}
     positions = {name: (playbook.before, playbook.after) for name, playbook in topology.playbooks.items()}
     stages: list[Stage] = []
     for stage in STAGES:
@@ -38,26 +44,29 @@ def all_stages(topology: Topology, path: Path) -> tuple[Stage, ...]:
     return (*stages, *(user_stages[name] for name, position in positions.items() if position == (None, None)))
 
 
+def playbook_stage(topology: Topology, path: Path, playbook: str) -> Stage:
+    """Return the stage that runs one of the user's playbooks. `path` is the topology file."""
+    name, file = stage_name(topology, playbook), topology.playbooks[playbook].file
+    return Stage(name, f"Run {file}", (name,), file=resolve_path(path, file).absolute(), alias=playbook)
+
+
 def with_playbooks(inventory: Inventory, topology: Topology) -> Inventory:
     """Return the inventory with a role for each playbook, added to the nodes that the playbook is allowed on."""
+    allowed = {stage_name(topology, name): playbook.nodes for name, playbook in topology.playbooks.items()}
 
     def playbooks_for(node: str) -> tuple[str, ...]:
-        return tuple(
-            name for name, playbook in topology.playbooks.items() if not playbook.nodes or node in playbook.nodes
-        )
+        return tuple(name for name, nodes in allowed.items() if not nodes or node in nodes)
 
     hosts = (replace(host, groups=(*host.groups, *playbooks_for(host.name))) for host in inventory.hosts)
     return replace(inventory, hosts=tuple(hosts))
 
 
 def check_playbook_stages(topology: Topology) -> Iterator[Problem]:
-    """Report playbooks that have the name of a stage or role, or whose `before` or `after` is invalid."""
+    """Report playbooks that have a reserved name, or whose `before` or `after` is invalid."""
     for name, playbook in topology.playbooks.items():
         field_path = ("playbooks", name)
         if name in RESERVED_NAMES:
-            yield Problem(
-                field_path, f"the cluster already has a stage or role named {name}", "choose another name"
-            )
+            yield Problem(field_path, f"`cluster` reserves the name {name}", "choose another name")
         if playbook.before and playbook.after:
             yield Problem((*field_path, "after"), "both `before` and `after` are set", "remove one of them")
         for field in ("before", "after"):
@@ -69,6 +78,7 @@ def check_playbook_stages(topology: Topology) -> Iterator[Problem]:
 def check_playbook_files(topology: Topology, path: Path) -> Iterator[Problem]:
     """Report playbooks that are missing, invalid, or refer to unknown hosts. `path` is the topology file."""
     known_hosts = {"all", "ungrouped", "localhost", "127.0.0.1", *ROLES, *topology.nodes}
+    known_hosts |= {ROLE_GROUP_PREFIX + role for role in ROLES if role in topology.nodes}
     for name, playbook in topology.playbooks.items():
         field_path, file = ("playbooks", name, "file"), resolve_path(path, playbook.file)
         if not exists(file, folder=False):

@@ -23,6 +23,7 @@ class Stage:
         together: Whether the stage's nodes decide jointly which of them starts first.
         independent: Whether the stage can run in parallel with other independent stages, on different nodes.
         file: The playbook's path if the stage runs one of the user's playbooks, and None otherwise.
+        alias: The name of the user's playbook in the topology. `--only` accepts it besides the stage's name.
     """
 
     name: str
@@ -32,6 +33,7 @@ class Stage:
     together: bool = False
     independent: bool = False
     file: Path | None = None
+    alias: str = ""
 
     @property
     def playbook(self) -> str:
@@ -67,7 +69,7 @@ def stages_for(
         stages: The stages to choose from.
     """
     needed = (stage for stage in stages if stage.file or groups & set(stage.roles))
-    return tuple(stage for stage in needed if not only or stage.name in only)
+    return tuple(stage for stage in needed if not only or stage.name in only or stage.alias in only)
 
 
 def selected_stages(
@@ -77,7 +79,7 @@ def selected_stages(
 
     Raises ClusterError (exit 2) if a selected stage does not exist, or if none of the selected stages is needed.
     """
-    names = [LAB, *(stage.name for stage in all_stages)]
+    names = [LAB, *(name for stage in all_stages for name in (stage.name, stage.alias) if name)]
     if unknown := next((name for name in only if name not in names), None):
         raise ClusterError(f'there is no stage "{unknown}"', hint=did_you_mean(unknown, names), code=Exit.USAGE)
     stages = stages_for(groups, tuple(only), all_stages)

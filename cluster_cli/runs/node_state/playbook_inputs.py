@@ -9,6 +9,7 @@ from pathlib import Path
 
 from cluster_cli.contract.host import Host
 from cluster_cli.render.inventory import Inventory
+from cluster_cli.render.playbooks import stage_name
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state.given_files import LocalFiles, fingerprint
 from cluster_cli.runs.node_state.inputs import SECRETS_VARIABLE, variable_digests
@@ -25,7 +26,7 @@ SECRET_LOOKUP = b"cluster"  # a playbook with this word might use the secret loo
 def playbook_digests(
     workspace: Workspace, inventory: Inventory, secrets: bytes, local_files: LocalFiles
 ) -> dict[str, dict[str, str]]:
-    """Return the digest of each playbook, by node.
+    """Return the digest of each playbook, by node and stage.
 
     Args:
         secrets: All secrets of the cluster, as plain text.
@@ -35,7 +36,7 @@ def playbook_digests(
     digests: dict[str, dict[str, str]] = {host.name: {} for host in inventory.hosts}
     inputs = {host.name: node_inputs(host, local_files) for host in inventory.hosts if playbooks}
     for name, playbook in playbooks.items():
-        file = resolve_path(path, playbook.file)
+        stage, file = stage_name(workspace.topology, name), resolve_path(path, playbook.file)
         files = used_files(file, path)
         contents = {os.path.relpath(file, path.parent): content(file) for file in files}
         # Include all templates. A task can compute a template's name, so it is unknown which templates are used.
@@ -52,7 +53,7 @@ def playbook_digests(
                 if key == GROUPS_VARIABLE or key.encode() in words
             }
             text = common.hexdigest() + json.dumps(used, sort_keys=True)
-            digests[node][name] = hashlib.sha256(text.encode()).hexdigest()
+            digests[node][stage] = hashlib.sha256(text.encode()).hexdigest()
     return digests
 
 

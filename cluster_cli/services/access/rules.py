@@ -7,26 +7,52 @@ from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
-# The accounts of Debian's base system (base-passwd) and of the software that `cluster` installs.
+# The accounts that a Debian machine can have whatever the topology says. A new name here would make existing
+# topologies invalid; see `service_accounts`.
 # fmt: off
 SYSTEM_ACCOUNTS = {
     "root", "daemon", "bin", "sys", "sync", "games", "man", "lp", "mail", "news", "uucp", "proxy",
     "www-data", "backup", "list", "irc", "gnats", "nobody", "sshd", "messagebus", "_apt",
-    "_chrony", "_rpc", "haproxy", "keepalived_script", "syslog", "tcpdump", "dnsmasq", "polkitd",
-    "postfix", "mysql", "redis", "valkey", "memcache", "etcd", "gluster", "prometheus", "grafana", "uuidd",
+    "_chrony", "_rpc", "syslog", "tcpdump", "dnsmasq", "polkitd", "postfix", "uuidd",
 }
 # fmt: on
 CERTIFICATE_ID = re.compile(r"[ -~]{1,200}")
 
 
+def service_accounts(topology: Topology) -> dict[str, str]:
+    """Return the accounts of the servers that this topology asks for, each with the section that does so.
+
+    An operator with such an account would own the server's data and keys. Without the server, the name is free.
+    `grafana` and `zookeeper` are not listed, because topologies with such an operator and server are valid. The
+    role `access` refuses each name that a system account has on a node.
+    """
+    caches = {cache.engine for cache in topology.caches.values()}
+    balancers = topology.load_balancers.values()
+    accounts = (
+        ("haproxy", "load_balancers", any(balancer.engine == "haproxy" for balancer in balancers)),
+        ("keepalived_script", "load_balancers", any(balancer.virtual_ips for balancer in balancers)),
+        ("mysql", "databases" if topology.databases else "backup", topology.databases or topology.backup),
+        ("redis", "caches", "redis" in caches),
+        ("valkey", "caches", "valkey" in caches),
+        ("memcache", "caches", "memcached" in caches),
+        ("etcd", "coordination", any(service.engine == "etcd" for service in topology.coordination.values())),
+        ("gluster", "shares", topology.shares),
+        ("prometheus", "monitoring", topology.monitoring),
+    )
+    return {account: section for account, section, is_used in accounts if is_used}
+
+
 def check_operator_names(topology: Topology) -> Iterator[Problem]:
-    """Report operators that have the same name as a system account, or as the SSH user that `cluster` uses."""
+    """Report operators that have the same name as a system account, a server's account or the SSH user."""
     ssh_users = {node.ssh.user or topology.ssh.user or DEFAULT_USER for node in topology.nodes.values()}
+    sections = service_accounts(topology)
     for name in topology.access.operators:
         if name in ssh_users:
             message = f'"{name}" is the account that `cluster` itself uses (ssh.user)'
         elif name in SYSTEM_ACCOUNTS or name.startswith("systemd-"):
             message = f'"{name}" is a system account'
+        elif name in sections:
+            message = f'"{name}" is the account of a server that the section `{sections[name]}` sets up'
         else:
             continue
         yield Problem(("access", "operators", name), message, "choose another name, such as alice")

@@ -3,15 +3,13 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.connection import ssh_destination, ssh_settings
-from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.references import node_references
 from cluster_cli.topology.walks import networks, virtual_ips
 
-# A node must not have the name of an Ansible group. These groups exist in addition to one group for each role.
-RESERVED_GROUPS = {"all", "ungrouped", "load_balancer"}
+RESERVED_GROUPS = {"all", "ungrouped"}  # every Ansible inventory has these groups
 LOCALHOST_NAMES = {"localhost", "ip6-localhost", "ip6-loopback"}
 MAX_HINTS = 100  # each hint is slow to compute, because it compares a name with all node names
 
@@ -116,28 +114,12 @@ def check_unique_ssh_destinations(topology: Topology) -> Iterator[Problem]:
             yield Problem(("nodes", redirected, "ssh", "host"), message, hint)
 
 
-RULES = (
-    check_nodes_exist,
-    check_nodes_listed_once,
-    check_preferred_nodes,
-    check_machine_addresses,
-    check_subnet_is_set,
-    check_lab_image,
-    check_lab_releases,
-    check_lab_ssh_settings,
-    check_one_host_key_per_node,
-    check_unique_ssh_destinations,
-)
-
-
-def check_node_names(cluster: Cluster) -> Iterator[Problem]:
+def check_node_names(topology: Topology) -> Iterator[Problem]:
     """Report nodes whose name is already taken.
 
-    These names are taken: the names of Ansible groups, localhost, the cluster's name, and the generated names of
-    virtual IPs and of the nodes' addresses on other networks.
+    These names are taken: Ansible's own groups, localhost, the cluster's name, and the generated names of virtual
+    IPs and of the nodes' addresses on other networks. The names of roles are free.
     """
-    topology = cluster.topology
-    groups = RESERVED_GROUPS.union(*(service.roles for service in cluster.services))
     vip_names = {
         f"{name}-vip{number}"
         for name, balancer in topology.load_balancers.items()
@@ -146,7 +128,7 @@ def check_node_names(cluster: Cluster) -> Iterator[Problem]:
     suffixes = [name for name, _ in networks(topology)] + (["ipv6"] if topology.network.ipv6_subnet else [])
     names_on_networks = {f"{name}-{suffix}" for suffix in suffixes for name in topology.nodes}
     for name in topology.nodes:
-        if name in groups:
+        if name in RESERVED_GROUPS:
             message = f'"{name}" is the name of an Ansible group'
         elif name in LOCALHOST_NAMES:
             message = f'"{name}" is reserved for the machine itself'
@@ -161,4 +143,16 @@ def check_node_names(cluster: Cluster) -> Iterator[Problem]:
         yield Problem(("nodes", name), message, "choose another name, such as node1")
 
 
-RULES_ON_ALL = (check_node_names,)
+RULES = (
+    check_nodes_exist,
+    check_nodes_listed_once,
+    check_preferred_nodes,
+    check_machine_addresses,
+    check_subnet_is_set,
+    check_lab_image,
+    check_lab_releases,
+    check_lab_ssh_settings,
+    check_one_host_key_per_node,
+    check_unique_ssh_destinations,
+    check_node_names,
+)

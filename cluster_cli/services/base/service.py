@@ -38,7 +38,6 @@ BASE = Service(
     roles=("base",),
     on_node_last=on_node_last,
     rules=(*node_rules.RULES, *repository_rules.RULES),
-    cluster_rules=node_rules.RULES_ON_ALL,
     secrets=(OPERATOR_KEY_SECRET,),
     metrics=metrics,
 )

@@ -3,7 +3,7 @@ provider: podman
 nodes: {web1: {}}
 web: {shop: {nodes: [web1]}}
 playbooks:
-  haproxy: {file: playbooks/missing.yml}
+  verify: {file: playbooks/missing.yml}
   place: {file: playbooks/hosts.yml, before: webb}
   both: {file: playbooks/map.yml, before: web, after: web, nodes: [web2]}
   tasks: {file: playbooks/tasks.yml}

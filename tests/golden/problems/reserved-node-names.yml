@@ -2,7 +2,7 @@ name: shop
 provider: podman
 nodes:
   all: {}
-  haproxy: {}
+  ungrouped: {}
   localhost: {}
   shop: {}
   edge-vip1: {}
@@ -16,4 +16,4 @@ load_balancers:
     frontends:
       web: {bind: 80, backend: web}
     backends:
-      web: {nodes: [haproxy], port: 80}
+      web: {nodes: [ungrouped], port: 80}

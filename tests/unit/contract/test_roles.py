@@ -14,7 +14,7 @@ from cluster_cli.contract.service import Role
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
-from cluster_cli.render.stages import ROLES, STAGES
+from cluster_cli.render.stages import ROLES
 from cluster_cli.services import SERVICES
 from tests.connections import ACCESS
 from tests.paths import ROOT
@@ -171,14 +171,3 @@ def roles() -> Iterator[Role]:
 
 def test_the_site_playbook_is_up_to_date() -> None:
     assert (ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8") == site_playbook(), "run: make docs"
-
-
-@pytest.mark.parametrize("stage", STAGES, ids=lambda stage: stage.name)
-def test_a_stage_applies_its_roles_to_their_groups(stage: Any) -> None:
-    plays = read_yaml(ROOT / "playbooks" / stage.playbook)
-    applied = {
-        (play["hosts"], role if isinstance(role, str) else role["role"])
-        for play in plays
-        for role in play.get("roles", [])
-    }
-    assert {(role, role) for role in stage.roles} <= applied

@@ -14,6 +14,8 @@ name: topology
 short_description: Read the topology.yml of a cluster
 description:
   - Returns the same hosts, groups and variables as the C(cluster) command uses.
+  - Each role has a group of the same name. If a node has that name, the group is named C(cluster_role_NAME).
+  - The text of the topology is never evaluated as a template.
   - The cluster_cli package must be importable by the Python that runs Ansible.
   - Lists of 100 or more entries are stored once, in the variable C(cluster_lists) of the group C(all). The
     variables of hosts refer to these lists. Roles, templates and C(hostvars) see the full values.
@@ -49,13 +51,13 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
         except ClusterError as error:
             raise AnsibleParserError(str(error)) from error
         lists = LongLists(trust_as_template)
-        for group in rendered_inventory.groups():
-            inventory.add_group(group)
         for host in rendered_inventory.hosts:
             inventory.add_host(host.name)
-            for group in host.groups:
-                inventory.add_child(group, host.name)
             for key, value in host.vars.items():
                 inventory.set_variable(host.name, key, lists.replace_lists(value))
+        for group, names in rendered_inventory.ansible_groups().items():
+            inventory.add_group(group)
+            for name in names:
+                inventory.add_child(group, name)
         for key, value in lists.variables().items():
             inventory.set_variable("all", key, value)
