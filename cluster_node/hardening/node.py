@@ -156,7 +156,9 @@ def apply(settings: Settings, own_file: str, *, change: bool) -> None:
 
 
 def merged_login_defs(text: str, values: Mapping[str, str]) -> str:
-    """Return the text of login.defs with these values. New keys are added at the end."""
+    """Return the text of login.defs with these values. New keys are added at the end. A stricter umask is kept."""
+    if "UMASK" in values and (current := re.search(r"^[ \t]*UMASK[ \t]+([0-7]+)", text, re.MULTILINE)):
+        values = {**values, "UMASK": f"{int(current[1], 8) | int(values['UMASK'], 8):03o}"}
     for key, value in values.items():
         line = f"{key}\t{value}"
         text, count = re.subn(rf"^[ \t]*{key}[ \t].*$", line, text, flags=re.MULTILINE)

@@ -124,7 +124,8 @@ def test_logins_show_the_banner_and_are_limited(node, asked):
     first_line = node.vars["hardening_banner"].splitlines()[0]
     assert first_line in asked["login"].errors
     umask, core, idle = asked["login"].output.split()
-    assert (umask, core) == ("0022" if node.vars["ssh_trust_user"] == "root" else "0027", "0")
+    required = 0o022 if node.vars["ssh_trust_user"] == "root" else 0o027  # the machine may have a stricter umask
+    assert (int(umask, 8) & required, core) == (required, "0"), umask
     assert int(idle) > 0
 
 

@@ -62,3 +62,7 @@ def test_only_later_files_override_kernel_settings(monkeypatch: pytest.MonkeyPat
     monkeypatch.setattr(node, "SYSCTL_DIRS", (str(tmp_path),))
     overridden = node.overridden_keys("/etc/sysctl.d/80-cluster-hardening.conf")
     assert overridden == {"net.ipv4.tcp_rfc1337", "net.ipv4.ip_forward"}
+
+
+def test_a_stricter_umask_is_kept() -> None:
+    assert node.merged_login_defs("UMASK 077\n", {"UMASK": "027"}) == "UMASK\t077\n"
