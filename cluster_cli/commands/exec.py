@@ -56,6 +56,7 @@ def command(
     from dataclasses import asdict
 
     from cluster_cli.base.errors import Exit
+    from cluster_cli.contract.host import Host
     from cluster_cli.nodes import ssh
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.runs.run import record_command
@@ -65,12 +66,15 @@ def command(
     workspace = Workspace.open(cluster)
     hosts = [workspace.host(name) for name in nodes] or list(workspace.group(group))
     shell_command = words[0] if len(words) == 1 else shlex.join(words)
+
+    def run_on(host: Host) -> ssh.CommandResult:
+        line = ssh.with_sudo(host, shell_command) if sudo else shell_command  # keeps the machine's umask
+        return ssh.run(host, line, sudo=False, timeout=timeout, partial_output=True)
+
     with record_command(
         workspace, "exec", {"nodes": [host.name for host in hosts], "words": shell_command}, locked=False
     ) as record:
-        results = ssh.on_all(
-            hosts, lambda host: ssh.run(host, shell_command, sudo=sudo, timeout=timeout, partial_output=True)
-        )
+        results = ssh.on_all(hosts, run_on)
         record.code = Exit.OK if all(result.rc == 0 for result in results.values()) else Exit.FAILED
     if output == "json":
         rows = {name: asdict(result) for name, result in results.items()}

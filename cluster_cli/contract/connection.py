@@ -16,6 +16,7 @@ from cluster_cli.topology.model import Node, Ssh, Topology
 SSH_PORT = 22
 KEEPALIVE_SECONDS = 5
 KEEPALIVE_COUNT = 3  # a connection is closed after this many unanswered keepalives
+NO_REMOTE_COMMAND = "RemoteCommand=none"  # ssh refuses to run a command if the user's configuration has one, too
 SEPARATORS = re.compile(r"""[\s"'\\]""")  # ssh and Ansible treat these characters as separators or quotes
 
 
@@ -79,6 +80,8 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
         f"ServerAliveInterval={KEEPALIVE_SECONDS}",
         f"ServerAliveCountMax={KEEPALIVE_COUNT}",
         "LogLevel=ERROR",  # otherwise the SSH login banner would be in every error message
+        NO_REMOTE_COMMAND,
+        "RequestTTY=no",  # a terminal would alter the data that is sent; the flag -t still requests one
     ]
     if is_lab:  # traffic stays on this machine, so avoid the post-quantum key exchange, which is six times slower
         options.append("KexAlgorithms=^curve25519-sha256")

@@ -17,6 +17,10 @@ from cluster_cli.render.workspace import Workspace
 
 Verdict = Literal["ok", "unreachable", "key-changed", "key-unknown", "denied", "no-sudo", "no-python"]
 PROBE_COMMAND = "echo cluster-contact; command -v python3 >/dev/null || echo no-python; {sudo} || echo no-sudo"
+SUDO_COMMAND = (
+    "sudo -n {command} 2>/dev/null || {{ LC_ALL=C sudo -n true; false; }}"  # gives the reason in English
+)
+NEEDS_TERMINAL = "must have a tty"  # in sudo's error if the option `requiretty` is set
 LOGIN_SECONDS = 15
 # The timeout after the login is longer, because programs run with a low priority and the node may be overloaded.
 BUSY_SECONDS = 90
@@ -35,6 +39,7 @@ class Contact:
         offered: The fingerprint of the key that the node presented, if it differs from the stored key.
         newly_pinned: Whether this contact stored the node's key for the first time.
         stdout: The standard output of the command on the node.
+        user: The account that was used to log in.
     """
 
     node: str
@@ -44,6 +49,7 @@ class Contact:
     offered: str = ""
     newly_pinned: bool = False
     stdout: str = ""
+    user: str = ""
 
 
 def pin_host_keys(workspace: Workspace, keys: Mapping[str, tuple[str, ...]]) -> bool:
@@ -119,7 +125,7 @@ def contact_one(workspace: Workspace, host: Host, note: str, program: str) -> Co
     options = ("StrictHostKeyChecking=accept-new",) if is_new and not workspace.topology.is_lab else ()
     script = f"{LOG_NOTE_COMMAND.format(note=ssh.shell_quote(note))}; {sessions.INTERPRETER_COMMAND}"
     command = f"sh -c {ssh.shell_quote(script)}"
-    root_command = f"sudo -n {command} 2>/dev/null" if host.vars["ansible_become"] else command
+    root_command = SUDO_COMMAND.format(command=command) if host.vars["ansible_become"] else command
     result = sessions.open_session(
         host,
         PROBE_COMMAND.format(sudo=root_command),
@@ -138,6 +144,7 @@ def contact_one(workspace: Workspace, host: Host, note: str, program: str) -> Co
         offered=offered[0] if offered else "",
         newly_pinned=is_new and bool(pinned),
         stdout=result.out,
+        user=host.vars["ansible_user"],
     )
 
 
@@ -205,15 +212,15 @@ def refuse_changed_keys(contacts: Mapping[str, Contact]) -> None:
 def unusable_node_errors(contacts: Mapping[str, Contact]) -> list[ClusterError]:
     """Return an error for each node that is unusable for a reason other than its host key."""
     unusable = [row for row in contacts.values() if row.verdict not in ("ok", "key-changed", "key-unknown")]
-    return [
-        ClusterError(
-            f"{row.node}: {VERDICT_MESSAGES[row.verdict][0]}",
-            why=row.error,
-            hint=VERDICT_MESSAGES[row.verdict][1].format(node=row.node),
-            code=Exit.UNREACHABLE,
-        )
-        for row in unusable
-    ]
+    return [unusable_node_error(row) for row in unusable]
+
+
+def unusable_node_error(row: Contact) -> ClusterError:
+    """Return the error for a node that cannot be used."""
+    needs_terminal = row.verdict == "no-sudo" and NEEDS_TERMINAL in row.error
+    message, hint = REQUIRETTY_MESSAGE if needs_terminal else VERDICT_MESSAGES[row.verdict]
+    hint = hint.format(node=row.node, user=row.user)
+    return ClusterError(f"{row.node}: {message}", why=row.error, hint=hint, code=Exit.UNREACHABLE)
 
 
 # Texts in SSH's error output, and the verdict that each text indicates.
@@ -239,3 +246,7 @@ VERDICT_MESSAGES: dict[Verdict, tuple[str, str]] = {
     ),
     "no-python": ("has no python3, which Ansible needs", "on the node: apt-get install python3"),
 }
+REQUIRETTY_MESSAGE = (
+    "sudo requires a terminal, because sudoers sets `requiretty`",
+    "on the node, run `visudo` and add this as the last line: Defaults:{user} !requiretty",
+)

@@ -16,6 +16,7 @@ REPLY_PREFIX = "cluster-answer "  # marks a line that holds a program's exit cod
 def main() -> None:
     """Run programs with low priority until stdin is closed. The programs see /dev/null on descriptors 0 and 1."""
     os.nice(10)
+    os.umask(0o022)  # sudo or PAM may have set a stricter one
     gc.set_threshold(100_000)  # most objects come from imports and are never garbage
     requests, replies = os.fdopen(os.dup(0)), os.fdopen(os.dup(1), "w")
     devnull = os.open(os.devnull, os.O_RDWR)

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from cluster_cli.base.errors import Exit
-from cluster_cli.contract.connection import path_option
+from cluster_cli.contract.connection import NO_REMOTE_COMMAND, path_option
 from cluster_cli.contract.host import Host
 
 MAX_PARALLEL = 16
@@ -47,7 +47,16 @@ def argv(host: Host, *options: str, tty: bool = False) -> list[str]:
     # ssh uses the first value of an option, so the caller's options override the options below
     args = ["ssh", *(arg for option in options for arg in ("-o", option))]
     args += ["-o", control_path_option(host)]
-    args += ["-o", "ControlMaster=auto", "-o", "ControlPersist=60s", "-o", "LogLevel=ERROR"]
+    args += [
+        "-o",
+        "ControlMaster=auto",
+        "-o",
+        "ControlPersist=60s",
+        "-o",
+        "LogLevel=ERROR",
+        "-o",
+        NO_REMOTE_COMMAND,
+    ]
     args += shlex.split(str(host_vars["ansible_ssh_common_args"]))
     if "ansible_ssh_private_key_file" in host_vars:
         args += ["-i", str(Path(host_vars["ansible_ssh_private_key_file"]).expanduser())]
@@ -91,6 +100,11 @@ def whole_lines(output: bytes | None) -> str:
 
 
 def as_root(host: Host, command: str) -> str:
+    """Return a shell command that runs `command` as root with the umask 022, whatever sudo or PAM sets."""
+    return with_sudo(host, f"umask 022; {command}")
+
+
+def with_sudo(host: Host, command: str) -> str:
     """Return a shell command that runs `command` as root, using sudo if the node's SSH user needs it."""
     return f"sudo -n sh -c {shell_quote(command)}" if host.vars["ansible_become"] else command
 

@@ -54,7 +54,7 @@ def fetch_own_files(destination: str, ssh_key: Path | None) -> CommandResult:
         options = [
             *("-o", f"UserKnownHostsFile={home}/known_hosts", "-o", "StrictHostKeyChecking=accept-new"),
             *("-o", "PasswordAuthentication=no", "-o", "KbdInteractiveAuthentication=no"),
-            *("-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR", "-T"),
+            *("-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR", "-o", "RemoteCommand=none", "-T"),
             *(("-i", str(ssh_key), "-o", "IdentitiesOnly=yes") if ssh_key else ()),
         ]
         command = "sh -c " + shell_quote(AS_ROOT.format("python3 -I -"))

@@ -37,6 +37,12 @@
         owner: "{{ base_admin_user }}"
         group: "{{ __base_node.admin.group }}"
         mode: "0600"
+      # Services must be able to enter these directories. Earlier versions created them with the umask of the session.
+      - {path: /etc/cluster, mode: "0755", state: kept}
+      - {path: /etc/systemd/system/nftables.service.d, mode: "0755", state: kept}
+      - {path: /run/cluster, mode: "0755", state: kept}
+      - {path: /run/cluster/applied, mode: "0755", state: kept}
+      - {path: /run/cluster/settings, mode: "0755", state: kept}
   vars:
     __base_node: "{{ __base_state.stdout | from_json }}"
 

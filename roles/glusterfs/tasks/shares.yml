@@ -1,12 +1,12 @@
 ---
 - name: Prepare the brick directories
   ansible.builtin.command:
-    cmd: "{{ __glusterfs_command }} prepare"
+    cmd: "{{ __glusterfs_with_umask }} {{ __glusterfs_command }} prepare"
   changed_when: false # only a new share needs new directories, and the next task reports that change
 
 - name: Create and change the shares
   ansible.builtin.command:
-    cmd: "{{ __glusterfs_command }} {{ 'list' if ansible_check_mode else 'apply' }}"
+    cmd: "{{ __glusterfs_with_umask }} {{ __glusterfs_command }} {{ 'list' if ansible_check_mode else 'apply' }}"
     removes: "{{ __glusterfs_program }}" # the program is missing when `cluster plan` runs before the first `cluster up`
   run_once: true # one node makes the changes for the whole pool
   register: __glusterfs_apply_result
@@ -16,7 +16,7 @@
 
 - name: Rebuild lost bricks
   ansible.builtin.command:
-    cmd: "{{ __glusterfs_command }} restore"
+    cmd: "{{ __glusterfs_with_umask }} {{ __glusterfs_command }} restore"
   register: __glusterfs_restore_result
   throttle: 1 # one node at a time, because a rebuild needs the other bricks
   changed_when: __glusterfs_restore_result.stdout | default('') | length > 0 # the program prints what it changed

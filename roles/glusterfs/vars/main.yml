@@ -6,6 +6,8 @@ __glusterfs_drop_in: /etc/systemd/system/glusterd.service.d/50-cluster.conf
 __glusterfs_program: /usr/local/lib/cluster/glusterfs
 __glusterfs_filter: /usr/local/lib/cluster/glusterfs-filter # see cluster_node/glusterfs/gate.py
 __glusterfs_command: /usr/bin/python3 -IB {{ __glusterfs_program }}
+# Prefix for commands that create directories, which other accounts must be able to enter.
+__glusterfs_with_umask: /bin/sh -c 'umask 022 && exec "$@"' sh
 __glusterfs_reporter: cluster-share-copies
 __glusterfs_reporter_unit: /etc/systemd/system/cluster-share-copies.service
 __glusterfs_reporter_program: /usr/local/lib/cluster/share-copies

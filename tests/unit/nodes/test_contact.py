@@ -86,3 +86,22 @@ def test_the_error_for_each_unusable_node_has_a_hint() -> None:
     assert len(errors) == 4
     assert all(error.hint and error.code == Exit.UNREACHABLE for error in errors)
     assert "{{" not in "".join(error.hint for error in errors)
+
+
+@pytest.mark.parametrize(
+    ("reason", "advice"),
+    [
+        ("sudo: sorry, you must have a tty to run sudo", "Defaults:admin !requiretty"),
+        ("sudo: a password is required", "passwordless sudo"),
+    ],
+)
+def test_the_advice_fits_the_reason_that_sudo_gives(
+    workspace: Workspace, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, reason: str, advice: str
+) -> None:
+    (tmp_path / "sudo").write_text(f"#!/bin/sh\necho '{reason}' >&2; exit 1\n")
+    (tmp_path / "sudo").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    monkeypatch.setattr(contact.ssh, "argv", lambda *_: ["sh", "-c"])
+    [error] = contact.unusable_node_errors({"a": contact.contact_one(workspace, workspace.host("a"), "", "pass")})
+    assert error.why == reason
+    assert advice in error.hint

@@ -6,7 +6,9 @@ from cluster_cli.contract.host import Host
 from cluster_cli.operations.logs import stream
 
 
-@pytest.mark.parametrize(("become", "sent"), [(True, "sudo -n sh -c 'journalctl -f'"), (False, "journalctl -f")])
+@pytest.mark.parametrize(
+    ("become", "sent"), [(True, "sudo -n sh -c 'umask 022; journalctl -f'"), (False, "umask 022; journalctl -f")]
+)
 def test_sudo_is_only_used_if_needed(monkeypatch: pytest.MonkeyPatch, become: bool, sent: str) -> None:  # noqa: FBT001
     monkeypatch.setattr(stream.ssh, "argv", lambda _: ["echo"])
     host = Host(name="web1", address="10.0.0.1", groups=(), vars={"ansible_become": become})

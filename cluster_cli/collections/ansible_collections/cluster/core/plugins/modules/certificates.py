@@ -6,7 +6,7 @@ import os
 import stat
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import folders, ledger
+from ansible_collections.cluster.core.plugins.module_utils import folders, ledger, umask
 
 DOCUMENTATION = r"""
 module: certificates
@@ -233,6 +233,7 @@ def install_authority(text):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "wanted": {"type": "list", "elements": "dict", "required": True, "options": OPTIONS},

@@ -8,6 +8,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 
 DOCUMENTATION = r"""
 module: coordination
@@ -49,6 +50,7 @@ STEPS = ["look", "begin", "start", "withdraw", "join", "trim", "accounts"]
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "engine": {"type": "str", "choices": ["etcd", "zookeeper"], "required": True},

@@ -2,6 +2,7 @@
 """Stop and disable systemd units, and list them in the diff."""
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 
 DOCUMENTATION = r"""
 module: ended_units
@@ -28,6 +29,7 @@ RETURN = r"""# only the common return values"""
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={"names": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True
     )

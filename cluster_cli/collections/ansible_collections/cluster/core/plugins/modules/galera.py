@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.galera_data import (
     DATA,
     data_megabytes,
@@ -280,6 +281,7 @@ def is_group_port_open():
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "members": {"type": "list", "elements": "str", "required": True},

@@ -9,6 +9,7 @@ import time
 import uuid
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, quote_string
 from ansible_collections.cluster.core.plugins.module_utils.recovery_account import RecoveryAccount
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import START_PROPERTY, start_time, unit_state
@@ -327,6 +328,7 @@ class Node:
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "members": {"type": "list", "elements": "str", "required": True},

@@ -17,6 +17,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     permissions,
     ports,
     previous_files,
+    umask,
     unit_comments,
 )
 
@@ -259,6 +260,7 @@ def record_comment_changes(module, versions):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={"files": {"type": "list", "elements": "dict", "required": True, "options": FILE_OPTIONS}},
         supports_check_mode=True,

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.database_accounts import (
     ARGUMENTS,
     DOORBELL,
@@ -186,6 +187,7 @@ def follows_other_site(server, site):
 
 
 def main():
+    umask.reset()
     passwords = {"type": "list", "elements": "str", "default": [], "no_log": True}
     arguments = {**ARGUMENTS, "replication_passwords": passwords, "site": {"type": "str", "default": ""}}
     module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)

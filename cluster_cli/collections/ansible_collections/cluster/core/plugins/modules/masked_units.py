@@ -4,6 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import full_name, systemctl, unit_state
 
 DOCUMENTATION = r"""
@@ -38,6 +39,7 @@ def needed_calls(module, names):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={"names": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True
     )

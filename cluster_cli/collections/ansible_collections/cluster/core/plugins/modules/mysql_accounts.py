@@ -2,6 +2,7 @@
 """Manage the schemas and accounts of a MySQL server, as root over its socket."""
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.database_accounts import (
     ARGUMENTS,
     DOORBELL,
@@ -131,6 +132,7 @@ def require_acknowledgement(module, server):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     server = Server(module)
     if module.check_mode and server.try_query("SELECT 1") is None:  # `cluster plan` before the first run

@@ -12,6 +12,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     network_change,
     network_rollback,
     rollback_timer,
+    umask,
 )
 from ansible_collections.cluster.core.plugins.module_utils.ssh_connection import client_connection
 
@@ -296,6 +297,7 @@ def networkd_errors(module):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "interfaces": {"type": "list", "elements": "dict", "required": True, "options": INTERFACE_OPTIONS},

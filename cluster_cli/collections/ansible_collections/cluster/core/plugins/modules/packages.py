@@ -5,7 +5,7 @@ The action plugin of the same name runs this module only if a package is missing
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import apt, dpkg, ledger
+from ansible_collections.cluster.core.plugins.module_utils import apt, dpkg, ledger, umask
 
 DOCUMENTATION = r"""
 module: packages
@@ -83,6 +83,7 @@ def install(module, wanted):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(argument_spec={"name": {"type": "list", "elements": "str", "required": True}})
     wanted = module.params["name"]
     if invalid := [name for name in wanted if name.endswith("-")]:  # apt-get would remove the package

@@ -5,6 +5,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 
 DOCUMENTATION = r"""
 module: redis
@@ -40,6 +41,7 @@ PROGRAM = "/usr/local/lib/cluster/redis"
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "str", "required": True},

@@ -5,6 +5,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 
 DOCUMENTATION = r"""
 module: replication
@@ -48,6 +49,7 @@ READ_ONLY_STEPS = ("look", "progress", "healthy")
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "members": {"type": "list", "elements": "str", "required": True},

@@ -7,6 +7,7 @@ import traceback
 from contextlib import redirect_stderr, redirect_stdout
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 
 DOCUMENTATION = r"""
 module: run_program
@@ -71,6 +72,7 @@ def run(source: str, arguments: list[str]) -> tuple[int, str, str]:
 
 
 def main() -> None:
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "source": {"type": "str", "required": True},

@@ -5,6 +5,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.running_settings import ARGUMENTS, Server, diff_settings
 from ansible_collections.cluster.core.plugins.module_utils.time_zones import TimeZones
 
@@ -47,6 +48,7 @@ def save_pending(path, settings):
 
 
 def main():
+    umask.reset()
     extra_arguments = {"pending": {"type": "path", "required": True}, "time_zone": {"type": "str", "default": ""}}
     module = AnsibleModule(argument_spec={**ARGUMENTS, **extra_arguments}, supports_check_mode=True)
     server = Server(module)

@@ -6,7 +6,7 @@ import shlex
 import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import text_files
+from ansible_collections.cluster.core.plugins.module_utils import text_files, umask
 from ansible_collections.cluster.core.plugins.module_utils.running_settings import (
     ARGUMENTS,
     Server,
@@ -193,6 +193,7 @@ def failure_message(unit, changed, reason, is_healthy):
 
 
 def main():
+    umask.reset()
     required_str = {"type": "str", "required": True}
     module = AnsibleModule(
         argument_spec={

@@ -4,6 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import umask
 
 DOCUMENTATION = r"""
 module: signing_requests
@@ -67,6 +68,7 @@ def create_request(path):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={"names": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True
     )

@@ -12,6 +12,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     accepted_services,
     initial_state,
     ledger,
+    umask,
     unlisted_files,
 )
 from ansible_collections.cluster.core.plugins.module_utils.remaining_data import describe_remaining
@@ -210,6 +211,7 @@ def restore_services(module, units, changes):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={"restart_previous": {"type": "bool", "default": True}}, supports_check_mode=True
     )
