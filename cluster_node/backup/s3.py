@@ -21,6 +21,9 @@ from cluster_node.backup.s3_signature import signed_headers
 PROBE_OBJECT = "probe"  # name of the object that tests write access; it is stored next to restic's objects
 DEFAULT_REGION = "us-east-1"  # used to sign requests if the settings name no region
 NOT_FOUND_CODES = {"NoSuchKey", ""}  # error codes for a missing object; some stores send no code
+RETRY_DELAYS = (1, 2, 4, 8)  # seconds
+TEMPORARY_STATUSES = (408, 429, 500, 502, 503, 504)
+DROPPED_CONNECTION = (ConnectionResetError, BrokenPipeError, ssl.SSLEOFError, http.client.IncompleteRead)
 
 
 class Bucket:
@@ -63,11 +66,24 @@ class Bucket:
 
     def request(self, method: str, name: str, body: bytes = b"") -> Response:
         """Send a request for an object. If no region is configured, retry with the region named in the error."""
-        response = self.send(method, name, body)
+        response = self.send_with_retries(method, name, body)
         if response.code == "AuthorizationHeaderMalformed" and response.region and not self.s3["region"]:
             self.region = response.region
-            response = self.send(method, name, body)
+            response = self.send_with_retries(method, name, body)
         return response
+
+    def send_with_retries(self, method: str, name: str, body: bytes) -> Response:
+        """Send a request. Repeat it if the store is overloaded, has an internal error or drops the connection."""
+        for seconds in RETRY_DELAYS:
+            try:
+                response = self.send(method, name, body)
+                if response.status not in TEMPORARY_STATUSES and response.code != "RequestTimeout":
+                    return response
+            except StoreError as error:
+                if not isinstance(error.__cause__, DROPPED_CONNECTION):
+                    raise
+            time.sleep(seconds)
+        return self.send(method, name, body)
 
     def send(self, method: str, name: str, body: bytes) -> Response:
         """Send one signed request. Raises StoreError if the store does not respond."""

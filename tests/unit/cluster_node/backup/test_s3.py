@@ -36,12 +36,15 @@ class FakeS3(BaseHTTPRequestHandler):
 
     responses: dict[str, tuple[int, str, str]]
     asked: list[tuple[str, str, str]]  # method, path, authorization
+    failures: list[tuple[int, str, str]]  # sent before `responses`; the status 0 closes the connection
     date = ""
 
     def answer(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.asked.append((self.command, self.path, self.headers["Authorization"]))
-        status, code, extra = self.responses[self.command]
+        status, code, extra = self.failures.pop() if self.failures else self.responses[self.command]
+        if not status:
+            return
         body = f"<Error><Code>{code}</Code><Message>So it is.</Message>{extra}</Error>".encode() if code else b""
         self.send_response_only(status)
         self.send_header("Date", self.date or format_datetime(datetime.now(UTC), usegmt=True))
@@ -70,9 +73,12 @@ def write_certificate(folder: Path) -> Path:
 
 
 @pytest.fixture
-def store(tmp_path: Path) -> Iterator[tuple[s3.Bucket, type[FakeS3]]]:
+def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[s3.Bucket, type[FakeS3]]]:
     """Run a fake S3 store, and return its bucket and its request handler class."""
-    handler = type("Handler", (FakeS3,), {"responses": {"GET": (404, "NoSuchKey", "")}, "asked": []})
+    monkeypatch.setattr(s3, "RETRY_DELAYS", (0, 0))
+    handler = type(
+        "Handler", (FakeS3,), {"responses": {"GET": (404, "NoSuchKey", "")}, "asked": [], "failures": []}
+    )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(write_certificate(tmp_path))
     with HTTPServer(("127.0.0.1", 0), handler) as server:
@@ -98,6 +104,17 @@ def error_message(bucket: s3.Bucket, method: str = "has_repository") -> str:
     with pytest.raises(RefusedError) as raised:
         getattr(bucket, method)()
     return str(raised.value).removeprefix(f"S3 store {bucket.s3['endpoint']}: ")
+
+
+@pytest.mark.parametrize("failure", [(503, "SlowDown"), (500, "InternalError"), (429, ""), (0, "")])
+def test_a_temporary_failure_is_retried(store: tuple[s3.Bucket, type[FakeS3]], failure: tuple[int, str]) -> None:
+    bucket, handler = store
+    handler.responses = {"GET": (200, "", ""), "PUT": (200, "", "")}
+    handler.failures = [(*failure, "")] * 2
+    assert bucket.has_repository()
+    handler.failures = [(*failure, "")] * 2
+    bucket.check_writable()
+    assert len(handler.asked) == 6
 
 
 def test_a_repository_is_detected_by_its_config_object(store: tuple[s3.Bucket, type[FakeS3]]) -> None:
