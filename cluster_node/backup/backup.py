@@ -2,6 +2,9 @@
 
 A snapshot counts as a backup only if its tags say that it is complete. A "copy" is a full or incremental backup of
 a database's data files.
+
+restic 0.17 and later cannot change tags while any backup is running. The tags are then stored in a "record": a
+small second snapshot whose tag `data:ID` names the snapshot to which its other tags apply.
 """
 
 import base64
@@ -13,11 +16,12 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 
-COMPLETE, META_PREFIX, PROVEN = "whole", "meta:", "proven"  # tags
+COMPLETE, META_PREFIX, PROVEN, DATA_PREFIX = "whole", "meta:", "proven", "data:"  # tags
 FULL, INCREMENTAL, BINLOGS, RESTORED = "full", "incremental", "binlogs", "restored"
 # The kinds of backups that contain no database: the control machine's files, and the files of nodes.
 CLUSTER, FILES = "cluster", "files"
 COPY_KINDS = (FULL, INCREMENTAL)
+RESTIC_FIELDS = ("snapshot", "records")  # the fields of a backup that only locate it in the repository
 Snapshot = tuple[str, Sequence[str]]  # id and tags
 
 
@@ -51,6 +55,7 @@ class Backup:
         files: For the kind `files`, the name of the file set (a list of paths, or a service's snapshot).
         proven: Whether a restore test of this backup succeeded.
         snapshot: The id of the restic snapshot that holds this backup.
+        records: The ids of the records that add tags to that snapshot.
     """
 
     id: str
@@ -78,6 +83,12 @@ class Backup:
     files: str = ""
     proven: bool = False
     snapshot: str = ""
+    records: tuple[str, ...] = ()
+
+    @property
+    def snapshots(self) -> tuple[str, ...]:
+        """The ids of all restic snapshots that belong to this backup."""
+        return (*self.records, self.snapshot)
 
 
 def format_id_time(timestamp: float) -> str:
@@ -87,7 +98,7 @@ def format_id_time(timestamp: float) -> str:
 
 def backup_tags(backup: Backup) -> list[str]:
     """Return the tags of a complete backup. The fields are Base64-encoded, because tags cannot contain commas."""
-    fields = {name: value for name, value in asdict(backup).items() if name not in ("snapshot", "proven")}
+    fields = {name: value for name, value in asdict(backup).items() if name not in (*RESTIC_FIELDS, "proven")}
     encoded = base64.urlsafe_b64encode(json.dumps(fields, separators=(",", ":")).encode()).decode()
     file_tags = [f"files:{backup.files}", f"node:{backup.node}"] if backup.kind == FILES else []
     return [COMPLETE, f"database:{backup.database}", f"kind:{backup.kind}", *file_tags, META_PREFIX + encoded]
@@ -95,23 +106,47 @@ def backup_tags(backup: Backup) -> list[str]:
 
 def unfinished_tags(backup: Backup, run_id: str) -> list[str]:
     """Return the tags of a backup that is still being written. `run_id` is a random id of this attempt."""
+    return ["part", f"run:{run_id}", *owner_tags(backup)]
+
+
+def owner_tags(backup: Backup) -> list[str]:
+    """Return the tags by which a job finds the leftovers of its earlier runs."""
     file_tags = [f"files:{backup.files}"] if backup.kind == FILES else []
-    return ["part", f"database:{backup.database}", f"kind:{backup.kind}", f"run:{run_id}", *file_tags]
+    return [f"database:{backup.database}", f"kind:{backup.kind}", *file_tags]
 
 
 def parse_snapshots(snapshots: Iterable[Mapping[str, Any]]) -> tuple[list[Backup], list[Snapshot]]:
     """Split the rows of `restic snapshots --json` into backups (oldest first) and all other snapshots."""
-    backups, others = [], []
-    for row in snapshots:
-        tags = row.get("tags") or []
-        encoded = next((item.removeprefix(META_PREFIX) for item in tags if item.startswith(META_PREFIX)), "")
-        if COMPLETE in tags and encoded:
+    backups, others = list[Backup](), list[Snapshot]()
+    for row, *records in with_records(list(snapshots)):
+        tags = [tag for member in (row, *records) for tag in member.get("tags") or ()]
+        encoded = tag_value(tags, META_PREFIX)
+        if COMPLETE in tags and encoded and not tag_value(row.get("tags") or (), DATA_PREFIX):
             fields = json.loads(base64.urlsafe_b64decode(encoded))
             fields = {name: value for name, value in fields.items() if name in Backup.__dataclass_fields__}
-            backups.append(replace(Backup(**fields), snapshot=row["id"], proven=PROVEN in tags))
+            record_ids = tuple(record["id"] for record in records)
+            backups.append(
+                replace(Backup(**fields), snapshot=row["id"], records=record_ids, proven=PROVEN in tags)
+            )
         else:
             others.append((row["id"], tags))
     return sorted(backups, key=lambda item: item.at), others
+
+
+def with_records(rows: Sequence[Mapping[str, Any]]) -> list[list[Mapping[str, Any]]]:
+    """Return each snapshot, followed by its records. A record whose snapshot is missing stands alone."""
+    groups = {row["id"]: [row] for row in rows}
+    current_ids = {row["original"]: row["id"] for row in rows if "original" in row}  # `restic copy` changes ids
+    for row in rows:
+        data_id = tag_value(row.get("tags") or (), DATA_PREFIX)
+        if group := groups.get(current_ids.get(data_id, data_id)):
+            group += groups.pop(row["id"])
+    return list(groups.values())
+
+
+def tag_value(tags: Iterable[str], prefix: str) -> str:
+    """Return the rest of the first tag that has a prefix, or "" if there is no such tag."""
+    return next((tag.removeprefix(prefix) for tag in tags if tag.startswith(prefix)), "")
 
 
 def unfinished_snapshots(others: Iterable[Snapshot], database: str, kinds: Iterable[str]) -> list[str]:

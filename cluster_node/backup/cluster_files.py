@@ -37,12 +37,18 @@ def store(settings: Settings, repository: Repository) -> dict[str, Any]:
         versions = select_backups(backups, "", CLUSTER)
         if versions and versions[-1].plain == files["digest"]:
             record_version(versions[-1])
+            forget_old_versions(repository, versions)
             return {"id": versions[-1].id, "new": False}
         repository.forget(unfinished_snapshots(others, "", (CLUSTER,)))
         stored = store_version(settings, repository, files)
         record_version(stored)
-        repository.forget([version.snapshot for version in [*versions, stored][:-VERSIONS_TO_KEEP]])
+        forget_old_versions(repository, [*versions, stored])
         return {"id": stored.id, "new": True}
+
+
+def forget_old_versions(repository: Repository, versions: list[Backup]) -> None:
+    """Remove the oldest versions. `cluster up` must not wait for a busy repository, so the next call retries."""
+    repository.forget([snapshot for version in versions[:-VERSIONS_TO_KEEP] for snapshot in version.snapshots])
 
 
 def store_version(settings: Settings, repository: Repository, files: dict[str, str]) -> Backup:

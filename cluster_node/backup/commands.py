@@ -19,7 +19,7 @@ from cluster_node.backup import (
     snapshot_proof,
     statement_search,
 )
-from cluster_node.backup.backup import COPY_KINDS, FULL, INCREMENTAL, RESTORED, Backup
+from cluster_node.backup.backup import COPY_KINDS, FULL, INCREMENTAL, RESTIC_FIELDS, RESTORED, Backup
 from cluster_node.backup.catalogue import binlogs_after, copy_chain, latest_copy, replay_start
 from cluster_node.backup.cleanup import delete_expired
 from cluster_node.backup.copies import make_copy
@@ -112,7 +112,9 @@ def summarize_backup(backup: Backup) -> Result:
 def list_backups(settings: Settings) -> Result:
     """Return all backups, and the results of the last runs."""
     backups, others = Repository(settings).snapshots()
-    rows = [{name: value for name, value in asdict(backup).items() if name != "snapshot"} for backup in backups]
+    rows = [
+        {name: value for name, value in asdict(backup).items() if name not in RESTIC_FIELDS} for backup in backups
+    ]
     return {
         "node": settings["node"],
         "store": settings["store"],

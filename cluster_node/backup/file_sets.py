@@ -12,7 +12,7 @@ from typing import IO, Any
 
 from cluster_node.backup import results
 from cluster_node.backup.backup import FILES, Backup, format_id_time
-from cluster_node.backup.cleanup import last_proven_copy
+from cluster_node.backup.cleanup import delete_selected, last_proven_copy
 from cluster_node.backup.histories import select_backups
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import FileSet, Settings, hold_lock
@@ -27,11 +27,12 @@ def fetch(settings: Settings, file_set: FileSet, repository: Repository) -> dict
         _, others = repository.snapshots()
         repository.forget([snapshot for snapshot, tags in others if f"files:{name}" in tags])
         copies = (copy_snapshot if is_snapshot(file_set) else copy_all)(settings, file_set, repository)
-        expired = delete_expired(settings, file_set, repository)
         totals = {key: sum(getattr(copy, key) for copy in copies) for key in ("bytes", "stored", "seconds")}
         slowest = results.summarize_backup(max(copies, key=lambda copy: copy.seconds))
         results.update(name, FILES, good={**slowest, **totals}, bad=None)
-        return {"ids": [copy.id for copy in copies], **totals, "gone": expired}
+        expired = delete_selected(repository, lambda: select_expired(settings, file_set, repository))
+        summaries = [results.summarize_backup(copy) for copy in copies]
+        return {"ids": [copy.id for copy in copies], "copies": summaries, **totals, "gone": expired}
 
 
 def is_snapshot(file_set: FileSet) -> bool:
@@ -82,8 +83,8 @@ def copy_from(settings: Settings, file_set: FileSet, repository: Repository, nod
     return backup
 
 
-def delete_expired(settings: Settings, file_set: FileSet, repository: Repository) -> list[str]:
-    """Delete the copies that the retention policy does not keep, and return their ids.
+def select_expired(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
+    """Return the copies that the retention policy does not keep.
 
     If the files are copied from each node, the policy applies to each node separately. The snapshot that last
     passed a restore test is kept until another snapshot passes.
@@ -93,13 +94,9 @@ def delete_expired(settings: Settings, file_set: FileSet, repository: Repository
     for node in {"" if is_snapshot(file_set) else copy.node for copy in list_copies(backups, name)}:
         tags = [f"files:{name}", *([f"node:{node}"] if node else []), f"kind:{FILES}"]
         kept_snapshots = repository.snapshots_to_keep(tags, settings["keep"])
-        expired += [copy for copy in list_copies(backups, name, node) if copy.snapshot not in kept_snapshots]
+        expired += [copy for copy in list_copies(backups, name, node) if kept_snapshots.isdisjoint(copy.snapshots)]
     proven_ids = last_proven_copy(name)
-    expired = [copy for copy in expired if copy.id not in proven_ids]
-    if not expired or not repository.forget([copy.snapshot for copy in expired]):
-        return []
-    repository.prune()
-    return [copy.id for copy in expired]
+    return [copy for copy in expired if copy.id not in proven_ids]
 
 
 def list_copies(backups: Iterable[Backup], name: str, node: str = "") -> list[Backup]:
@@ -140,7 +137,16 @@ def verify(_settings: Settings, file_set: FileSet, repository: Repository) -> di
     for copy in last_copies(backups, file_set):
         try:
             with repository.open_backup(copy) as stream, stream.tar() as tar:
-                counts[copy.node] = sum(1 for _ in tar)
+                counts[copy.node] = count_members(tar)
         except tarfile.TarError as error:
             raise RefusedError(f"{copy.id} cannot be unpacked: {error}") from error
     return {"files": counts}
+
+
+def count_members(tar: tarfile.TarFile) -> int:
+    """Return the number of files in an archive. The memory that this needs does not grow with that number."""
+    count = 0
+    while tar.next():
+        count += 1
+        tar.members.clear()  # type: ignore[attr-defined]  # tarfile keeps every member, even of a stream
+    return count

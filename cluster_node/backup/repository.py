@@ -5,7 +5,9 @@ import json
 import os
 import re
 import subprocess
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+import sys
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import cached_property
@@ -15,12 +17,14 @@ from cluster_node.backup.backup import (
     BINLOGS,
     CLUSTER,
     COMPLETE,
+    DATA_PREFIX,
     FILES,
     PROVEN,
     RESTORED,
     Backup,
     Snapshot,
     backup_tags,
+    owner_tags,
     parse_snapshots,
     unfinished_tags,
 )
@@ -38,12 +42,17 @@ SUFFIXES = {"mariadb": "xbstream", "mysql": "tar"}  # file name suffix of a data
 # From this version on, restic locks the repository to change tags (restic pull request 4709).
 TAG_LOCK_VERSION = (0, 17)
 LOCK_TIMEOUT = "6h"
+RECORD_FILE = "record.txt"
 MAX_IDS = 1000  # snapshot ids per restic command, because the system limits the size of all arguments
 PIPE_SIZE = 1 << 20  # size of the pipe to restic; this is the maximum for an unprivileged user (pipe(7))
 
 
 class RepositoryError(RefusedError):
     """A failed restic command, or a damaged repository."""
+
+
+class LockedError(RepositoryError):
+    """Another restic process holds a lock that conflicts with a command."""
 
 
 class Repository:
@@ -73,7 +82,8 @@ class Repository:
         process = self.start(*args, stdout=subprocess.PIPE, stdin=subprocess.DEVNULL)
         output, errors = process.communicate()
         if process.returncode != 0:
-            raise RepositoryError(explain_error(args[0], errors.decode(errors="replace")))
+            error_class = LockedError if b"repository is already locked" in errors else RepositoryError
+            raise error_class(explain_error(args[0], errors.decode(errors="replace")))
         return output.decode(errors="replace")
 
     @cached_property
@@ -115,10 +125,16 @@ class Repository:
         `run_id` is a random id of this attempt. restic creates a snapshot even if the stream was interrupted, so
         the snapshot counts as a backup only after `commit` is called.
         """
+        return replace(backup, **self.store(file_name(backup), chunks, unfinished_tags(backup, run_id)))
+
+    def store(
+        self, name: str, chunks: Iterable[bytes | memoryview], tags: Sequence[str], *options: str
+    ) -> dict[str, Any]:
+        """Store one file in a new snapshot. Return the fields `snapshot`, `bytes`, `digest` and `stored`."""
         self.location.check_writable()
-        args = ["backup", "--json", "--stdin", "--stdin-filename", file_name(backup)]
+        args = ["backup", "--json", "--stdin", "--stdin-filename", name, *options]
         args += ["--host", self.settings["cluster"], *self.lock_options]
-        args += [arg for tag in unfinished_tags(backup, run_id) for arg in ("--tag", tag)]
+        args += [arg for tag in tags for arg in ("--tag", tag)]
         with hold_lock(LOCK, shared=True):
             process = self.start(*args, stdin=subprocess.PIPE, stdout=subprocess.PIPE, pipesize=PIPE_SIZE)
             output = OutputReader(process)
@@ -127,37 +143,64 @@ class Repository:
                 raise RepositoryError(explain_error("backup", output.text("stderr")))
         summary = json.loads(output.text("stdout").strip().splitlines()[-1])
         stored = summary.get("data_added", 0)
-        return replace(backup, snapshot=summary["snapshot_id"], bytes=size, digest=digest, stored=stored)
+        return {"snapshot": summary["snapshot_id"], "bytes": size, "digest": digest, "stored": stored}
 
     def commit(self, backup: Backup) -> None:
         """Mark a backup as complete. Until then, restores ignore its snapshot."""
-        self.tag([arg for tag in backup_tags(backup) for arg in ("--set", tag)], [backup])
+        tags = backup_tags(backup)
+        if not self.change_tags(backup, "--set", tags):
+            self.put_record(backup, tags)
 
     def mark_proven(self, backups: Sequence[Backup]) -> None:
         """Record that a restore test of these backups succeeded."""
-        if backups:  # without an id, restic would change all snapshots
-            self.tag(["--add", PROVEN], backups)
+        for backup in backups:
+            # A change of tags gives a snapshot a new id, which its records would not know.
+            if backup.records or not self.change_tags(backup, "--add", [PROVEN]):
+                self.put_record(backup, [PROVEN, *owner_tags(backup)])
 
-    def tag(self, args: Sequence[str], backups: Iterable[Backup]) -> None:
-        """Change the tags of backups. `args` are the options for `restic tag`."""
-        # Keep `prune` from running meanwhile. This program's shared lock is used for that, because taking restic's
-        # own lock would mean waiting for every running backup.
-        with hold_lock(LOCK, shared=True):
+    def change_tags(self, backup: Backup, option: str, tags: Sequence[str]) -> bool:
+        """Run `restic tag` with an option for each tag. Return False if a running backup prevents that."""
+        args = [arg for tag in tags for arg in (option, tag)]
+        with hold_lock(LOCK, shared=True):  # keeps `prune` from running meanwhile
             if self.lock_options:
                 self.run("unlock")  # removes locks of killed processes
-            self.run("tag", *(self.lock_options or ["--no-lock"]), *args, *(backup.snapshot for backup in backups))
+            try:
+                self.run("tag", *([] if self.lock_options else ["--no-lock"]), *args, backup.snapshot)
+            except LockedError:
+                return False
+        return True
 
-    def forget(self, snapshots: Sequence[str]) -> bool:
-        """Remove snapshots, or return False if the repository is busy. The next `prune` deletes their data."""
+    def put_record(self, backup: Backup, tags: Sequence[str]) -> None:
+        """Store tags for a backup in a record (see backup.py). It gets the backup's time, for the retention."""
+        started = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(backup.at))
+        text = f"The data of {backup.id} is in the snapshot {backup.snapshot}.\n"
+        self.store(RECORD_FILE, [text.encode()], [DATA_PREFIX + backup.snapshot, *tags], "--time", started)
+
+    def forget(self, snapshots: Sequence[str]) -> None:
+        """Remove leftovers, unless the repository is busy. The next `prune` deletes their data."""
         if snapshots:
             try:
                 with hold_lock(LOCK, wait=False):
-                    self.run("unlock")
-                    for first in range(0, len(snapshots), MAX_IDS):
-                        self.run("forget", *snapshots[first : first + MAX_IDS])
+                    self.remove_snapshots(snapshots)
             except BusyError:
-                return False
-        return True
+                print(f"the repository is busy; a later run removes {len(snapshots)} snapshots", file=sys.stderr)
+
+    def delete(self, select: Callable[[], list[Backup]]) -> list[Backup]:
+        """Delete the backups that `select` returns, with their data, and return them. Wait for running jobs."""
+        if not select():
+            return []
+        print("expired backups are deleted as soon as no other job uses the repository", file=sys.stderr)
+        with hold_lock(LOCK):
+            backups = select()  # the jobs that ran meanwhile may have changed the selection, or its ids
+            self.remove_snapshots([snapshot for backup in backups for snapshot in backup.snapshots])
+            self.run("prune")
+        return backups
+
+    def remove_snapshots(self, snapshots: Sequence[str]) -> None:
+        """Run `restic forget`. The caller holds the exclusive lock."""
+        self.run("unlock")
+        for first in range(0, len(snapshots), MAX_IDS):
+            self.run("forget", *snapshots[first : first + MAX_IDS])
 
     def snapshots_to_keep(self, with_tags: Sequence[str], policy: Mapping[str, int]) -> set[str]:
         """Return the ids of the snapshots that the retention policy keeps. Nothing is deleted.
@@ -169,12 +212,6 @@ class Repository:
         output = self.run("forget", "--dry-run", "--no-lock", "--json", *args).strip()
         groups = json.loads(output.splitlines()[-1]) if output else []
         return {row["id"] for group in groups or [] for row in group["keep"] or []}
-
-    def prune(self) -> None:
-        """Delete data that no snapshot uses."""
-        with hold_lock(LOCK):
-            self.run("unlock")
-            self.run("prune")
 
     def check(self) -> None:
         """Read and check all data. Raises RepositoryError if something is damaged."""

@@ -83,7 +83,9 @@ RESTIC_STEPS = """\
   restic snapshots --tag whole                                  lists the backups. Their tags are database:NAME and
                                                                 kind:KIND (full, incremental or binlogs). The tag
                                                                 kind:restored marks a restore. Do not combine
-                                                                backups from before and after a restore
+                                                                backups from before and after a restore. If a
+                                                                snapshot has a tag data:ID, its file is in the
+                                                                snapshot ID, so give ID to `restic dump`
   restic dump --tag whole,kind:cluster latest /cluster.vault > cluster.vault
   ansible-vault decrypt --vault-password-file FILE --output - cluster.vault | tar -xz
                                                                 FILE contains the recovery key. The topology is

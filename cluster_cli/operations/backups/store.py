@@ -3,7 +3,6 @@
 The repository can be in a local directory, on an SFTP server, or in an S3 bucket.
 """
 
-import base64
 import json
 import os
 import shutil
@@ -20,9 +19,9 @@ from cluster_cli.operations.backups.bundle import Bundle
 from cluster_cli.operations.backups.own_files import decrypt_bundle
 from cluster_cli.operations.backups.recovery_sheet import OWN_FILES_KEY, Keys
 from cluster_cli.topology.backup import OWN_FILES
+from cluster_node.backup.backup import CLUSTER, parse_snapshots
 
 SFTP_PREFIX = "sftp:"
-META_PREFIX = "meta:"
 # The files and directories of a repository to copy. The directory `locks` is left out, because it could contain
 # stale locks.
 REPOSITORY_PARTS = ("config", "keys", "snapshots", "index", "data")
@@ -186,10 +185,7 @@ def refuse_unreadable_bucket(source: Source, error: str) -> None:
 
 def newest_bundle(source: Source, key: str, recovery: str, snapshots: list[Mapping[str, Any]]) -> Bundle:
     """Return the newest complete backup of the cluster's own files (topology, secrets and keys)."""
-    complete = [row for row in snapshots if {"whole", f"kind:{OWN_FILES}"} <= set(row.get("tags") or ())]
-    versions = sorted(
-        ((snapshot_metadata(row), row["id"]) for row in complete), key=lambda version: float(version[0]["at"])
-    )
+    versions = [backup for backup in parse_snapshots(snapshots)[0] if backup.kind == CLUSTER]
     if not versions:
         raise ClusterError(
             "the cluster's own files are not in this repository",
@@ -197,16 +193,9 @@ def newest_bundle(source: Source, key: str, recovery: str, snapshots: list[Mappi
             why="the repository is from before these files were included in backups, or this copy is incomplete",
             hint="use another copy, or restore the databases manually, as described on the recovery sheet",
         )
-    meta, snapshot = versions[-1]
-    process = run_restic(source, key, "dump", snapshot, f"/{OWN_FILES}.vault")
+    newest = versions[-1]
+    process = run_restic(source, key, "dump", newest.snapshot, f"/{OWN_FILES}.vault")
     if process.returncode != 0:
         message, hint = "the cluster's own files cannot be read", "use another copy of the repository"
-        raise ClusterError(message, where=meta["id"], why=restic_error(process), hint=hint)
-    return decrypt_bundle(process.stdout, recovery, meta["plain"], meta["id"])
-
-
-def snapshot_metadata(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Decode the metadata in the tags of a restic snapshot (see cluster_node/backup/backup.py)."""
-    encoded = next(tag.removeprefix(META_PREFIX) for tag in row["tags"] if tag.startswith(META_PREFIX))
-    metadata: dict[str, Any] = json.loads(base64.urlsafe_b64decode(encoded))
-    return metadata
+        raise ClusterError(message, where=newest.id, why=restic_error(process), hint=hint)
+    return decrypt_bundle(process.stdout, recovery, newest.plain, newest.id)

@@ -33,15 +33,16 @@ class FakeRepository:
         self.forget([backup.snapshot])
         self.rows.append({"id": backup.snapshot, "tags": backup_tags(backup)})
 
-    def forget(self, snapshots: list[str]) -> bool:
+    def forget(self, snapshots: list[str]) -> None:
         self.rows = [row for row in self.rows if row["id"] not in snapshots]
-        return True
 
     def snapshots_to_keep(self, _tags: list[str], _keep: Any) -> set[str]:
         return {row["id"] for row in self.rows} if self.kept_snapshots is None else self.kept_snapshots
 
-    def prune(self) -> None:
-        pass
+    def delete(self, select: Any) -> list[Backup]:
+        backups: list[Backup] = select()
+        self.forget([backup.snapshot for backup in backups])
+        return backups
 
     def mark_proven(self, backups: list[Backup]) -> None:
         snapshots = {backup.snapshot for backup in backups}

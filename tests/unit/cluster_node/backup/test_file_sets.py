@@ -3,6 +3,7 @@
 import io
 import json
 import tarfile
+import tracemalloc
 from pathlib import Path
 from typing import Any
 
@@ -78,10 +79,7 @@ def test_interrupted_copy_is_not_a_backup(repository: FakeRepository, monkeypatc
     assert [backup.node for backup in backups] == ["web2", "web1", "web2"]
     assert others == []
     repository.kept_snapshots = {backups[1].snapshot, backups[2].snapshot}
-    with monkeypatch.context() as busy:
-        busy.setattr(repository, "forget", lambda _: False)
-        assert file_sets.delete_expired(SETTINGS, FILE_SET, repository) == []
-    assert file_sets.delete_expired(SETTINGS, FILE_SET, repository) == [backups[0].id]
+    assert file_sets.select_expired(SETTINGS, FILE_SET, repository) == [backups[0]]
 
 
 def test_interrupted_copy_is_retried(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -112,3 +110,14 @@ def test_a_snapshot_comes_from_the_first_node_that_can_write_one(
     fake_nodes(monkeypatch, {"web1": "it is full", "web2": "it does not answer"})
     with pytest.raises(RefusedError, match="it is full; it does not answer"):
         file_sets.fetch(SETTINGS, snapshots, repository)
+
+
+def test_many_files_are_counted_in_little_memory() -> None:
+    stream = io.BytesIO(tarfile.TarInfo("page").tobuf() * 2000 + bytes(1024))
+    tracemalloc.start()
+    with tarfile.open(fileobj=stream, mode="r|") as tar:
+        count = file_sets.count_members(tar)
+    _, peak = tracemalloc.get_traced_memory()
+    tracemalloc.stop()
+    assert count == 2000
+    assert peak < 300_000

@@ -45,7 +45,7 @@ def test_the_last_tested_snapshot_does_not_expire(
     assert repository.snapshots()[0][0].proven
     assert results.read()["databases"]["sessions"]["proof"]["good"]["compared"] == 2
     repository.kept_snapshots = set()
-    assert file_sets.delete_expired({"keep": {}}, SNAPSHOTS, repository) == []
+    assert file_sets.select_expired({"keep": {}}, SNAPSHOTS, repository) == []
 
 
 def test_a_failed_test_names_the_snapshot(
