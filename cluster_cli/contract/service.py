@@ -39,6 +39,9 @@ class Role:
     Attributes:
         units: The systemd units that must run.
         metrics: The paths of the files to which the role's programs write metrics, in Prometheus's text format.
+        disables: The services of packages that the role keeps from starting, with a drop-in named 50-cluster.conf.
+            If one is in use, `cluster up` asks, and then stops it.
+        conflicts: The services that must not be in use when the role is set up. `cluster up` refuses otherwise.
     """
 
     name: str
@@ -46,6 +49,8 @@ class Role:
     packages: tuple[str, ...] = ()
     units: tuple[str, ...] = ()
     metrics: tuple[str, ...] = ()
+    disables: tuple[str, ...] = ()
+    conflicts: tuple[str, ...] = ()
 
 
 def no_items(*_: object) -> tuple[()]:

@@ -20,6 +20,8 @@ def show_replaced(replaced: Sequence[ReplacedService], *, err: bool = False) -> 
         click.echo(paint("Services in use that `up` will replace, stop or block:", bold=True), err=err)
     for service in replaced:
         click.echo("\n".join(f"  {line}" for line in str(service).splitlines()), err=err)
+        if service.refused:
+            click.echo("      `up` refuses to run until it is moved or stopped", err=err)
 
 
 def run_with_consent(run: Callable[[Consent], T], consent: Consent, *, may_ask: bool) -> T:

@@ -32,6 +32,11 @@ class Consent:
         return self.everything or not replaced.asks or replaced in self.shown
 
 
+def listing(replaced: Sequence[ReplacedService]) -> str:
+    """Return the services as the reason of an error."""
+    return "\n         ".join("\n".join(map(str, replaced)).splitlines())
+
+
 class ServicesInUseError(ClusterError):
     """Services in use would be replaced without consent."""
 
@@ -40,7 +45,7 @@ class ServicesInUseError(ClusterError):
         super().__init__(
             f"{subject} would be replaced, stopped or blocked; nothing was changed",
             where=", ".join(dict.fromkeys(service.node for service in replaced)),
-            why="\n         ".join("\n".join(map(str, replaced)).splitlines()),
+            why=listing(replaced),
             hint=f"to keep the services, follow the advice above. To replace them, run `cluster up {OPTION}`. "
             "You can restore them with `cluster down`",
             code=Exit.SERVICES_IN_USE,
@@ -49,7 +54,20 @@ class ServicesInUseError(ClusterError):
 
 
 def require_consent(consent: Consent, replaced: Sequence[ReplacedService]) -> None:
-    """Raise ServicesInUseError if the consent does not cover all of these services."""
+    """Raise ServicesInUseError if the consent does not cover all of these services.
+
+    Raises ClusterError if one of them cannot be replaced at all.
+    """
+    if refused := [service for service in replaced if service.refused]:
+        listed = [service for service in replaced if service.refused or not consent.covers(service)]
+        raise ClusterError(
+            "the cluster cannot be set up next to a service in use; nothing was changed",
+            where=", ".join(dict.fromkeys(service.node for service in refused)),
+            why=listing(listed),
+            hint=f"move or stop {', '.join(dict.fromkeys(service.service for service in refused))} yourself, as "
+            f"advised above. {OPTION} does not do that",
+            code=Exit.SERVICES_IN_USE,
+        )
     if missing := [service for service in replaced if not consent.covers(service)]:
         raise ServicesInUseError(missing)
 

@@ -12,7 +12,7 @@ from cluster_cli.base.events import Step
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_cli.operations.existing import data_machines, databases, releases, services
+from cluster_cli.operations.existing import data_machines, databases, releases, servers, services
 from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
@@ -67,8 +67,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
     Raises ClusterError if data would be lost, or if a node does not respond.
     """
     workspace = run.workspace
-    # A lab node has no pre-existing services, so the probe "services" is skipped in labs.
-    probes = [STATE, "releases", *([] if workspace.topology.is_lab else ["services"])]
+    # A lab node has no pre-existing services, so the probes for them are skipped in labs.
+    probes = [STATE, "releases", *([] if workspace.topology.is_lab else ["services", "servers"])]
     if databases.STAGES & set(stages):
         probes.append("databases")
     prechecks = {name: item for name, item in PRECHECKS.items() if name in stages}
@@ -87,7 +87,9 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         for item in initial_data:
             run.emit(Step(STAGE, item.text, item.node, keep=True))
         in_use = reports.get("services", {})
-        replaced = services.replaced(workspace.topology, workspace.render(), in_use, stages)
+        replaced = list(services.replaced(workspace.topology, workspace.render(), in_use, stages))
+        for node, report in reports.get("servers", {}).items():
+            replaced += servers.servers_in_use(workspace.topology, node, report, in_use[node], stages)
         return Inspection(tuple(replaced), initial_data, reports[STATE])
 
 
@@ -110,6 +112,8 @@ def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[st
             return work.SOURCE, [work.build_state_request(topology, node)]
         if name in PRECHECKS:
             return PRECHECKS[name].request(topology, node)
+        if name == "servers":
+            return probe_source(name), servers.packages_on(topology, node)
         return probe_source(name), releases.packages_to_check(topology, node) if name == "releases" else []
 
     outcomes = ssh.on_all(

@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.host import Host
+from cluster_cli.operations.existing.data_advice import data_advice
 from cluster_cli.operations.existing.on_node.services import CONFIGS
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.inventory import Inventory
@@ -20,6 +21,8 @@ DATABASE_PROCESSES = ("mariadbd", "mysqld")
 DATABASE_ROLES = {"galera", "replication", "group_replication", "standby", "spare", "backup"}
 # Before `cluster` configures one of these programs, it stops any other service that uses the program's ports.
 PORT_CLAIMING_PROGRAMS = ("haproxy", "nginx", "apache2")
+# These servers store no data. They are in use only if somebody has configured them.
+STATELESS = {*PORT_CLAIMING_PROGRAMS, "keepalived"}
 TIME_SERVERS = ("chrony", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
 
 
@@ -37,6 +40,7 @@ class ReplacedService:
         stop_for_port: If a service of the cluster needs this service's port, a pair: the systemd unit to stop, and
             the configuration file of the cluster's service. Otherwise None.
         protocol: The protocol of `ports`: "tcp" or "udp".
+        refused: Whether `cluster up` refuses to run, even with consent, until the user has moved or stopped it.
     """
 
     node: str
@@ -49,6 +53,7 @@ class ReplacedService:
     asks: bool = True
     stop_for_port: tuple[str, str] | None = None
     protocol: str = "tcp"
+    refused: bool = False
 
     @property
     def key(self) -> str:
@@ -153,9 +158,10 @@ def how_to_declare(topology: Topology, node: str, unit: str) -> str:
         return f"add its addresses to `load_balancers.{balancers[0]}.virtual_ips`"
     if unit in ("nginx", "apache2") and sites:
         return f"in `web.{sites[0]}` or another entry, set `site` to its pages, or `upstream` to its application"
-    if balancers:
+    if balancers and unit in STATELESS:
         return f"declare what it serves in `load_balancers.{balancers[0]}.frontends` and `backends`"
-    return f"remove {node} from the topology section that configures {unit}"
+    advice = f"remove {node} from the topology section that configures {unit}"
+    return advice if unit in STATELESS else advice + data_advice([unit])
 
 
 def replaced_time_services(host: Host, report: Mapping[str, Any]) -> Iterator[ReplacedService]:
@@ -206,7 +212,9 @@ def taken_ports(topology: Topology, node: str, other_sockets: list[dict[str, Any
 
 def is_conflict(socket: Mapping[str, Any], listener: Listener) -> bool:
     """Return whether a program's socket prevents the cluster's service from listening."""
-    return listener.address is None or socket["address"] in ("", str(listener.address))
+    if listener.address is None:
+        return bool(socket["address"] != "::1")
+    return socket["address"] in ("", str(listener.address))
 
 
 def closed_ports(host: Host, other_sockets: list[dict[str, Any]]) -> Iterator[ReplacedService]:

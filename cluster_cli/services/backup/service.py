@@ -37,7 +37,8 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("backup_files", variables, units=("cluster-backup-files",))
     if variables := backup_vars(topology, cluster.access, node):
         packages = (*BACKUP_NODE_PACKAGES[variables["backup_engine"]], *variables.get("backup_test_packages", ()))
-        yield Role("backup", variables, packages, metrics=(METRICS_FILE,))
+        masked = tuple(unit.removesuffix(".service") for unit in variables.get("backup_test_units", ()))
+        yield Role("backup", variables, packages, metrics=(METRICS_FILE,), conflicts=masked)
 
 
 def repository_secret_names(topology: Topology) -> list[str]:

@@ -23,6 +23,7 @@ from cluster_cli.topology.names import virtual_names
 
 SERVER_UNIT, SENTINEL_UNIT, METRICS_UNIT = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
 REPLICA_GUARD_UNIT, SITE_GUARD_UNIT = "cluster-cache-replica", "cluster-cache-site"
+PACKAGED_UNITS = ("redis-server", "redis-sentinel", "valkey-server", "valkey-sentinel")
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -44,7 +45,8 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         }
         packages = (f"{engine}-sentinel", f"{engine}-server", f"{engine}-tools")
         units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)
-        yield Role("redis", variables, packages, units, (METRICS_FILE,) if enabled_by_unit[METRICS_UNIT] else ())
+        files = (METRICS_FILE,) if enabled_by_unit[METRICS_UNIT] else ()
+        yield Role("redis", variables, packages, units, files, disables=PACKAGED_UNITS)
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:

@@ -40,7 +40,14 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         files = (MOUNT_METRICS,) if cluster.topology.monitoring else ()
         yield Role("share_mounts", variables, ("glusterfs-client",), (ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT), files)
     if variables := nfs_ganesha_vars(cluster.topology, node):
-        yield Role("nfs_ganesha", variables, ("nfs-ganesha", "nfs-ganesha-gluster"), (NFS_UNIT,))
+        yield Role(
+            "nfs_ganesha",
+            variables,
+            ("nfs-ganesha", "nfs-ganesha-gluster"),
+            (NFS_UNIT,),
+            disables=("nfs-ganesha", "nfs-ganesha-lock", "rpcbind"),
+            conflicts=("nfs-server",),
+        )
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
