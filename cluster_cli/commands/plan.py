@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     help="Plan only this stage. Stages are the steps of `cluster up`, such as `database`. Each entry under "
     "`playbooks` in the topology is a stage, too. Can be repeated.",
 )
-@click.option("--diff", is_flag=True, help="Show the diff of every change.")
+@click.option("--diff", is_flag=True, help="Show the whole diff of every change on every node.")
 @full_option
 @plain_option
 @detail_option
@@ -52,9 +52,10 @@ def command(
     """Show what `up` would change, without changing anything.
 
     The summary lists what would be created, changed, restarted and stopped,
-    and on which nodes. After the summary, the command prints the diff of each
-    change. On a terminal, it omits the diffs if they do not fit on the
-    screen. Use --diff to see them anyway.
+    and on which nodes. After the summary, the command prints the diffs of the
+    configuration. It omits the programs of `cluster`, new files if there are
+    many, and the end of a long diff. On a terminal, it omits all diffs if
+    they do not fit on the screen. Use --diff to see everything.
 
     Existing machines might already run services that `cluster` did not set
     up. The plan lists the services that `up` would replace, stop, or block
@@ -105,5 +106,6 @@ def command(
         click.echo(json.dumps(document, indent=1))
     else:
         show_replaced(plan.replaced)
-        show_plan(plan.changes, short_path(workspace), diff=diff, detail=detail)
+        complete = plan.outcome.code == Exit.OK
+        show_plan(plan.changes, short_path(workspace), diff=diff, detail=detail, complete=complete)
     context.exit(int(run.code))

@@ -37,6 +37,7 @@ class Translator:
         clock: Returns the time of a monotonic clock, in seconds.
         redact: Removes secrets from a string. It is called before the string is truncated.
         playbook: If one of the user's playbooks is running, the stage to which all its plays belong; else None.
+        whole_diffs: Whether diffs are kept even beyond MAX_DIFF_LENGTH.
     """
 
     def __init__(
@@ -45,11 +46,14 @@ class Translator:
         clock: Callable[[], float],
         redact: Callable[[str], str] = lambda text: text,
         playbook: Stage | None = None,
+        *,
+        whole_diffs: bool = False,
     ) -> None:
         self.emit, self.clock = emit, clock
         self.redact: Callable[[str], str] = lambda text: escape_bytes(redact(text))
         self.stage: Stage | None = None
         self.playbook = playbook
+        self.diff_length = None if whole_diffs else MAX_DIFF_LENGTH
         self.started = 0.0
         self.counts = {"changed": 0, "failed": 0, "unreachable": 0}
         self.failures: list[TaskEnded] = []
@@ -112,7 +116,7 @@ class Translator:
             status=status,
             seconds=round(float(data.get("duration") or 0), 3),
             message=self.redact(result_message(status, data.get("task_action", ""), res)),
-            diff=self.redact(format_diff(res))[:MAX_DIFF_LENGTH] if status == "changed" else "",
+            diff=self.redact(format_diff(res))[: self.diff_length] if status == "changed" else "",
             ignored=rescued or bool(data.get("ignore_errors")),
         )
         if status in self.counts and not event.ignored:

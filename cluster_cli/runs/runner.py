@@ -121,7 +121,10 @@ def converge(
         )
         processes = [stages, *alongside]
         playbook_stage = stages[0] if user_playbook else None
-        translators = [Translator(emit, time.monotonic, redact, playbook_stage) for _ in processes]  # type: ignore[arg-type]
+        translators = [
+            Translator(emit, time.monotonic, redact, playbook_stage, whole_diffs=check)  # type: ignore[arg-type]
+            for _ in processes
+        ]
         stopper.stage = lambda: next((translator.name for translator in translators if translator.name), "")
 
         def run_process(number: int) -> ConvergeResult:
@@ -211,6 +214,7 @@ def ansible_environment(stop_file: Path, user_playbook: PlaybookSettings | None 
         "ANSIBLE_ROLES_PATH": str(bundled_path("roles")),
         "ANSIBLE_HOST_KEY_CHECKING": "True",
         "ANSIBLE_FORKS": str(FORKS),
+        "ANSIBLE_INJECT_INVOCATION": "True",  # service_effects.py reads the arguments of modules
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_NO_TARGET_SYSLOG": "True",
         "CLUSTER_STOP_FILE": str(stop_file),

@@ -1,6 +1,7 @@
-"""Print the output of `cluster plan`: a summary grouped by effect, followed by each change with its diff."""
+"""Print the output of `cluster plan`: a summary grouped by effect, followed by the changes with their diffs."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import click
 from rich.console import Group
@@ -10,10 +11,12 @@ from cluster_cli.base.counts import count
 from cluster_cli.commands.show.columns import Cell, Columns
 from cluster_cli.commands.show.console import OutputConsole, show
 from cluster_cli.operations.plan import CREATE, REMOVE, Change
+from cluster_cli.operations.plan_diffs import abridge, split
 from cluster_cli.runs.progress import Detail
 from cluster_cli.runs.progress.text import abbreviate_names
 
 MAX_NODES_SHOWN = 5
+INCOMPLETE = "the plan is incomplete, because not everything could be checked"
 COLOURS = {"+": "green", "-": "red"}
 # The summary lists the effects on nodes and services in this order, with the most important effect first.
 STYLES = {
@@ -26,27 +29,37 @@ STYLES = {
 }
 
 
-def show_plan(changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None) -> None:
-    """Print a summary of the plan, followed by each change with its diff.
-
-    On a terminal, the changes are printed only if they fit in half of the screen, or if the user asked for them.
+def show_plan(
+    changes: Sequence[Change], cluster: str, *, diff: bool, detail: Detail = None, complete: bool = True
+) -> None:
+    """Print a summary of the plan, followed by the changes with their diffs.
 
     Args:
-        detail: "quiet" prints only the summary; "verbose" always prints the changes.
+        diff: Whether to print every change on every node, with its whole diff.
+        detail: "quiet" prints only the summary; "verbose" implies `diff`.
+        complete: Whether all nodes could be checked to the end.
     """
     console = OutputConsole()
-    console.print(summary(changes))
-    if detail == "quiet":
-        return
-    lines = list(change_lines(changes))
-    if (
-        diff or detail == "verbose" or not console.is_terminal or len(lines) < console.height // 2
-    ):  # the changes get half of the screen, because the summary needs the other half
-        show(*lines)
-    else:
-        click.echo(f"to see the diff of each change: cluster plan {cluster} --diff", err=True)
-    if changes:
+    if changes or complete:
+        console.print(summary(changes))
+    if detail == "verbose" or (diff and detail != "quiet"):
+        show(*change_lines(changes))
+    elif detail != "quiet" and not show_abridged(changes, console):
+        click.echo(f"to see the whole diff of each change: cluster plan {cluster} --diff", err=True)
+    if not complete:
+        console.print(Text(INCOMPLETE, style="bold red"))
+    elif changes and detail != "quiet":
         click.echo(f"next: cluster up {cluster}", err=True)
+
+
+def show_abridged(changes: Sequence[Change], console: OutputConsole) -> bool:
+    """Print what the summary lacks, unless it needs over half of a terminal. Return whether that was all."""
+    abridged = abridge(changes)
+    lines = list(shared_change_lines([change for change in abridged if change.diff or change.action]))
+    if console.is_terminal and len(lines) >= console.height // 2:
+        return False
+    show(*lines)
+    return abridged == list(changes)
 
 
 def summary(changes: Sequence[Change]) -> Group:
@@ -93,9 +106,25 @@ def effect_rank(verb: str) -> int:
 def change_lines(changes: Sequence[Change]) -> Iterator[Text]:
     """Yield every change with its diff, node by node."""
     for node in dict.fromkeys(change.node for change in changes):
-        yield Text(node, style="bold")
-        for change in (row for row in changes if row.node == node):
-            yield Text(f"  {change.stage}: {change.task}" + f" ({change.action})" * bool(change.action))
-            yield from (
-                Text(f"      {line}", style=COLOURS.get(line[:1], "")) for line in change.diff.splitlines()
-            )
+        yield from section_lines(node, [change for change in changes if change.node == node])
+
+
+def shared_change_lines(changes: Sequence[Change]) -> Iterator[Text]:
+    """Yield the diff of each file once, below its task and the names of all nodes on which it is the same."""
+    nodes: dict[tuple[Change, str], set[str]] = {}
+    for change in changes:
+        for part in split(change.diff) or [""]:
+            nodes.setdefault((replace(change, node="", diff=""), part), set()).add(change.node)
+    sections: dict[str, dict[Change, list[str]]] = {}
+    for (task, part), names in nodes.items():
+        sections.setdefault(", ".join(sorted(names)), {}).setdefault(task, []).append(part)
+    for heading, tasks in sections.items():
+        yield from section_lines(heading, [replace(task, diff="\n".join(parts)) for task, parts in tasks.items()])
+
+
+def section_lines(heading: str, changes: Sequence[Change]) -> Iterator[Text]:
+    """Yield a heading, then each change with its diff."""
+    yield Text(heading, style="bold")
+    for change in changes:
+        yield Text(f"  {change.stage}: {change.task}" + f" ({change.action})" * bool(change.action))
+        yield from (Text(f"      {line}", style=COLOURS.get(line[:1], "")) for line in change.diff.splitlines())

@@ -34,7 +34,7 @@ def show_outcome(
     """Print the errors, timings, addresses and next step after `up` or `verify`. Only JSON goes to stdout.
 
     Args:
-        detail: "quiet" prints only the errors.
+        detail: "quiet" prints only the errors. Only "verbose" prints the timings.
         show_checks: Whether to print the results of the checks for each node.
         lab_only: Whether the run only created the nodes of a lab, and set up no service.
     """
@@ -43,7 +43,7 @@ def show_outcome(
         show_checks_table(outcome.verified.results)
     show_notes(outcome.verified.results if outcome.verified else ())
     show_errors(collect_errors(outcome, run, short_path(workspace)))
-    if outcome.converged.changed and not quiet:
+    if outcome.converged.changed and detail == "verbose":
         show_timings(run)
     if outcome.code == Exit.OK and run.verb == "up" and not (quiet or lab_only):
         show_endpoints(workspace)

@@ -1,5 +1,6 @@
 """The user's playbooks run in separate Ansible processes, in order with the built-in playbooks (stages)."""
 
+import json
 import time
 from functools import partial
 from pathlib import Path
@@ -131,6 +132,23 @@ def test_ansible_stops_while_a_worker_is_still_exiting(tmp_path: Path, monkeypat
     converge(inventory, [stage], tmp_path, events.append, user_playbook=settings)
     assert time.monotonic() < deadline, "Ansible hung, and was killed"
     assert [(event.task, event.status) for event in events if isinstance(event, TaskEnded)] == [("First", "ok")]
+
+
+def test_a_plan_gets_effects_on_services_and_whole_diffs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
+    monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
+    monkeypatch.setenv("ANSIBLE_INJECT_INVOCATION", "False")  # the default of newer versions of Ansible
+    units = [f"no-such-unit-{number}" for number in range(2000)]
+    play = {"hosts": "web", "gather_facts": False, "tasks": [{"cluster.core.ended_units": {"names": units}}]}
+    write(tmp_path, {"app.yml": json.dumps([play])})
+    inventory = Inventory("shop", (Host("web1", "127.0.0.1", ("web",), LOCAL),))
+    stage = Stage("app", "Run app.yml", ("app",), file=tmp_path / "app.yml")
+    events: list[Event] = []
+    settings = PlaybookSettings(tmp_path / "topology.yml", "shop")
+    converge(inventory, [stage], tmp_path, events.append, check=True, user_playbook=settings)
+    (task,) = (event for event in events if isinstance(event, TaskEnded))
+    assert task.message == f"stop {', '.join(units)}"
+    assert task.diff.endswith(f"-{units[-1]}")
 
 
 def failure(stage: str, status: TaskStatus = "failed") -> TaskEnded:
