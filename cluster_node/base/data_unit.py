@@ -1,6 +1,5 @@
 """Control the systemd unit of a server that stores data: start it, report why it stopped, set its data aside."""
 
-import json
 import os
 import time
 from collections.abc import Callable
@@ -8,10 +7,10 @@ from pathlib import Path
 
 from cluster_node.base.commands import command_output, run, systemctl
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.log_excerpt import JOURNAL_OPTIONS, excerpt
 from cluster_node.base.waiting import wait_for
 
 MAX_RESTARTS = 5  # after this many automatic restarts, a start counts as failed
-LOG_LINES_READ, LOG_LINES_SHOWN = 100, 8
 NO_MAJORITY = (
     "no node reaches a majority of the members. Start the nodes that have the data. If their data is lost, "
     "restore a backup: run `cluster up --only backup`, then `cluster restore NAME --to cluster`"
@@ -59,27 +58,8 @@ def wait_until_voting(unit: str, is_voting: Callable[[], bool], seconds: float, 
 
 
 def last_log_lines(unit: str) -> str:
-    """Return the last lines of a server's log, without duplicates."""
-    log = command_output("journalctl", "-u", unit, "-n", str(LOG_LINES_READ), "--no-pager", "-o", "cat")
-    messages = [message for line in log.splitlines() if (message := log_message(line))]
-    newest_first = list(dict.fromkeys(reversed(messages)))
-    return "\n".join(reversed(newest_first[:LOG_LINES_SHOWN]))
-
-
-def log_message(line: str) -> str:
-    """Shorten one of etcd's JSON log lines to its message and error.
-
-    Returns "" for a line with the level `info`. Lines in other formats are returned unchanged.
-    """
-    try:
-        record = json.loads(line)
-    except ValueError:
-        return line
-    if not isinstance(record, dict) or "msg" not in record:
-        return line
-    if record.get("level") == "info":
-        return ""
-    return ": ".join(str(record[key]) for key in ("msg", "error") if key in record)
+    """Return the errors and the last lines of a server's log."""
+    return excerpt(command_output("journalctl", "-u", unit, *JOURNAL_OPTIONS))
 
 
 def set_aside(unit: str, data: Path) -> str:

@@ -9,6 +9,7 @@ from typing import Any
 
 from cluster_node.base import locks
 from cluster_node.base.commands import run
+from cluster_node.base.data_unit import last_log_lines
 from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.mariadb.receive import prepare, receive
 from cluster_node.mysql.source_selection import describe_unusable_nodes, query_states, usable_sources
@@ -62,5 +63,8 @@ def put_in_place(name: str, incoming: str) -> str:
         os.rename(data, old_data_dir)
     os.rename(incoming, data)
     if old_data_dir:
-        run("systemctl", "start", units.server_unit(name), units.follow_unit(name))
+        try:
+            run("systemctl", "start", units.server_unit(name), units.follow_unit(name))
+        except RefusedError as error:
+            raise RefusedError(f"{error}\nThe server's log:\n{last_log_lines(units.server_unit(name))}") from None
     return old_data_dir

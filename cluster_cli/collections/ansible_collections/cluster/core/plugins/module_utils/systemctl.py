@@ -1,6 +1,6 @@
-"""Run systemctl, and read the state of units."""
+"""Run systemctl, and read the state and the log of units."""
 
-from ansible_collections.cluster.core.plugins.module_utils import systemd_bus
+from ansible_collections.cluster.core.plugins.module_utils import log_excerpt, systemd_bus
 
 # This systemd property gives the time at which a unit last began to start. The service read its configuration
 # after that time. ActiveEnterTimestamp is not used, because it marks the end of startup, which crash recovery can
@@ -15,6 +15,12 @@ def systemctl(module, *args):
     """Run systemctl. Return whether it succeeded, and its output or errors."""
     rc, out, err = module.run_command(["systemctl", *args])
     return rc == 0, (out or err).strip()
+
+
+def unit_log(module, name):
+    """Return the errors and the last lines of a unit's log."""
+    out = module.run_command(["journalctl", "-u", name, *log_excerpt.JOURNAL_OPTIONS], errors="replace")[1]
+    return log_excerpt.excerpt(out)
 
 
 def full_name(name):

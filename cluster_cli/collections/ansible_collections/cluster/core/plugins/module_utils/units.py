@@ -8,7 +8,7 @@ import os
 import re
 
 from ansible_collections.cluster.core.plugins.module_utils import initial_state
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import full_name, systemctl
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import full_name, systemctl, unit_log
 
 FOLDER = "/etc/systemd/system"
 MASKED = (
@@ -102,9 +102,8 @@ class Units:
             if started:
                 running.append(name)
             else:
-                failed.append(
-                    f"{name} ran before the installation, but does not start: {output}; see journalctl -u {name}"
-                )
+                reason = unit_log(self.module, name) or output
+                failed.append(f"{name} ran before the installation, but does not start: {reason}")
         return running, failed
 
     def disable(self, name):
