@@ -45,6 +45,7 @@ def open_port_listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports that the topology opens for software that `cluster` does not manage."""
     for i, opening in enumerate(topology.firewall.open):
         path: FieldPath = ("firewall", "open", i, "port")
+        first, last = opening.ports[0], opening.ports[-1]
         for node in opening.nodes or topology.nodes:
             sources = opening.sources or any_address(topology)
-            yield Listener(path, node, opening.port, "your own", "", sources, protocol=opening.protocol)
+            yield Listener(path, node, first, "your own", "", sources, protocol=opening.protocol, last_port=last)

@@ -6,18 +6,20 @@ from typing import Literal
 
 from cluster_cli.topology.fields import IPAddress
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.port_ranges import common_ports
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import Sources
 
 
 @dataclass(frozen=True)
 class Listener:
-    """A port on which a program listens on a node.
+    """A port, or a range of ports, on which a program listens on a node.
 
     Listeners are used to generate the firewall rules, and to detect port conflicts.
 
     Attributes:
         path: The field of the topology that sets the port.
+        port: The port, or the first port of a range.
         description: The name of the service, for messages.
         process: The name of the process, as ss(8) shows it. It is empty for software that `cluster` does not
             manage; such software might not be running.
@@ -28,6 +30,8 @@ class Listener:
         needs_resets: Whether the program hangs on a connection that the other end has already dropped. If so, the
             firewalls on the service's other nodes answer the packets of such a connection with a TCP reset, which
             tells the program that the connection is closed.
+        last_port: The last port of a range; None for a single port. The program may use any ports of its range,
+            or none of them.
     """
 
     path: FieldPath
@@ -41,6 +45,12 @@ class Listener:
     rate_limited: bool = False
     destination: IPAddress | None = None
     needs_resets: bool = False
+    last_port: int | None = None
+
+    @property
+    def ports(self) -> range:
+        """Return all ports of the listener."""
+        return range(self.port, (self.last_port or self.port) + 1)
 
     @property
     def is_managed(self) -> bool:
@@ -48,16 +58,17 @@ class Listener:
         return self.process != ""
 
     def conflicts_with(self, other: "Listener") -> bool:
-        """Return whether this listener and `other` conflict, because they use the same port and address.
+        """Return whether this listener and `other` conflict, because they share a port and an address.
 
         Two load balancers on one node do not count here, because a separate validation rule reports that case.
         """
-        same_port = (self.node, self.port, self.protocol) == (other.node, other.port, other.protocol)
+        if (self.node, self.protocol) != (other.node, other.protocol) or not common_ports(self.ports, other.ports):
+            return False
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
             return False
         if not self.is_managed and not other.is_managed:
             return False
-        return same_port and (not self.address or not other.address or self.address == other.address)
+        return not self.address or not other.address or self.address == other.address
 
 
 @dataclass(frozen=True)

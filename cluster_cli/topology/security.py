@@ -12,12 +12,12 @@ from cluster_cli.topology.fields import (
     DurationRange,
     FilePath,
     NodeName,
-    Port,
     PublicKey,
     TimeOfDay,
     UserName,
     duration_text,
 )
+from cluster_cli.topology.port_ranges import PortOrRange, port_range
 
 CertificateLifetime = Annotated[int, DurationRange("1h", "825d"), PlainSerializer(duration_text)]
 UpdateWindow = Annotated[int, DurationRange("15m", "1d"), PlainSerializer(duration_text)]
@@ -26,9 +26,11 @@ LoginLifetime = Annotated[int, LOGIN_LIFETIME_RANGE, PlainSerializer(duration_te
 
 
 class Opening(Model):
-    """A port to open for software that `cluster` does not manage."""
+    """A port or a range of ports to open for software that `cluster` does not manage."""
 
-    port: Port = Field(description="Port to open.")
+    port: PortOrRange = Field(
+        description="Port to open, or a range such as `60000-61000`, which includes both ends."
+    )
     protocol: Literal["tcp", "udp"] = Field(default="tcp", description="Protocol.")
     sources: tuple[AnySubnet, ...] = Field(
         default=(), description="Networks that can connect to the port. Default: any address."
@@ -36,6 +38,11 @@ class Opening(Model):
     nodes: tuple[NodeName, ...] = Field(
         default=(), description="Nodes on which the port is open. Default: all nodes."
     )
+
+    @property
+    def ports(self) -> range:
+        """Return the ports to open."""
+        return port_range(self.port)
 
 
 class Firewall(Model):

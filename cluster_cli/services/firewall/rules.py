@@ -6,6 +6,7 @@ from itertools import combinations
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.port_ranges import common_ports, format_ports
 from cluster_cli.topology.problems import FieldPath, Problem
 
 PORT_FIELDS = ("port", "bind", "write", "read", "upstream")  # the topology fields in which users choose a port
@@ -15,12 +16,21 @@ CONNECT_TIMEOUT_MS = 10_000  # timeout of a connection through a jump host (Conn
 def ports_are_opened_once(topology: Topology) -> Iterator[Problem]:
     """Report ports of a node that are opened twice."""
     for (_, first), (i, second) in combinations(enumerate(topology.firewall.open), 2):
-        if (first.port, first.protocol) != (second.port, second.protocol):
+        if first.protocol != second.protocol or not (ports := common_ports(first.ports, second.ports)):
             continue
         first_nodes = set(first.nodes or topology.nodes)
         if common := [name for name in second.nodes or topology.nodes if name in first_nodes]:
-            message = f"{second.protocol} port {second.port} of {common[0]} is opened twice"
-            yield Problem(("firewall", "open", i, "port"), message, "list all `sources` in one entry")
+            message = f"{second.protocol} {ports_of(ports, common[0])} opened twice"
+            is_same = first.ports == second.ports
+            hint = (
+                "list all `sources` in one entry" if is_same else f"write ports that do not overlap {first.port}"
+            )
+            yield Problem(("firewall", "open", i, "port"), message, hint)
+
+
+def ports_of(ports: range, node: str) -> str:
+    """Return the subject and the verb of a message, such as "port 80 of web1 is"."""
+    return f"{format_ports(ports)} of {node} {'is' if len(ports) == 1 else 'are'}"
 
 
 def rollback_leaves_time_to_connect(topology: Topology) -> Iterator[Problem]:
@@ -36,17 +46,19 @@ def ports_are_free(cluster: Cluster) -> Iterator[Problem]:
 
     If users can choose the port of only one of the services, the problem is reported at that service's port field.
     """
-    seen: dict[tuple[str, int], list[Listener]] = {}
+    seen: dict[str, dict[int | None, list[Listener]]] = {}  # by node and port; all ranges have the key None
     reported: set[FieldPath] = set()
     for listener in sorted(cluster.listeners(), key=lambda candidate: candidate.path[-1] in PORT_FIELDS):
-        others = seen.setdefault((listener.node, listener.port), [])
+        by_port, key = seen.setdefault(listener.node, {}), listener.port if len(listener.ports) == 1 else None
+        others = (other for port in ((key, None) if key else by_port) for other in by_port.get(port, ()))
         other_services = (other for other in others if other.description != listener.description)
         conflicting = next(filter(listener.conflicts_with, other_services), None)
         if conflicting and listener.path not in reported:
             reported.add(listener.path)
-            message = f"port {listener.port} of {listener.node} is already used by {conflicting.description}"
+            ports = common_ports(listener.ports, conflicting.ports)
+            message = f"{ports_of(ports, listener.node)} already used by {conflicting.description}"
             yield Problem(listener.path, message, port_hint(listener, conflicting))
-        others.append(listener)
+        by_port.setdefault(key, []).append(listener)
 
 
 def port_hint(listener: Listener, conflicting: Listener) -> str:
@@ -58,7 +70,8 @@ def port_hint(listener: Listener, conflicting: Listener) -> str:
         return f"choose another port, or use `routes` in {conflicting.path[3]} for other hosts and paths"
     if listener.path[0] != "firewall":
         return "choose another port"
-    return f"the cluster opens this port itself; set `nodes` to a list without {conflicting.node}"
+    split = "split the range, or " if len(listener.ports) > 1 else ""
+    return f"the cluster opens this port itself; {split}set `nodes` to a list without {conflicting.node}"
 
 
 RULES = (ports_are_opened_once, rollback_leaves_time_to_connect)

@@ -32,11 +32,12 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
 
 
 def rules(cluster: Cluster, name: str) -> list[Rule]:
-    """Return a rule for each port with all its sources, and rules for VRRP."""
-    listeners_by_port: dict[tuple[str, int, str], list[Listener]] = {}
+    """Return a rule for each port or range with all its sources, and rules for VRRP."""
+    listeners_by_port: dict[tuple[str, int, int, str], list[Listener]] = {}
     for listener in cluster.listeners_by_node().get(name, ()):
         if listener.sources:
-            key = (listener.protocol, listener.port, str(listener.destination or listener.address or ""))
+            address = str(listener.destination or listener.address or "")
+            key = (listener.protocol, listener.port, listener.ports[-1], address)
             listeners_by_port.setdefault(key, []).append(listener)
     port_rules = [
         port_rule(cluster.topology, *key, listeners) for key, listeners in sorted(listeners_by_port.items())
@@ -44,16 +45,20 @@ def rules(cluster: Cluster, name: str) -> list[Rule]:
     return [rule for rule in port_rules if rule["sources"]] + vrrp_rules(cluster.topology, name)
 
 
-def port_rule(topology: Topology, protocol: str, port: int, address: str, listeners: list[Listener]) -> Rule:
-    """Return the rule for a port. An empty `address` means all addresses of the node."""
+def port_rule(
+    topology: Topology, protocol: str, port: int, last: int, address: str, listeners: list[Listener]
+) -> Rule:
+    """Return the rule for the ports from `port` to `last`. An empty `address` means all addresses of the node."""
     sources = collapse_sources(topology, *(listener.sources for listener in listeners))
     if address and any(is_ipv6(source) != is_ipv6(address) for source in sources):
         sources = [source for source in sources if is_ipv6(source) == is_ipv6(address)]
+    name = f"{protocol}_{port}" if last == port else f"{protocol}_{port}_{last}"
     return {
-        "name": f"{protocol}_{port}" + (f"_{counter_name(address)}" if address else ""),
+        "name": name + (f"_{counter_name(address)}" if address else ""),
         "who": ", ".join(dict.fromkeys(listener.description for listener in listeners))[:MAX_COMMENT_LENGTH],
         "protocol": protocol,
         "port": port,
+        **({"last_port": last} if last != port else {}),
         "addresses": [address] if address else [],
         "sources": sources,
         "limited": any(listener.rate_limited for listener in listeners),

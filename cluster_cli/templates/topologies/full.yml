@@ -329,6 +329,7 @@ firewall: # every node drops all traffic that this file does not allow
   clients: [0.0.0.0/0] # who may use the frontends; default: anyone
   # open: # ports of your own software
   #   - {port: 9000, protocol: tcp, sources: [10.0.0.0/24], nodes: [web1, web2]}
+  #   - {port: 60000-61000, protocol: udp} # a range of ports
   rollback: 30s # new rules are rolled back after this time, unless the control machine can still connect
 
 certificates:

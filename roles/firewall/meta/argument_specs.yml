@@ -28,6 +28,9 @@ argument_specs:
             type: int
             required: true
             description: Destination port that the rule permits. Use 0 for vrrp.
+          last_port:
+            type: int
+            description: If set, the rule permits all ports from port to last_port.
           addresses:
             type: list
             elements: str

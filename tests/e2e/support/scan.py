@@ -88,9 +88,10 @@ def open_ports(
 def declared_ports(topology: Topology, scanner: Scanner, node: str, target: str, protocol: str) -> set[int]:
     """Return the ports that the topology opens to `scanner` on the node's address `target`."""
     return {
-        listener.port
+        port
         for listener in cluster_of(topology).listeners()
         if (listener.node, listener.protocol) == (node, protocol)
         and str(listener.destination or listener.address or target) == target
         if any(scanner.address in network for network in listener.sources)
+        for port in listener.ports
     }

@@ -3,6 +3,7 @@
 import json
 import re
 import socket
+from itertools import count
 
 import client
 import files
@@ -33,8 +34,11 @@ COLLECT = {
 
 def probe_unused_port(node):
     """Return the result of a connection to an undeclared port: refused, open or silence."""
+    rules = [rule for rule in node.vars["firewall_rules"] if rule["protocol"] == "tcp"]
+    opened = {port for rule in rules for port in range(rule["port"], rule.get("last_port", rule["port"]) + 1)}
+    port = next(port for port in count(UNUSED_PORT) if port not in opened)
     try:
-        with socket.create_connection((node.address, UNUSED_PORT), timeout=CONNECT_TIMEOUT):
+        with socket.create_connection((node.address, port), timeout=CONNECT_TIMEOUT):
             return "open"
     except TimeoutError:
         return "silence"
@@ -99,9 +103,10 @@ def declared_listeners(node, config):
     """Return the listeners that the topology declares for this node, by (protocol, address, port)."""
     topology = config.cluster_workspace.topology
     return {
-        (listener.protocol, str(listener.address or "*"), listener.port): listener
+        (listener.protocol, str(listener.address or "*"), port): listener
         for listener in cluster_of(topology).listeners()
         if listener.node == node.name
+        for port in listener.ports
     }
 
 
@@ -144,6 +149,7 @@ def test_declared_ports_are_in_use(node, observed, pytestconfig):
         f"found {sorted(listening.get(key, ()))}"
         for key, listener in declared_listeners(node, pytestconfig).items()
         if listener.is_managed
+        and len(listener.ports) == 1  # a program need not use the ports of a range
         and (UNITS.get(listener.process, listener.process) in applied or listener.process in running)
         if not {listener.process, "systemd"} & listening.get(key, set())
     }

@@ -37,6 +37,7 @@ options:
       who: {description: The service that listens on the port., type: str}
       protocol: {description: 'tcp, udp or vrrp.', type: str}
       port: {description: Destination port., type: int}
+      last_port: {description: Last port of a range that begins at C(port)., type: int}
       addresses: {description: 'Destination addresses; all if empty.', type: list, elements: str}
       sources: {description: Networks that may connect., type: list, elements: str}
       limited: {description: Whether the number of new connections per source is limited., type: bool}
@@ -97,6 +98,7 @@ RULE_OPTIONS = {
     "who": {"type": "str"},
     "protocol": {"type": "str"},
     "port": {"type": "int"},
+    "last_port": {"type": "int"},
     "addresses": {"type": "list", "elements": "str"},
     "sources": {"type": "list", "elements": "str"},
     "limited": {"type": "bool"},
@@ -164,13 +166,17 @@ def parse_address(text):
     return getattr(address, "ipv4_mapped", None) or address
 
 
+def covers_tcp_port(rule, port):
+    """Return whether a rule applies to a TCP port."""
+    return rule["protocol"] == "tcp" and rule["port"] <= int(port) <= (rule.get("last_port") or rule["port"])
+
+
 def rules_accept(rules, connection):
     """Return whether the rules accept a new connection from `connection`, a value of SSH_CONNECTION."""
     source, _, server, port = connection.split()
     address, server = parse_address(source), parse_address(server)
     return address.is_loopback or any(
-        rule["protocol"] == "tcp"
-        and rule["port"] == int(port)
+        covers_tcp_port(rule, port)
         and (not rule["addresses"] or str(server) in rule["addresses"])
         and any(address in ipaddress.ip_network(network) for network in rule["sources"])
         for rule in rules
@@ -194,7 +200,7 @@ def access_hint(rules, connection):
     """Return a hint on how to give the control machine access."""
     source, source_port, _, port = connection.split()
     network = ipaddress.ip_network(parse_address(source))
-    port_rules = [rule for rule in rules if rule["protocol"] == "tcp" and rule["port"] == int(port)]
+    port_rules = [rule for rule in rules if covers_tcp_port(rule, port)]
     if not port_rules:
         return f"add to the topology: firewall: {{open: [{{port: {port}, sources: [{network}]}}]}}"
     destinations = [address for rule in port_rules for address in rule["addresses"]]
