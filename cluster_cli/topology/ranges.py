@@ -2,9 +2,14 @@
 
 import re
 from ipaddress import ip_address
+from itertools import product
+from math import prod
+
+from cluster_cli.topology.problems import format_key
 
 RANGE = re.compile(r"\[(?P<first>[0-9]+|[a-z]):(?P<last>[0-9]+|[a-z])(:(?P<step>[0-9]+))?\]", re.ASCII)
 MAX_VALUES = 1000  # maximum number of values to which one range may expand
+MAX_DIGITS = 100  # no name is longer
 
 
 def expand(text: str) -> list[str]:
@@ -12,28 +17,49 @@ def expand(text: str) -> list[str]:
 
     Raises ValueError if the range is invalid or too large.
     """
-    match = RANGE.search(text)
-    if match is None:
-        return [text]
-    prefix, suffixes = text[: match.start()], expand(text[match.end() :])
-    values = range_values(match["first"], match["last"], int(match["step"] or 1))
-    if len(values) * len(suffixes) > MAX_VALUES:
-        raise ValueError(f"{text} expands to more than {MAX_VALUES} names")
-    return [f"{prefix}{value}{suffix}" for value in values for suffix in suffixes]
+    choices, end = [], 0
+    for match, numbers in ranges_in(text):
+        first = match["first"]
+        width = len(first) if first.startswith("0") else 0  # a leading zero pads all numbers to the same width
+        choices += [
+            [text[end : match.start()]],
+            [f"{n:0{width}}" if first.isdecimal() else chr(n) for n in numbers],
+        ]
+        end = match.end()
+    return ["".join(parts) for parts in product(*choices, [text[end:]])]
 
 
-def range_values(first: str, last: str, step: int) -> list[str]:
-    """Return the numbers or letters in a range. If `first` has a leading zero, numbers are padded to its width."""
-    text = f"[{first}:{last}]"
+def count_names(text: str) -> int:
+    """Return the number of names that a text expands to, without building them. An invalid range counts as 1."""
+    try:
+        return prod(len(numbers) for _, numbers in ranges_in(text))
+    except ValueError:
+        return 1
+
+
+def ranges_in(text: str) -> list[tuple[re.Match[str], range]]:
+    """Return each range of a text with its numbers. Raises ValueError if they are invalid or too large."""
+    found, total = [], 1
+    for match in RANGE.finditer(text):
+        numbers = range_numbers(match["first"], match["last"], match["step"] or "1")
+        total *= len(numbers[: MAX_VALUES + 1])
+        if total > MAX_VALUES:
+            raise ValueError(f"{format_key(text)} expands to more than {MAX_VALUES} names")
+        found.append((match, numbers))
+    return found
+
+
+def range_numbers(first: str, last: str, step: str) -> range:
+    """Return the numbers in a range, or the code points of its letters."""
+    text = format_key(f"[{first}:{last}]")
     if first.isdecimal() != last.isdecimal():
         raise ValueError(f"{text} mixes numbers and letters")
+    if max(map(len, (first, last, step))) > MAX_DIGITS:
+        raise ValueError(f"{text} has a number of more than {MAX_DIGITS} digits")
     start, end = (int(first), int(last)) if first.isdecimal() else (ord(first), ord(last))
-    if end < start or step < 1:
+    if end < start or int(step) < 1:
         raise ValueError(f"{text} is empty: its start is after its end, or its step is 0")
-    if end - start > MAX_VALUES * step:
-        raise ValueError(f"{text} expands to more than {MAX_VALUES} names")
-    width = len(first) if first.startswith("0") else 0
-    return [f"{n:0{width}}" if first.isdecimal() else chr(n) for n in range(start, end + 1, step)]
+    return range(start, end + 1, int(step))
 
 
 def add_to_address(address: str, number: int) -> str:

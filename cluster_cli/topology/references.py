@@ -7,7 +7,7 @@ from typing import Annotated, Any, get_args, get_origin, get_type_hints
 
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.cache import cached_per_topology
-from cluster_cli.topology.fields import NODE_MARK, SECRET
+from cluster_cli.topology.fields import NODE_KEY_MARK, NODE_MARK, SECRET
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 
@@ -79,3 +79,10 @@ def without_none(annotation: Any) -> Any:
 def inner_types(annotation: Any) -> tuple[Any, ...]:
     """Return the item type of a list, or the key type and the value type of a map."""
     return inner_types(annotation.__origin__) if get_origin(annotation) is Annotated else get_args(annotation)
+
+
+def is_node_type(annotation: Any) -> bool:
+    """Return whether the values of this type are node names."""
+    return get_origin(annotation) is Annotated and bool(
+        {NODE_MARK, NODE_KEY_MARK} & {mark for mark in annotation.__metadata__ if isinstance(mark, str)}
+    )

@@ -5,14 +5,16 @@ shorthand is in the file, so that error messages point to the right line.
 """
 
 from dataclasses import replace
-from typing import Annotated, Any, get_origin
+from functools import cache
+from typing import Any
 
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.fields import NODE_KEY_MARK, NODE_MARK
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
-from cluster_cli.topology.ranges import RANGE, add_to_address, expand
-from cluster_cli.topology.references import field_types, has_mark, inner_types, without_none
+from cluster_cli.topology.ranges import RANGE, add_to_address, count_names, expand
+from cluster_cli.topology.references import field_types, has_mark, inner_types, is_node_type, without_none
+from cluster_cli.topology.size import Size
 from cluster_cli.topology.syntax import Parts, Position, Tree, read
 
 EXTENSION_PREFIX = "x-"  # top-level keys with this prefix only hold YAML anchors, as in Compose files
@@ -33,14 +35,27 @@ def read_expanded(text: str) -> tuple[Tree, LocatedProblems]:
 
 
 def expand_shorthand(tree: Tree) -> tuple[Tree, LocatedProblems]:
-    """Return the tree with expanded shorthand, and the problems that were found in ranges."""
+    """Return the tree with expanded shorthand, and the problems that were found in ranges.
+
+    Raises UnreadableError if the result would be too large.
+    """
     if not isinstance(tree.plain, dict):
         return tree, []
     without_extensions = Tree.from_map(
         {key: part for key, part in tree.parts.items() if not str(key).startswith(EXTENSION_PREFIX)}
     )
+    check_size(without_extensions)
     expander = RangeExpander()
     return with_defaults(expander.expand_value(without_extensions, Topology, ())), expander.problems
+
+
+def check_size(tree: Tree) -> None:
+    """Raise UnreadableError if the ranges and `node_defaults` of a topology expand to more than the limits."""
+    size = Size()
+    size.add(tree, Topology)
+    if DEFAULTS_KEY in tree.parts and "nodes" in tree.parts:
+        nodes = sum(count_names(str(key)) for key in tree.parts["nodes"][1].parts)
+        size.add(tree.parts[DEFAULTS_KEY][1], None, (DEFAULTS_KEY,), nodes)
 
 
 def with_defaults(tree: Tree) -> Tree:
@@ -60,6 +75,7 @@ class RangeExpander:
 
     def __init__(self) -> None:
         self.problems: LocatedProblems = []
+        self.expand = cache(expand)  # every node of a range asks for the same ranges in its settings
 
     def expand_value(self, tree: Tree, annotation: Any, path: FieldPath) -> Tree:
         """Return a value with expanded ranges. `annotation` is the type of the value."""
@@ -132,7 +148,7 @@ class RangeExpander:
     def expand_names(self, text: str, position: Position, path: FieldPath) -> list[str]:
         """Return the names in a range, or the text if it has no range. Record a problem for an invalid range."""
         try:
-            return expand(text)
+            return self.expand(text)
         except ValueError as error:
             self.problems.append((position, Problem(path, str(error), "write a range such as web[1:20]")))
             return [text]
@@ -164,10 +180,3 @@ class RangeExpander:
                 self.problems.append((position, Problem(path, message, "write ranges of the same length")))
             return Tree(values[min(index, len(values) - 1)])
         return Tree(add_to_address(tree.plain, index)) if INCREMENTED_FIELDS.intersection(subpath[:1]) else tree
-
-
-def is_node_type(annotation: Any) -> bool:
-    """Return whether the values of this type are node names."""
-    return get_origin(annotation) is Annotated and bool(
-        {NODE_MARK, NODE_KEY_MARK} & {mark for mark in annotation.__metadata__ if isinstance(mark, str)}
-    )

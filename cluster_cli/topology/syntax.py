@@ -77,6 +77,7 @@ class Tree:
         plain: The value as plain Python data.
         size: The number of values in the tree, including its root.
         parts: The children of a map or list, each with its position.
+        depth: The number of levels below the root.
         range_key: If this value's key is one of several keys that a range expanded to, that range as written in
             the file, such as `web[1:3]`. Otherwise empty.
     """
@@ -84,17 +85,18 @@ class Tree:
     plain: Any
     size: int = 1
     parts: "Parts" = field(default_factory=dict)
+    depth: int = 0
     range_key: str = ""
 
     @classmethod
     def from_map(cls, parts: "Parts") -> "Tree":
         """Return a map that has these children."""
-        return cls({key: tree.plain for key, (_, tree) in parts.items()}, size_of(parts), parts)
+        return cls({key: tree.plain for key, (_, tree) in parts.items()}, size_of(parts), parts, depth_of(parts))
 
     @classmethod
     def from_list(cls, parts: "Parts") -> "Tree":
         """Return a list that has these children."""
-        return cls([tree.plain for _, tree in parts.values()], size_of(parts), parts)
+        return cls([tree.plain for _, tree in parts.values()], size_of(parts), parts, depth_of(parts))
 
     def merged_over(self, other: "Tree") -> "Tree":
         """Return this map merged with `other`. If both maps have a key, this map's value wins."""
@@ -118,6 +120,11 @@ Parts = dict[str | int, tuple[Position, Tree]]
 def size_of(parts: Parts) -> int:
     """Return the number of values in a map or list, counting the map or list itself."""
     return 1 + sum(tree.size for _, tree in parts.values())
+
+
+def depth_of(parts: Parts) -> int:
+    """Return the number of levels in a map or list, not counting the map or list itself."""
+    return max((1 + tree.depth for _, tree in parts.values()), default=0)
 
 
 class UnreadableError(Exception):
@@ -199,7 +206,8 @@ class Reader:
 
     def read_value(self, event: Event, path: FieldPath) -> Tree:
         """Return the value that starts with this event."""
-        if len(path) > MAX_DEPTH:
+        aliased = self.anchors.get(event.anchor) if isinstance(event, AliasEvent) else None
+        if len(path) + (aliased.depth if aliased else 0) > MAX_DEPTH:
             raise UnreadableError(
                 start_position(event),
                 Problem((), "values are nested too deeply", f"use at most {MAX_DEPTH} levels"),
@@ -323,6 +331,10 @@ def check_size(size: int, event: Event) -> int:
     if size > MAX_VALUES:
         raise UnreadableError(
             start_position(event),
-            Problem((), "the file has too many values", "an alias counts as all the values that it expands to"),
+            Problem(
+                (),
+                f"the file has too many values, more than {MAX_VALUES:,}",
+                "an alias counts as all the values that it expands to",
+            ),
         )
     return size

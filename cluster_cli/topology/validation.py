@@ -8,6 +8,7 @@ import difflib
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, get_args, get_origin
 
 from pydantic import BaseModel, ValidationError
@@ -18,6 +19,7 @@ from cluster_cli.topology.problems import FieldPath, Problem, problem_from_error
 
 # Invalid parts are removed in several rounds, because removing a required value makes its parent invalid too.
 MAX_ROUNDS = 8
+MAX_ERRORS = 20_000  # one mistake in a range is an error for each node; beyond this number, they are not examined
 ESSENTIAL_SECTIONS = {"name", "provider", "network", "networks", "ssh"}  # most rules need these sections
 
 
@@ -42,12 +44,17 @@ class ValidParts:
         or the problem's message mentions that part.
         """
         words = set(re.findall(r'[^\s"`,:]+', problem.message))
-        return not any(
-            problem.path[: len(path)] == path
-            or path[: len(problem.path)] == problem.path
-            or words & {*path, *similar_section(path)}
-            for path in map(affected_path, self.removed)
-        )
+        paths, parents, names = self.affected
+        is_below = any(problem.path[:length] in paths for length in range(len(problem.path) + 1))
+        return not (is_below or problem.path in parents or words & names)
+
+    @cached_property
+    def affected(self) -> tuple[set[FieldPath], set[FieldPath], set[str | int]]:
+        """Return the paths of the parts that the removals affect, the paths above them, and the words in them."""
+        paths = set(map(affected_path, self.removed))
+        parents = {path[:length] for path in paths for length in range(len(path))}
+        sections = {name for section in {path[:1] for path in paths} for name in similar_section(section)}
+        return paths, parents, {step for path in paths for step in path} | sections
 
 
 def affected_path(path: FieldPath) -> FieldPath:
@@ -68,15 +75,15 @@ def valid_parts(tree: dict[str, Any]) -> ValidParts:
             topology: Topology | None = Topology.model_validate(tree)
             return ValidParts(topology, problems, frozenset(removed))
         except ValidationError as error:
-            details = without_redundant(error.errors(include_url=False))
+            details = without_redundant(error.errors(include_url=False)[:MAX_ERRORS])
+            has_more = error.error_count() > MAX_ERRORS
         if not removed:
             problems = tuple(problem_in_file(tree, detail) for detail in details)
         invalid = {path_to_remove(tree, detail) for detail in details}
-        if any(is_essential(path) for path in invalid):
+        if has_more or ("nodes",) in invalid or any(map(is_essential, {path[:1] for path in invalid})):
             break
         removed |= invalid
-        for path in invalid:
-            tree = without_path(tree, path)
+        tree = without_paths(tree, invalid)
     return ValidParts(None, problems)
 
 
@@ -88,9 +95,7 @@ def without_redundant(details: list[ErrorDetails]) -> list[ErrorDetails]:
 
 def is_essential(path: FieldPath) -> bool:
     """Return whether most rules depend on the part at this path. A misspelt section name is recognised too."""
-    if not path or path == ("nodes",):
-        return True
-    return bool(ESSENTIAL_SECTIONS.intersection(similar_section(path)))
+    return not path or bool(ESSENTIAL_SECTIONS.intersection(similar_section(path)))
 
 
 def similar_section(path: FieldPath) -> list[str]:
@@ -129,15 +134,15 @@ def path_to_remove(tree: Any, detail: ErrorDetails) -> FieldPath:
     return path
 
 
-def without_path(tree: Any, path: FieldPath) -> Any:
-    """Return a copy of `tree` without the value at `path`."""
-    step, *rest = path
-    if isinstance(tree, dict):
-        if step not in tree:
-            return tree
-        return {k: without_path(v, tuple(rest)) if k == step else v for k, v in tree.items() if rest or k != step}
-    if isinstance(tree, list) and isinstance(step, int) and rest and step < len(tree):
-        return [without_path(v, tuple(rest)) if i == step else v for i, v in enumerate(tree)]
+def without_paths(tree: Any, paths: Iterable[FieldPath]) -> Any:
+    """Return a copy of `tree` without the values at these paths. Entries of lists stay."""
+    below: dict[str | int, set[FieldPath]] = {}
+    for path in filter(None, paths):
+        below.setdefault(path[0], set()).add(path[1:])
+    if below and isinstance(tree, dict):
+        return {k: without_paths(v, below.get(k, ())) for k, v in tree.items() if () not in below.get(k, ())}
+    if below and isinstance(tree, list):
+        return [without_paths(v, below.get(i, ())) for i, v in enumerate(tree)]
     return tree
 
 

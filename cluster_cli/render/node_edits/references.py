@@ -22,8 +22,7 @@ from cluster_cli.topology.fields import NODE_KEY_MARK, NODE_MARK
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.ranges import as_range, expand
-from cluster_cli.topology.references import field_types, has_mark, inner_types, without_none
-from cluster_cli.topology.shorthand import is_node_type
+from cluster_cli.topology.references import field_types, has_mark, inner_types, is_node_type, without_none
 
 
 @dataclass(frozen=True)

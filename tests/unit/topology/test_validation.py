@@ -11,7 +11,7 @@ from cluster_cli.render.load import TopologyError, parse
 from cluster_cli.topology import shorthand, templates
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.syntax import Position, Tree, read
-from cluster_cli.topology.validation import valid_keys, valid_parts, without_path
+from cluster_cli.topology.validation import valid_keys, valid_parts, without_paths
 from tests.paths import ROOT
 
 GARBAGE = [{"x": 1}]
@@ -103,6 +103,6 @@ def test_an_invalid_provider_gives_no_partial_topology() -> None:
 
 def test_without_removes_a_path_from_a_tree() -> None:
     tree = {"a": [{"b": 1, "c": 2}], "d": 3}
-    assert without_path(tree, ("a", 0, "b")) == {"a": [{"c": 2}], "d": 3}
-    assert without_path(tree, ("d",)) == {"a": [{"b": 1, "c": 2}]}
-    assert without_path(tree, ("e", "f")) == tree
+    assert without_paths(tree, [("a", 0, "b")]) == {"a": [{"c": 2}], "d": 3}
+    assert without_paths(tree, [("d",)]) == {"a": [{"b": 1, "c": 2}]}
+    assert without_paths(tree, [("e", "f")]) == tree
