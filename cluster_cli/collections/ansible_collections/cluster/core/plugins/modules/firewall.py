@@ -13,6 +13,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     text_files,
 )
 from ansible_collections.cluster.core.plugins.module_utils.ssh_connection import client_connection
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import unit_log
 
 DOCUMENTATION = r"""
 module: firewall
@@ -271,7 +272,7 @@ def persist(module):
     error = (systemctl(module, "daemon-reload") if needs_reload else "") or systemctl(module, "start", SERVICE)
     if error:
         text_files.write(RULES, before, 0o644)
-        module.fail_json(msg=f"{error}. The previous rules will be restored")
+        module.fail_json(msg=f"{error}. The previous rules will be restored", journal=unit_log(module, SERVICE))
 
 
 def systemd_has_read_units(module):

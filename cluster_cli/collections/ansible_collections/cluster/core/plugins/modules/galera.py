@@ -17,7 +17,7 @@ from ansible_collections.cluster.core.plugins.module_utils.galera_data import (
     restore_data,
     set_aside,
 )
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import WITHOUT_SYSV, unit_state
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import WITHOUT_SYSV, unit_log, unit_state
 
 DOCUMENTATION = r"""
 module: galera
@@ -85,7 +85,7 @@ VIEW_FILE = f"{DATA}/gvwstate.dat"  # lists the last known members; a starting s
 GALERA_OFF = "/etc/mysql/mariadb.conf.d/99-apart.cnf"  # if this file exists, the server starts without Galera
 SYNCED = "4"
 LOGIN_ERRORS = re.compile(r"ERROR (1045|1698|2026) ")  # access denied or TLS error; a retry would fail, too
-ERRORS = re.compile(r"\[ERROR\]|\bfailed\b.*SST|Main process exited")
+ERRORS = re.compile(r"\[ERROR\]|\bfailed\b.*SST")
 GROUP_PORT = f":{4567:04X}"
 POLL_SECONDS = 0.5
 
@@ -265,10 +265,10 @@ class Node:
             handle.write("[mariadbd]\nwsrep_on = OFF\n")
 
     def fail(self, reason):
-        """Fail with the errors from the server's journal. If the journal has no errors, use its last lines."""
+        """Fail with the errors from the server's journal. If the server logged none, use those of its unit."""
         rc, out, err = self.module.run_command(["journalctl", "-u", UNIT, "-n", "400", "--no-pager", "-o", "cat"])
         lines = out.strip().splitlines()
-        errors = "\n".join([line for line in lines if ERRORS.search(line)][-8:] or lines[-15:])
+        errors = "\n".join([line for line in lines if ERRORS.search(line)][-8:]) or unit_log(self.module, UNIT)
         note = f"; the old data is in {self.old_data_path}" if self.old_data_path else ""
         self.module.fail_json(msg=f"{reason}{note}", journal=errors, aside=self.old_data_path)
 

@@ -12,7 +12,12 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, quote_string
 from ansible_collections.cluster.core.plugins.module_utils.recovery_account import RecoveryAccount
-from ansible_collections.cluster.core.plugins.module_utils.systemctl import START_PROPERTY, start_time, unit_state
+from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
+    START_PROPERTY,
+    start_time,
+    unit_log,
+    unit_state,
+)
 
 DOCUMENTATION = r"""
 module: group_replication
@@ -321,9 +326,8 @@ class Node:
             time.sleep(POLL_SECONDS)
 
     def fail(self, reason):
-        """Fail with the last journal lines of the server and of the unit that joins the group."""
-        units = ["-u", UNIT, "-u", self.params["join"]]
-        log = self.module.run_command(["journalctl", *units, "-n", "15", "--no-pager", "-o", "cat"])[1]
+        """Fail with the logs of the server and of the unit that joins the group."""
+        log = "\n".join(unit_log(self.module, unit) for unit in (UNIT, self.params["join"]))
         self.module.fail_json(msg=reason, journal=log.strip())
 
 
