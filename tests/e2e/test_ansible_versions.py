@@ -1,0 +1,114 @@
+"""The README's lab works alike with the oldest and the newest ansible-core that pyproject.toml allows.
+
+Each version is installed into an environment of its own. The newest needs a newer Python than `cluster` does.
+"""
+
+import re
+import shutil
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from .conftest import remove_earlier_labs, remove_lab
+from .support.command import CHECKOUT, cluster
+from .support.data_tier import only_in_drills
+
+pytestmark = only_in_drills
+
+UV = Path(sys.executable).with_name("uv")
+NEW_PYTHONS = ("python3.14", "python3.13", "python3.12")
+NO_PYTHON = f"the newest ansible-core needs one of {', '.join(NEW_PYTHONS)} in PATH, or micromamba to install one"
+SUBNET = "10.89.240.0/24"
+EDITS = {
+    "engine: nginx}": 'engine: nginx, config: "gzip on;"}',
+    ".22}": ".22, weight: 7}",
+}
+# Ansible warns about every strategy that it does not ship, and about each role that no node needs.
+EXPECTED_WARNINGS = re.compile(
+    "strategy plugins|Deprecation warnings can be disabled|Could not match supplied host"
+)
+
+
+def allowed_versions() -> tuple[str, str]:
+    """Return the requirements for the oldest ansible-core, and for the newest."""
+    dependencies = tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["project"]["dependencies"]
+    match = re.search(r"ansible-core>=([\d.]+),<2\.(\d+)", " ".join(dependencies))
+    assert match, dependencies
+    return f"ansible-core=={match[1]}", f"ansible-core==2.{int(match[2]) - 1}.*"
+
+
+def find_new_python(folder: Path) -> str:
+    """Return the path of a Python for the newest ansible-core. If this machine has none, install one."""
+    for path in filter(None, map(shutil.which, NEW_PYTHONS)):
+        if subprocess.run([path, "-V"], capture_output=True, check=False).returncode == 0:  # may be an empty shim
+            return path
+    if not shutil.which("micromamba"):
+        pytest.fail(NO_PYTHON, pytrace=False)
+    subprocess.run(["micromamba", "create", "-qy", "-p", folder, "-c", "conda-forge", "python=3.13"], check=True)
+    return str(folder / "bin/python")
+
+
+def install(folder: Path, python: str, requirement: str) -> Path:
+    """Install this checkout with an ansible-core. Return the path of the command."""
+    subprocess.run([UV, "venv", "-q", "--python", python, folder], check=True)
+    subprocess.run([UV, "pip", "install", "-q", "--python", folder, "-e", CHECKOUT, requirement], check=True)
+    return folder / "bin/cluster"
+
+
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
+    """Return the command `cluster` with each version of ansible-core."""
+    folder, (oldest, newest) = tmp_path_factory.mktemp("versions"), allowed_versions()
+    return {
+        "oldest": install(folder / "oldest", sys.executable, oldest),
+        "newest": install(folder / "newest", find_new_python(folder / "python"), newest),
+    }
+
+
+def up(folder: Path, program: Path) -> None:
+    """Run `up`, which must pass without unexpected warnings from Ansible."""
+    done = cluster("--debug", "up", folder, "-o", "json", program=program, timeout=1200)
+    assert done.code == 0, done
+    report = Path(done.json["report"])
+    print(f"up took {done.seconds:.0f} s: {done.json['changed']} changes, {done.json['verify']}")
+    warnings = {line for line in report.with_name("ansible.log").read_text().splitlines() if "WARNING]" in line}
+    assert not [line for line in warnings if not EXPECTED_WARNINGS.search(line)]
+
+
+def common_plan(folder: Path, programs: dict[str, Path], *options: str) -> list[dict[str, Any]]:
+    """Return the changes of a plan, which must be the same with all programs."""
+    plans = []
+    for program in programs.values():
+        done = cluster("plan", folder, "-o", "json", *options, program=program)
+        assert done.code in (0, 3), done
+        plans.append(sorted(done.json["changes"], key=lambda change: change["node"]))
+    assert plans[0] == plans[1]
+    return plans[0]
+
+
+@pytest.mark.parametrize("version", ["newest", "oldest"])
+def test_up_passes_and_both_versions_plan_the_same(
+    programs: dict[str, Path], version: str, tmp_path: Path
+) -> None:
+    remove_earlier_labs()
+    text = (CHECKOUT / "inventories/lab/topology.yml").read_text()
+    text = text.replace("name: lab", "name: e2e-versions").replace("10.89.40.", SUBNET.removesuffix("0/24"))
+    (tmp_path / "topology.yml").write_text(text)
+    try:
+        up(tmp_path, programs[version])
+        assert common_plan(tmp_path, programs, "--full") == []
+        for old, new in EDITS.items():
+            text = text.replace(old, new)
+        (tmp_path / "topology.yml").write_text(text)
+        effects = {(row["node"], row["action"]) for row in common_plan(tmp_path, programs) if row["action"]}
+        assert effects == {
+            *((node, "reload nginx") for node in ("web1", "web2", "web3")),
+            *((node, "reload haproxy") for node in ("lb1", "lb2")),
+        }
+        up(tmp_path, programs[version])
+    finally:
+        remove_lab(tmp_path)
