@@ -23,6 +23,16 @@ BackupPath = Annotated[
     ),
     Field(json_schema_extra={"examples": ["/srv/www"]}),
 ]
+ExcludePattern = Annotated[
+    str,
+    TextFormat(
+        r"[^\x00-\x1f\x7f\\]*[^\x00-\x1f\x7f\\/]",
+        "a pattern for file names",
+        "such as *.log, */cache or /srv/www/tmp, without a backslash or a trailing slash",
+        1000,
+    ),
+    Field(json_schema_extra={"examples": ["*/cache"]}),
+]
 BinlogInterval = Annotated[int, DurationRange("10s", "1h"), PlainSerializer(duration_text)]
 Jitter = Annotated[int, DurationRange("0s", "6h"), PlainSerializer(duration_text)]
 Age = Annotated[int, DurationRange("1m", "90d"), PlainSerializer(duration_text)]
@@ -76,7 +86,12 @@ class FileSet(Model):
     nodes: NodeList = Field(description="Nodes that have the files. Each node is backed up separately.")
     paths: Annotated[tuple[BackupPath, ...], Field(min_length=1, max_length=100)] = Field(
         description="Files and directories to back up. Other file systems that are mounted below them are not "
-        "included."
+        "included. A path can have the wildcards `*`, `?` and `[...]`, which the node expands at each backup."
+    )
+    exclude: Annotated[tuple[ExcludePattern, ...], Field(max_length=100)] = Field(
+        default=(),
+        description="Patterns of files and directories to leave out. A pattern that begins with `/` matches from "
+        "the root, and any other pattern matches at any depth. A wildcard does not match `/`.",
     )
     fetched: Calendar | None = Field(
         default=None, description="Backup schedule for these files. Default: `backup.schedule.files`."

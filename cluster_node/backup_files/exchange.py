@@ -12,6 +12,9 @@ With the extra argument `absent`, the steps `receive` and `put` restore only the
 node. Each step can be repeated after an interruption. A Prometheus database is not replaced while Prometheus uses
 it.
 
+A pattern stands for its matches in the received files. Paths that match only on this node are not changed. Files
+that the set excludes are not in the backup, so the restored directories get hard links to the current ones.
+
 The result is printed as JSON. If a step fails, the exit code is 1 and the reason is on stderr.
 """
 
@@ -24,15 +27,15 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterator, Sequence
 
-from cluster_node.backup_files import prometheus
+from cluster_node.backup_files import patterns, prometheus
+from cluster_node.backup_files.patterns import DELETED, INCOMING, PREVIOUS, UNDONE
 from cluster_node.base import snapshots
+from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.mounts import is_mount_point
 
 SETTINGS_FILE, STAGING_DIR = "/etc/cluster/backup-files.json", "/var/lib/cluster/files-restore"
-INCOMING, PREVIOUS, UNDONE = ".restored-coming", ".before-restore", ".restored-undone"
-DELETED = ".deleted"  # added to the name of files that are being deleted
 SNAPSHOT = ".snapshot"  # subdirectory that holds a received snapshot until it is converted to data files
 UNPACK_COMMAND = [
     "tar",
@@ -46,6 +49,19 @@ UNPACK_COMMAND = [
 State = dict[str, list[str]]
 
 
+def resolve(name: str, entries: Sequence[str]) -> list[str]:
+    """Return a set's paths. A pattern gives its matches among the received files and the files kept aside."""
+    paths: list[str] = []
+    for entry in entries:
+        if patterns.is_pattern(entry):
+            kept = {path for suffix in patterns.RESTORE_SUFFIXES for path in patterns.expand(entry, suffix=suffix)}
+            paths += sorted(kept.union(patterns.expand(entry, os.path.join(STAGING_DIR, name))))
+        else:
+            paths.append(entry)
+    unique = dict.fromkeys(paths)
+    return [path for path in unique if not any(parent in unique for parent in patterns.parents(path))]
+
+
 def kept_files(_name: str, paths: Sequence[str]) -> State:
     """Return the previous files, the files of an undone restore, and the files that are not in place yet."""
     suffixes = {"aside": PREVIOUS, "undone": UNDONE, "coming": INCOMING}
@@ -56,25 +72,33 @@ def kept_files(_name: str, paths: Sequence[str]) -> State:
 
 
 def receive(name: str, paths: Sequence[str]) -> State:
-    """Unpack the tar archive on stdin atomically. Raises RefusedError if moved-aside files still exist."""
-    kept = kept_files(name, paths)
+    """Unpack the tar archive on stdin atomically. Raises RefusedError if moved-aside files still exist.
+
+    Unlike in the other steps, `paths` can have patterns.
+    """
+    kept = kept_files(name, resolve(name, paths))
     if kept["aside"] or kept["undone"]:
         raise RefusedError(
             f"{(kept['aside'] + kept['undone'])[0]} is still kept aside; first use --undo or --delete-previous"
         )
     refuse_if_database_in_use(paths)
-    for path in paths:
-        if is_mount_point(path):
-            raise RefusedError(f"{path} is a mount point, which cannot be replaced; copy the files with --into")
+    refuse_mount_points(paths)
     folder, incomplete = os.path.join(STAGING_DIR, name), os.path.join(STAGING_DIR, f"{name}.half")
     remove(incomplete)
     remove(folder)
     unpack(name, incomplete)
     for path in paths:
-        if not os.path.lexists(incomplete + path):
+        if not patterns.expand(path, incomplete):
             raise RefusedError(f"{path} is missing from the received files")
     os.rename(incomplete, folder)
     return {}
+
+
+def refuse_mount_points(paths: Sequence[str]) -> None:
+    """Raise RefusedError if one of the paths is a mount point."""
+    for path in paths:
+        if os.path.isdir(path) and is_mount_point(path):
+            raise RefusedError(f"{path} is a mount point, which cannot be replaced; copy the files with --into")
 
 
 def unpack(name: str, folder: str) -> None:
@@ -96,15 +120,18 @@ def unpack(name: str, folder: str) -> None:
         remove(target)
 
 
-def replace_files(name: str, paths: Sequence[str]) -> State:
+def replace_files(name: str, paths: Sequence[str], excludes: Sequence[str] = ()) -> State:
     """Replace the files. Everything that needs disk space is done before the first rename."""
     refuse_if_database_in_use(paths)
+    refuse_mount_points(paths)
     folder = os.path.join(STAGING_DIR, name)
     for path in paths:
         if os.path.lexists(folder + path):
             remove(path + INCOMING)
             os.makedirs(os.path.dirname(path), exist_ok=True)
             subprocess.run(["mv", "--no-target-directory", folder + path, path + INCOMING], check=True)
+        if excludes:
+            link_excluded(path, path + INCOMING, excludes)
     for path in paths:
         if not os.path.lexists(path + INCOMING):
             continue  # an earlier, interrupted run has already replaced this path
@@ -113,6 +140,18 @@ def replace_files(name: str, paths: Sequence[str]) -> State:
         os.rename(path + INCOMING, path)
     remove(folder)
     return kept_files(name, paths)
+
+
+def link_excluded(current: str, restored: str, excludes: Sequence[str]) -> None:
+    """Give a restored directory hard links to the excluded files in the current one. Mounts are left out."""
+    if not all(os.path.isdir(path) and not os.path.islink(path) for path in (current, restored)):
+        return
+    for name in os.listdir(current):
+        source, target = f"{current}/{name}", f"{restored}/{name}"
+        if os.path.lexists(target):
+            link_excluded(source, target, excludes)
+        elif patterns.is_excluded(source, excludes) and not (os.path.isdir(source) and is_mount_point(source)):
+            run("cp", "--archive", "--link", "--one-file-system", "--no-target-directory", source, target)
 
 
 def undo(name: str, paths: Sequence[str]) -> State:
@@ -185,6 +224,18 @@ STEPS: dict[str, Callable[[str, Sequence[str]], State | dict[str, int]]] = {
 }  # fmt: skip
 
 
+def run_step(step: str, name: str, *, absent: bool = False) -> State | dict[str, int]:
+    """Execute a step for a file set, and return its result. With `absent`, skip the paths that exist."""
+    settings = read_json(SETTINGS_FILE)
+    if name not in settings["sets"]:
+        raise RefusedError(f"this node has no file set named `{name}`")
+    paths = settings["sets"][name] if step == "receive" else resolve(name, settings["sets"][name])
+    paths = [path for path in paths if not absent or not os.path.lexists(path)]
+    if step == "put":
+        return replace_files(name, paths, settings.get("excludes", {}).get(name, ()))
+    return STEPS[step](name, paths)
+
+
 def main() -> int:
     """Execute one step, and print its result."""
     if len(sys.argv) < 3 or sys.argv[1] not in STEPS:
@@ -192,11 +243,7 @@ def main() -> int:
         return 1
     step, name, *absent = sys.argv[1:]
     try:
-        sets = read_json(SETTINGS_FILE)["sets"]
-        if name not in sets:
-            raise RefusedError(f"this node has no file set named `{name}`")
-        paths = [path for path in sets[name] if not absent or not os.path.lexists(path)]
-        print(json.dumps(STEPS[step](name, paths)))
+        print(json.dumps(run_step(step, name, absent=bool(absent))))
     except (OSError, RefusedError, subprocess.CalledProcessError) as error:
         print(error, file=sys.stderr)
         return 1

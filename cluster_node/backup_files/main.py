@@ -10,10 +10,10 @@ This program changes nothing and has no access to the backup repository.
 import os
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping, Sequence
-from tempfile import TemporaryDirectory
+from collections.abc import Container, Iterator, Mapping, Sequence
+from tempfile import TemporaryDirectory, TemporaryFile
 
-from cluster_node.backup_files import prometheus
+from cluster_node.backup_files import patterns, prometheus
 from cluster_node.base import snapshots
 from cluster_node.base.copy_server import RequestHandler, serve
 from cluster_node.base.errors import RefusedError
@@ -46,10 +46,17 @@ class FilesHandler(RequestHandler):
             self.send_json(404, {"why": "this node has no file set with that name"})
         elif name in self.settings["programs"]:
             self.send_snapshot(self.settings["programs"][name])
-        elif missing := [set_path for set_path in paths if not os.path.lexists(set_path)]:
-            self.send_json(409, {"why": f"{missing[0]} does not exist"})
         else:
-            self.send_tar(paths)
+            self.send_files(paths, self.settings.get("excludes", {}).get(name, ()))
+
+    def send_files(self, entries: Sequence[str], excludes: Sequence[str]) -> None:
+        """Send the files that a set's paths and patterns select."""
+        try:
+            paths = select_paths(entries, excludes)
+        except (OSError, RefusedError) as error:
+            self.send_json(409, {"why": str(error)})
+            return
+        self.send_tar(paths, excludes=excludes)
 
     def send_snapshot(self, program: str) -> None:
         """Run a service's snapshot program, and send the snapshot that it writes."""
@@ -61,24 +68,53 @@ class FilesHandler(RequestHandler):
                 return
             self.send_tar([f"{folder}/{name}" for name in os.listdir(folder)], folder)
 
-    def send_tar(self, paths: Sequence[str], folder: str = "/") -> None:
+    def send_tar(self, paths: Sequence[str], folder: str = "/", excludes: Sequence[str] = ()) -> None:
         """Send a tar archive of the paths. The names in the archive are relative to `folder`."""
-        with TarProcess(paths, folder) as tar:
+        with TarProcess(paths, folder, excludes) as tar:
             self.send_stream(tar.chunks(), tar.is_complete)
+
+
+def select_paths(entries: Sequence[str], excludes: Sequence[str]) -> list[str]:
+    """Return the paths to archive. Raises RefusedError if one of a set's paths or patterns selects nothing."""
+    selected: dict[str, None] = {}
+    for entry in entries:
+        found = patterns.expand(entry)
+        if not found:
+            raise RefusedError(f"{entry} {'matches nothing' if patterns.is_pattern(entry) else 'does not exist'}")
+        included = [path for path in found if not patterns.is_excluded(path, excludes)]
+        if not included:
+            raise RefusedError(f"`exclude` leaves nothing of {entry}")
+        selected |= dict.fromkeys(included)
+    return [path for path in selected if not is_covered(path, selected)]
+
+
+def is_covered(path: str, selected: Container[str]) -> bool:
+    """Return whether a path is inside a selected directory.
+
+    Raises RefusedError if a link or a mount lies between them, because the two could not be restored together.
+    """
+    outer = next((parent for parent in patterns.parents(path) if parent in selected), None)
+    if outer is None:
+        return False
+    between = [parent for parent in patterns.parents(path) if len(parent) >= len(outer)]
+    if any(map(os.path.islink, between)) or os.lstat(path).st_dev != os.lstat(outer).st_dev:
+        raise RefusedError(f"{path} is inside {outer}, behind a link or a mount; put it into another file set")
+    return True
 
 
 class TarProcess:
     """A tar process that archives the given paths. It is killed at the end of the `with` block."""
 
-    def __init__(self, paths: Sequence[str], folder: str = "/") -> None:
-        self.paths, self.folder = paths, folder
+    def __init__(self, paths: Sequence[str], folder: str = "/", excludes: Sequence[str] = ()) -> None:
+        self.paths, self.folder, self.excludes = paths, folder, excludes
 
     def __enter__(self) -> "TarProcess":
         self.compaction_state = prometheus.compaction_state(self.paths)
-        names = [os.path.relpath(path, self.folder) for path in self.paths]
-        self.process = subprocess.Popen(
-            [*TAR_COMMAND, f"--directory={self.folder}", "--", *names], stdout=subprocess.PIPE
-        )
+        options = [*patterns.tar_options(self.excludes), f"--directory={self.folder}", "--null", "--files-from=-"]
+        with TemporaryFile(dir=TEMP_DIR) as names:  # a pattern can match more paths than a command line holds
+            names.writelines(os.fsencode(os.path.relpath(path, self.folder)) + b"\0" for path in self.paths)
+            names.seek(0)
+            self.process = subprocess.Popen([*TAR_COMMAND, *options], stdin=names, stdout=subprocess.PIPE)
         assert self.process.stdout
         self.output = self.process.stdout
         return self

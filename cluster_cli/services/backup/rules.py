@@ -1,6 +1,7 @@
 """Validate the backup settings, for example that backup nodes are separate from the data that they back up."""
 
 from collections.abc import Iterator
+from itertools import takewhile
 from pathlib import PurePosixPath
 
 from cluster_cli.contract.snapshots import snapshots_by_name
@@ -9,6 +10,7 @@ from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, databases_backed_up_by
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+from cluster_node.backup_files.patterns import is_excluded, is_pattern, matches
 
 VOLATILE_DIRECTORIES = ("dev", "proc", "run", "sys", "tmp")  # top-level directories without persistent data
 TOP_LEVEL_PARTS = 2  # a top-level path such as /srv has the parts "/" and "srv"
@@ -129,6 +131,41 @@ def check_file_paths(topology: Topology) -> Iterator[Problem]:
                     yield Problem(field_path, f"{path} and {other} overlap", "keep only the parent directory")
 
 
+def check_file_patterns(topology: Topology) -> Iterator[Problem]:
+    """Report patterns in backup paths that would not select what they seem to select."""
+    for name, file_set in user_file_sets(topology).items():
+        for i, path in enumerate(file_set.paths):
+            field_path: FieldPath = ("backup", "files", name, "paths", i)
+            volatile = [folder for folder in VOLATILE_DIRECTORIES if matches(folder, path[1:])]
+            if "**" in path:
+                hint = "use one * for each level; a directory is backed up with everything in it"
+                yield Problem(field_path, f"{path} has **, which is not supported", hint)
+            elif volatile and is_pattern(path):
+                message = f"{path} matches /{volatile[0]}, which has no persistent data"
+                yield Problem(field_path, message, "list the directories")
+
+
+def check_file_excludes(topology: Topology) -> Iterator[Problem]:
+    """Report excludes that can never match, or that leave out a whole path."""
+    for name, file_set in user_file_sets(topology).items():
+        for i, exclude in enumerate(file_set.exclude):
+            field_path: FieldPath = ("backup", "files", name, "exclude", i)
+            emptied = [path for path in file_set.paths if is_excluded(fixed_start(path), [exclude])]
+            if "**" in exclude:
+                hint = "a pattern without a leading / already matches at any depth"
+                yield Problem(field_path, f"{exclude} has **, which is not supported", hint)
+            elif {"", ".", ".."} & set(exclude.removeprefix("/").split("/")):
+                yield Problem(field_path, f"{exclude} is not a normalized path", "remove //, . and ..")
+            elif emptied:
+                hint = "begin the pattern with /, and name only what is below that path"
+                yield Problem(field_path, f"{exclude} leaves nothing of {emptied[0]}", hint)
+
+
+def fixed_start(path: str) -> str:
+    """Return the parts of a path before its first wildcard."""
+    return "/".join(takewhile(lambda part: not is_pattern(part), path.split("/")))
+
+
 RULES = (
     check_something_to_back_up,
     check_backup_nodes_hold_no_data,
@@ -140,4 +177,6 @@ RULES = (
     check_backup_names,
     check_files_not_on_backup_nodes,
     check_file_paths,
+    check_file_patterns,
+    check_file_excludes,
 )

@@ -77,6 +77,11 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
     programs = {
         name: file_set.program for name, file_set in snapshots_by_name(topology).items() if node in file_set.nodes
     }
+    excludes = {
+        name: list(file_set.exclude)
+        for name, file_set in topology.backup.files.items()
+        if node in file_set.nodes and file_set.exclude
+    }
     return {
         "backup_files_address": str(cluster_addresses(topology)[node]),
         "backup_files_port": FILES_PORT,
@@ -88,6 +93,7 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
             for name, file_set in topology.backup.files.items()
             if node in file_set.nodes
         },
+        **({"backup_files_excludes": excludes} if excludes else {}),
         **({"backup_files_programs": programs} if programs else {}),
     }
 

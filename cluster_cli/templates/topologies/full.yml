@@ -281,6 +281,7 @@ backup: # backups of files and of all databases; database backups are tested by 
   overdue: {copies: 2d, binlogs: 15m, proof: 2d, files: 2d} # `cluster status` reports backups older than this
   files: # files to back up, on any nodes except the backup nodes
     site: {nodes: [web1], paths: [/srv/www], fetched: "*-*-* 00,12:00"} # `fetched` overrides `schedule.files`
+    # homes: {nodes: [web1], paths: ["/home/*/public_html"], exclude: ["*/cache", "*.log"]}
   compression: auto # or `off`, or `max`
   # megabytes_per_second: 50 # the maximum rate at which a backup reads from a database node
 

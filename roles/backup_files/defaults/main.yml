@@ -8,6 +8,8 @@ backup_files_certificate: /etc/cluster/certificates/backup
 backup_files_authority: /etc/cluster/certificates/ca.pem
 # The paths of each file set, for example {web: [/srv/www]}.
 backup_files_sets: {}
+# The patterns of files that a set leaves out, for example {web: ["*/cache"]}.
+backup_files_excludes: {}
 # Some sets back up a service, such as etcd, with snapshots. This maps the name of each such set to the cluster_node module that
 # creates and restores the snapshots.
 backup_files_programs: {}

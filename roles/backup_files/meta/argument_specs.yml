@@ -21,7 +21,10 @@ argument_specs:
         description: CA certificate that this node trusts.
       backup_files_sets:
         type: dict
-        description: Maps the name of each file set to the absolute paths of its files and directories.
+        description: Maps the name of each file set to the absolute paths of its files and directories. A path can have wildcards.
+      backup_files_excludes:
+        type: dict
+        description: Maps the name of a file set to the patterns of the files and directories that it leaves out.
       backup_files_programs:
         type: dict
         description: For each set that backs up a service such as etcd, the cluster_node module that creates and restores its snapshots.
