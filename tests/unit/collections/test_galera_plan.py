@@ -97,3 +97,15 @@ def test_data_of_an_old_group_is_set_aside() -> None:
     states = {"db1": RUNNING, "db2": lost, "db3": lagging}
     assert not any(find_conflict(name, states) for name in states)
     assert [replaces_data(name, states, "") for name in states] == [False, True, False]
+
+
+def test_data_of_another_group_is_set_aside() -> None:
+    """The group is the running one, or else that of the node that starts it."""
+    other = NodeState(running=False, group="99999999" + GROUP[8:], seqno=3, data="shop (1 MB)", joined=True)
+    first = NodeState(running=False, group=GROUP, seqno=9, data="shop (2 MB)", joined=True)
+    assert replaces_data("db2", {"db1": RUNNING, "db2": other}, "")
+    assert [replaces_data(name, {"db1": first, "db2": other}, "db1") for name in ("db1", "db2")] == [False, True]
+
+
+def test_data_without_a_group_is_set_aside_if_a_new_group_starts_elsewhere() -> None:
+    assert replaces_data("db2", {"db1": IN_USE, "db2": IN_USE}, "db1")
