@@ -1,4 +1,9 @@
 ---
+- name: Check that the disk for the data is mounted
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'base.mounts') }}"
+    arguments: [/var/lib/mysql]
+
 - name: Install MySQL
   cluster.core.packages:
     name: "{{ __group_replication_packages }}"

@@ -1,4 +1,9 @@
 ---
+- name: Check that the disk for the data is mounted
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'base.mounts') }}"
+    arguments: [/var/lib/mysql]
+
 - name: Install the server and the tools that copy its data
   cluster.core.packages:
     name: "{{ __replication_packages[replication_engine] }}"

@@ -270,6 +270,8 @@ class Node:
         lines = out.strip().splitlines()
         errors = "\n".join([line for line in lines if ERRORS.search(line)][-8:]) or unit_log(self.module, UNIT)
         note = f"; the old data is in {self.old_data_path}" if self.old_data_path else ""
+        if os.path.isdir(DATA) and os.stat(DATA).st_uid == 0:
+            note += f"; {DATA} belongs to root, so the server cannot use it. Is its disk mounted?"
         self.module.fail_json(msg=f"{reason}{note}", journal=errors, aside=self.old_data_path)
 
 
