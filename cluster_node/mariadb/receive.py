@@ -1,6 +1,7 @@
 """Receive a copy of a database from one of its nodes. The role `backup_source` sets up the sender."""
 
 import secrets
+import shutil
 import subprocess
 import time
 from collections.abc import Callable, Iterable
@@ -13,6 +14,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.mariadb.rollback import roll_back
 
 REPORT_INTERVAL = 0.5
+RESERVED_BYTES = 256 << 20  # stay free for the server that runs during a copy
 
 
 def receive(
@@ -21,15 +23,24 @@ def receive(
     """Write a copy of the database to a directory, and return the sending node's summary of the copy.
 
     `report` is called regularly with the number of bytes received. `archiver` names the program that unpacks the
-    copy. Raises RefusedError if the copy is incomplete.
+    copy. Raises RefusedError if the copy is incomplete, or would fill the disk.
     """
+
+    def check_and_report(byte_count: int) -> None:
+        if shutil.disk_usage(folder).free < RESERVED_BYTES:
+            raise RefusedError(
+                f"there is no room for the copy in {folder}: less than {RESERVED_BYTES >> 20} MB are free "
+                f"after {byte_count >> 20} MB. Next: free up space, then run the same command again"
+            )
+        report(byte_count)
+
     run_id, errors = secrets.token_hex(8), ""
     try:
         chunks = source.copy(run=run_id)
         unpacker = subprocess.Popen([archiver, "-x", "-C", folder], stdin=subprocess.PIPE, stderr=subprocess.PIPE)
         assert unpacker.stdin
         try:
-            count = forward(chunks, unpacker.stdin, report)
+            count = forward(chunks, unpacker.stdin, check_and_report)
         finally:
             errors = finish_process(unpacker)
         result: dict[str, Any] = source.get_json("/made", run=run_id)

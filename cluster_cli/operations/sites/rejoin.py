@@ -12,6 +12,7 @@ from cluster_cli.databases.plan import Plan, Preparation, refusal_error
 from cluster_cli.operations.sites import copy
 from cluster_cli.operations.sites.extra_writes import summary_lines
 from cluster_cli.operations.sites.nodes import describe_nodes, read_reports, run_step, wait_until
+from cluster_cli.operations.sites.space import check_space
 from cluster_node.mysql import positions
 from cluster_node.sites.state import last_common_position, shares_history
 
@@ -21,7 +22,8 @@ START_SECONDS = 15.0
 def make_plan(live: LiveDatabase, clone: bool) -> Plan:
     """Return the plan of `cluster site rejoin`.
 
-    Raises ClusterError if the other site is not active and healthy, or if a node of this site does not respond.
+    Raises ClusterError if the other site is not active and healthy, or if a node of this site does not respond,
+    or has no room for a copy.
     """
     reports = read_reports(live)
     lines, active = describe_nodes(reports), reports.pair.other(live.name)
@@ -44,6 +46,7 @@ def make_plan(live: LiveDatabase, clone: bool) -> Plan:
     if reports.copy_notes(live.nodes):
         return Plan("", f"finish copying {active} to {live.name}", lines, details=details | {"copy": True})
     if site_state is None and clone:
+        lines += (check_space(live, source.node, live.nodes),)
         warning = f"the data of {live.name} will be moved aside; writes that {active} lacks will not be listed"
         return Plan("", f"copy all data of {active} to {live.name}", lines, warning, details | {"copy": True})
     if site_state is None:
@@ -56,6 +59,7 @@ def make_plan(live: LiveDatabase, clone: bool) -> Plan:
         details |= {"fork": fork}
     elif reason := reports.problem(live.name):
         lines += (f"{live.name} cannot follow {active}: {reason}",)
+    lines += (check_space(live, source.node, live.nodes),)
     description = (
         "save those transactions, then " if extra_count else ""
     ) + f"copy all data of {active} to {live.name}"

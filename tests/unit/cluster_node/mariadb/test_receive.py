@@ -41,4 +41,12 @@ def test_an_incomplete_copy_is_refused(
     popen = subprocess.Popen
     monkeypatch.setattr(subprocess, "Popen", lambda _, **options: popen(["sh", "-c", unpack], **options))
     with pytest.raises(RefusedError, match=why):
-        receive.receive(source, "/nowhere", lambda _count: None)
+        receive.receive(source, "/", lambda _count: None)
+
+
+def test_a_copy_stops_before_the_disk_is_full(monkeypatch: pytest.MonkeyPatch) -> None:
+    popen = subprocess.Popen
+    monkeypatch.setattr(subprocess, "Popen", lambda _, **options: popen(["sh", "-c", "cat >/dev/null"], **options))
+    monkeypatch.setattr(receive, "RESERVED_BYTES", 1 << 60)
+    with pytest.raises(RefusedError, match="no room for the copy"):
+        receive.receive(Source([b"x"]), "/", lambda _count: None)

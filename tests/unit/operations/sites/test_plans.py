@@ -60,7 +60,12 @@ RETURNED = reports(
 
 @pytest.fixture
 def plan(monkeypatch):
-    def make_plan(module, name, state, **options):
+    def make_plan(module, name, state, free="900000000000", **options):
+        def run(_live, node, command, **_):
+            out = "500000000000" if command.startswith("du") else free if node == "east2" else "900000000000"
+            return SimpleNamespace(out=out)
+
+        monkeypatch.setattr(LiveDatabase, "run", run)
         monkeypatch.setattr(module, "read_reports", lambda _: state)
         monkeypatch.setattr(switch, "is_fenced", lambda _: False)
         return module.make_plan(
@@ -154,6 +159,13 @@ def test_a_promotion_shows_the_position_and_the_missing_seconds(plan):
     lines = plan(promote, "main-west", reports(PASSIVE)).evidence
     assert "main-west has received everything up to 1-1-80" in lines
     assert "missing: about 3 s of writes before that contact, and all writes after it" in lines
+
+
+def test_a_rejoin_is_refused_if_the_copy_does_not_fit_on_a_node(plan):
+    with pytest.raises(ClusterError, match="no room for the copy") as caught:
+        plan(rejoin, "main", RETURNED, free="300000000000", clone=False)
+    assert "east2 has 300 GB free, and needs 200 GB more" in str(caught.value)
+    assert "space on east2 is unknown" in plan(rejoin, "main", RETURNED, free="", clone=False).evidence[-1]
 
 
 def test_a_rejoin_saves_extra_writes_before_it_copies(plan):
