@@ -37,15 +37,15 @@ def run(cluster: Path, database: str | None, full: bool, plain: bool, output: st
 
     The backup runs with low priority, and reads from a replica that is up to
     date. If the command is interrupted, no partial backup appears in the list
-    of backups.
+    of backups. At the end, the command prints the id and size of each backup.
     """
+    from cluster_cli.commands.show.backups import stored_lines
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
 
     steps = ["full" if full else "incremental"]
     result = run_all(Workspace.open(cluster), "backup-run", database, steps, plain=plain)
-    if output == "json":
-        click.echo(result.as_json())
+    click.echo(result.as_json() if output == "json" else "\n".join(stored_lines(result.rows)))
 
 
 @command.command(short_help="Check all backups, and restore the newest one as a test.")

@@ -43,7 +43,7 @@ def store(settings: Settings, repository: Repository) -> dict[str, Any]:
         stored = store_version(settings, repository, files)
         record_version(stored)
         forget_old_versions(repository, [*versions, stored])
-        return {"id": stored.id, "new": True}
+        return {"id": stored.id, "new": True, "bytes": stored.bytes, "stored": stored.stored}
 
 
 def forget_old_versions(repository: Repository, versions: list[Backup]) -> None:

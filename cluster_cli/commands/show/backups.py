@@ -7,7 +7,7 @@ from typing import Any
 from rich.console import Group
 from rich.text import Text
 
-from cluster_cli.base.counts import format_size
+from cluster_cli.base.counts import count, format_size
 from cluster_cli.base.durations import short_duration
 from cluster_cli.commands.show.columns import Cell, Columns, header_row
 from cluster_cli.operations.backups.nodes import Selection
@@ -162,6 +162,22 @@ def restore_test_line(test: Document) -> Text:
         f"{text} in {passed['tables']} tables at {passed['position']}, took {passed['seconds']:.1f} s",
         style="green",
     )
+
+
+def stored_lines(runs: Sequence[Document]) -> Iterator[str]:
+    """Yield a line for each backup that `cluster backup run` stored, and for the backups that it deleted."""
+    for run in runs:
+        node, result = run["node"], run["result"]
+        if result.get("new") is False:
+            yield f"{node}: the topology and secrets are unchanged since {result['id']}"
+            continue
+        # Until the next `up`, a node may have an older program, which reports only the ids of file backups.
+        for backup in result.get("copies") or [{"id": name} for name in result.get("ids", ())] or [result]:
+            sizes = f": {format_size(backup['bytes'])}" if "bytes" in backup else ""
+            sizes += f", {format_size(backup['stored'])} of it new" if "stored" in backup else ""
+            yield f"{node}: stored {backup['id']}{sizes}"
+        if result.get("gone"):
+            yield f"{node}: deleted {count(len(result['gone']), 'expired backup')} of {run['database']}"
 
 
 def status_lines(rows: Mapping[str, Any]) -> Iterator[Text]:

@@ -105,7 +105,7 @@ def summary_line(board: Board, seconds: float) -> str:
     totals = board.totals()
     run = f"{board.started.verb} of {board.started.cluster}" if board.started else "run"
     parts = [f"{run}: {board.verdict()} {'in' if board.verdict() == 'done' else 'after'} {duration_text(seconds)}"]
-    if board.verb not in ("plan", "verify"):
+    if board.verb not in ("plan", "verify", "backup-run", "backup-verify"):
         parts.append(board.changes(totals["changed"]))
     counts = (
         ("failed", "failed"),

@@ -22,7 +22,11 @@ def store(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch, digest: s
 def test_each_version_is_stored_once(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster_files, "VERSIONS_TO_KEEP", 2)
     first = store(repository, monkeypatch, "a", "$ANSIBLE_VAULT;one")
-    assert store(repository, monkeypatch, "a", "$ANSIBLE_VAULT;one, encrypted again") == {**first, "new": False}
+    again = store(repository, monkeypatch, "a", "$ANSIBLE_VAULT;one, encrypted again")
+    assert again == {
+        "id": first["id"],
+        "new": False,
+    }
     assert cluster_files.read(repository)["sealed"] == "$ANSIBLE_VAULT;one"  # type: ignore[arg-type]
     result = results.read()["databases"]["cluster"]["own"]
     assert (result["good"]["id"], result["bad"]) == (first["id"], None)

@@ -4,7 +4,7 @@ import io
 
 from rich.console import Console, RenderableType
 
-from cluster_cli.commands.show.backups import database_table, files_table
+from cluster_cli.commands.show.backups import database_table, files_table, stored_lines
 
 BACKUP = {
     "id": "20261127T140327Z-incremental-3f9c1a",
@@ -36,3 +36,17 @@ def test_files_have_no_column_for_restore_tests() -> None:
     header, row = render_lines(files_table([{**BACKUP, "proven": False}]))
     assert header.endswith("duration")
     assert row.endswith("112.3 s")
+
+
+def test_a_run_names_what_it_stored() -> None:
+    results = (
+        ("main", {"id": "main-1-full", "bytes": 48_000_000, "stored": 2_000_000, "gone": ["a", "b"]}),
+        ("web", {"ids": ["web-1-web1"], "copies": [{"id": "web-1-web1", "bytes": 9000, "stored": 0}], "gone": []}),
+        ("cluster", {"id": "cluster-1", "new": False}),
+    )
+    assert list(stored_lines([{"node": "bak1", "database": name, "result": row} for name, row in results])) == [
+        "bak1: stored main-1-full: 48 MB, 2 MB of it new",
+        "bak1: deleted 2 expired backups of main",
+        "bak1: stored web-1-web1: 9 kB, 0 B of it new",
+        "bak1: the topology and secrets are unchanged since cluster-1",
+    ]
