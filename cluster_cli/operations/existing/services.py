@@ -219,12 +219,14 @@ def is_conflict(socket: Mapping[str, Any], listener: Listener) -> bool:
 
 def closed_ports(host: Host, other_sockets: list[dict[str, Any]]) -> Iterator[ReplacedService]:
     """Yield services on ports that the firewall would close."""
-    open_ports = {(rule["protocol"], rule["port"]) for rule in host.vars["firewall_rules"]}
+    open_ports = UNUSED_PORTS | {
+        (rule["protocol"], port)
+        for rule in host.vars["firewall_rules"]
+        for port in range(rule["port"], rule.get("last_port", rule["port"]) + 1)
+    }
     for socket in {(socket["protocol"], socket["port"]): socket for socket in other_sockets}.values():
         port, name = (socket["protocol"], socket["port"]), service_name(socket)
-        if port in open_ports | UNUSED_PORTS or (
-            socket["process"] in DATABASE_PROCESSES and DATABASE_ROLES & {*host.groups}
-        ):
+        if port in open_ports or (socket["process"] in DATABASE_PROCESSES and DATABASE_ROLES & {*host.groups}):
             continue
         opening = f"port: {socket['port']}{', protocol: udp' if socket['protocol'] == 'udp' else ''}"
         yield ReplacedService(

@@ -7,8 +7,11 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
+from cluster_cli.contract.connection import NO_PATHS
 from cluster_cli.contract.declarations import Listener
+from cluster_cli.operations.existing.services import closed_ports
 from cluster_cli.render.cluster import cluster_of
+from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from cluster_cli.services.firewall.variables import firewall_vars
 
@@ -30,6 +33,13 @@ def test_a_range_is_one_rule() -> None:
     text = Templar(DataLoader(), variables).template(trust_as_template(TEMPLATE.read_text()))
     assert 'ip saddr { 10.0.0.0/8 } udp dport 60000-61000 counter name "udp_60000_61000" accept' in text
     assert 'tcp dport 9000 counter name "tcp_9000" accept' in text
+
+
+def test_a_plan_warns_only_about_ports_outside_the_range() -> None:
+    host = render(parse(TOPOLOGY), NO_PATHS).host("app1")
+    socket = {"protocol": "udp", "address": "", "process": "mosh-server", "unit": "mosh"}
+    closed = closed_ports(host, [{**socket, "port": port} for port in (59999, 60000, 60500, 61000, 61001)])
+    assert [item.ports for item in closed] == [(59999,), (61001,)]
 
 
 @pytest.mark.parametrize(
