@@ -54,6 +54,7 @@ def command(
     """
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.operations.logs import journals, receivers
+    from cluster_cli.operations.logs.no_match import known_services, likely_misspelt, no_match
     from cluster_cli.operations.logs.query import Query
     from cluster_cli.render.workspace import Workspace
 
@@ -71,5 +72,9 @@ def command(
         if receiver_hosts:
             warn("# no log receiver answers; showing the nodes' journals")
         records = (journals.follow if follow else journals.read)(hosts, query, warn)
+    known = known_services(workspace.topology, hosts)
+    silent = services if follow else sorted(set(services) - {record.service for record in records})
+    for message in likely_misspelt(silent, known) if records else no_match(query, known):
+        warn(f"# {message}")
     for record in records:
         click.echo(record.as_json() if output == "json" else record.as_text())
