@@ -17,6 +17,8 @@ from cluster_cli.commands.completion import file_paths, node_names
 Function = TypeVar("Function", bound=Callable[..., Any])
 LAB_DIRECTORY = Path("inventories/lab")
 CLUSTER_ENV_VAR = "CLUSTER_TOPOLOGY"
+RESTORE = "--restore-from"  # with this option, CLUSTER is a new directory, even if a cluster of its name is known
+CLUSTER_HELP = "topology file, a directory with a topology.yml, or a name from `cluster list`."
 DEFAULT_HELP = f"Default: ${CLUSTER_ENV_VAR}, otherwise ./topology.yml, otherwise ./inventories/lab/topology.yml."
 # Keys in `context.meta`. OPTION_KEY stores the value of -C that was given to a command. GROUP_KEY stores the value
 # of -C that was given to a command group, as in `cluster certs -C shop list`.
@@ -94,7 +96,16 @@ def default_cluster() -> Path:
     )
 
 
-def is_same_cluster(first: str, second: str) -> bool:
+def locate_cluster(name: str) -> Path:
+    """Return the path that CLUSTER stands for. A file or directory wins over a known cluster of that name."""
+    if os.path.lexists(name) or not re.fullmatch("[a-z0-9-]{1,40}", name):
+        return Path(name)
+    from cluster_cli.operations.clusters import known_topology
+
+    return known_topology(name) or Path(name)
+
+
+def is_same_cluster(first: str | Path, second: str | Path) -> bool:
     """Return whether two paths refer to the same cluster. A directory stands for the topology.yml in it."""
     paths = (Path(path).resolve() for path in (first, second))
     return len({path.parent if path.name == FILE_NAME else path for path in paths}) == 1
@@ -114,7 +125,7 @@ def named_cluster(context: click.Context, parameter: click.Parameter, value: str
     Raises UsageError if the argument CLUSTER and the option -C name different clusters.
     """
     argument, option = value if is_on_command_line(context, parameter) else None, context.meta.get(OPTION_KEY)
-    if argument and option and not is_same_cluster(argument, option):
+    if argument and option and not is_same_cluster(locate_cluster(argument), locate_cluster(option)):
         raise click.UsageError(f"CLUSTER is {argument}, but --cluster is {option}; give only one", context)
     return argument or option or context.meta.get(GROUP_KEY) or value
 
@@ -131,13 +142,15 @@ def cluster_path(context: click.Context, parameter: click.Parameter, value: str 
         and not is_same_cluster(name, os.environ.get(CLUSTER_ENV_VAR) or ".")
     ):
         session.cluster = name
-    return Path(name) if name else default_cluster()
+    if name and any(context.params.get(str(item.name)) for item in context.command.params if RESTORE in item.opts):
+        return Path(name)
+    return locate_cluster(name) if name else default_cluster()
 
 
 def optional_cluster_path(context: click.Context, parameter: click.Parameter, value: str | None) -> Path | None:
     """Return the path of the named cluster, or None."""
     name = named_cluster(context, parameter, value)
-    return Path(name) if name else None
+    return locate_cluster(name) if name else None
 
 
 def store_cluster_option(context: click.Context, _parameter: click.Parameter, value: str | None) -> None:
@@ -159,9 +172,8 @@ def pass_to_subcommands(context: click.Context, cluster: str | None, output: str
     if output == "json":
         context.default_map = {name: {"output": output} for name in group.commands}
     if context.invoked_subcommand is None:
-        context.invoke(
-            group.commands["list"], cluster=Path(cluster) if cluster else default_cluster(), output=output
-        )
+        path = locate_cluster(cluster) if cluster else default_cluster()
+        context.invoke(group.commands["list"], cluster=path, output=output)
 
 
 def cluster_decorator(
@@ -180,8 +192,7 @@ def cluster_decorator(
         callback=store_cluster_option,
         is_eager=True,
         expose_value=False,
-        help="Same as the argument CLUSTER: the path of a topology file, or of a directory with a topology.yml. "
-        f"{DEFAULT_HELP}",
+        help=f"Same as the argument CLUSTER: a {CLUSTER_HELP} {DEFAULT_HELP}",
     )
     return lambda function: argument(option(function))
 
@@ -195,14 +206,14 @@ cluster_option = click.option(
     envvar=CLUSTER_ENV_VAR,
     metavar="CLUSTER",
     shell_complete=file_paths,
-    help=f"A topology file, or a directory with a topology.yml. {DEFAULT_HELP}",
+    help=f"A {CLUSTER_HELP} {DEFAULT_HELP}",
 )
 group_cluster_option = click.option(
     "-C",
     "--cluster",
     envvar=CLUSTER_ENV_VAR,
     metavar="CLUSTER",
-    help=f"A topology file, or a directory with a topology.yml. {DEFAULT_HELP}",
+    help=f"A {CLUSTER_HELP} {DEFAULT_HELP}",
 )
 
 
