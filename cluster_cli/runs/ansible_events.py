@@ -20,6 +20,10 @@ SPEC_TASK = "Validating arguments against arg spec"  # this task appears only in
 MAX_DIFF_LENGTH = 20_000
 # see plugin_utils/progress.py
 PROGRESS_LINE = re.compile(r"(?P<kind>progress of|note on) (?P<node>\S+): (?P<text>.+)")
+# Messages that leave the reason for a failure to the program's output. Their wording depends on Ansible's version.
+NO_REASON = re.compile(
+    "non-zero return code|exited with code|'failed_when' expression|MODULE FAILURE|result deserialization failed"
+)
 RESCUED_MARKER = "the failure is rescued"  # callback/report_rescues.py prints this right after a rescued failure
 SURROGATE = re.compile("[\udc80-\udcff]")  # how Ansible passes on a byte that is not UTF-8
 
@@ -158,10 +162,10 @@ def error_message(res: RawData) -> str:
     if "censored" in res:
         return "the output is hidden, because this task uses secrets"
     for item in res.get("results") or ():
-        if isinstance(item, dict) and item.get("failed"):
+        if isinstance(item, dict) and (item.get("failed") or "exception" in item):  # 2.21 omits "failed"
             return error_message(item)
     parts = [str(res.get("msg") or "").strip()]
-    if parts[0] in ("", "non-zero return code", "MODULE FAILURE") or parts[0].startswith("MODULE FAILURE"):
+    if not parts[0] or NO_REASON.search(parts[0]):
         parts += [
             str(res.get(key) or "").strip() for key in ("stderr", "module_stderr", "stdout", "module_stdout")
         ]

@@ -20,7 +20,7 @@ class Module:
     def __init__(self, rules: list[dict[str, Any]]) -> None:
         self.params = {"rules": rules}
 
-    def fail_json(self, msg: str) -> None:
+    def fail_json(self, msg: str, **_: str) -> None:
         raise RefusedError(msg)
 
 
@@ -86,14 +86,14 @@ class Node:
         self.failing, self.nft = failing, nft
         self.params = {"content": "new", "unit": "unit", "state": "present", "rules": [], **params}
 
-    def run_command(self, args: list[str]) -> tuple[int, str, str]:
+    def run_command(self, args: list[str], **_: str) -> tuple[int, str, str]:
         failed = " ".join(args).startswith(self.failing or ("none",))
         return int(failed), "", "reason" if failed else ""
 
     def get_bin_path(self, _name: str) -> str | None:
         return "/usr/sbin/nft" if self.nft else None
 
-    def fail_json(self, msg: str) -> None:
+    def fail_json(self, msg: str, **_: str) -> None:
         raise RefusedError(msg)
 
 

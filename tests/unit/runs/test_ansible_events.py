@@ -75,6 +75,18 @@ def test_rescued_failures_are_not_among_the_failed_hosts() -> None:
     assert failed_hosts({"failures": {"a": 1}, "dark": {"b": 1}, "rescued": {"c": 1}}) == {"a", "b"}
 
 
+def test_the_reason_is_shown_however_ansible_words_a_failure() -> None:
+    for message in (
+        "The command exited with a non-zero return code.",
+        "Task failed: Action failed: A 'failed_when' expression evaluated to 'True'.",
+        "Module result deserialization failed: No start of json char found",
+        "the program exited with code 1",
+    ):
+        result = {"msg": message, "stderr": "disk full", "exception": "(traceback unavailable)"}
+        loop = {"msg": "One or more items failed", "results": [{"msg": "", "stderr": "fine"}, result]}
+        assert error_message(result) == error_message(loop) == f"{message}\ndisk full"
+
+
 def test_messages_are_plain_text_and_not_json() -> None:
     assert error_message({"msg": "non-zero return code", "stderr": "bad flag", "stdout": ""}) == (
         "non-zero return code\nbad flag"
