@@ -15,7 +15,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     umask,
     unlisted_files,
 )
-from ansible_collections.cluster.core.plugins.module_utils.remaining_data import describe_remaining
+from ansible_collections.cluster.core.plugins.module_utils.remaining_data import data_folders, describe_remaining
 from ansible_collections.cluster.core.plugins.module_utils.units import Units
 
 DOCUMENTATION = r"""
@@ -169,7 +169,7 @@ def restore_hostname_and_zone(initial):
 
 def undo(module, changes):
     """Undo all changes. Return the units that were started again, and a message for each item that remains."""
-    initial = initial_state.read()
+    initial, folders = initial_state.read(), data_folders()
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
     units = Units(module, changes, initial, stopped, restart_previous)
     units.stop_and_clean()
@@ -188,7 +188,7 @@ def undo(module, changes):
     restarted, kept = restore_services(module, units, changes)
     units.remove_broken_links()
     unlisted_files.remove(module, changes)
-    return restarted, [*kept, *describe_remaining(initial, changes)]
+    return restarted, [*kept, *describe_remaining(initial, changes, folders)]
 
 
 def restore_services(module, units, changes):
