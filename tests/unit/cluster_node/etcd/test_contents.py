@@ -1,6 +1,10 @@
 """The digest that compares a service with its restored snapshot."""
 
 import base64
+import hashlib
+import random
+from bisect import bisect_left
+from collections.abc import Callable, Iterable
 from typing import Any
 
 import pytest
@@ -9,24 +13,54 @@ from cluster_node.etcd import contents
 
 
 class Server:
-    """A server that returns these keys and values in pages."""
+    """A server with these keys. `walked` counts the entries of the index that etcd would visit."""
 
-    def __init__(self, **rows: str) -> None:
-        self.rows = {name.encode(): value for name, value in sorted(rows.items())}
+    def __init__(self, keys: Iterable[bytes], value: str = "dg==") -> None:
+        self.keys, self.value, self.walked = sorted(set(keys)), value, 0
 
     def call(self, _path: str, _seconds: float = 0, **fields: Any) -> dict[str, Any]:
-        start = base64.b64decode(fields["key"])
-        remaining = [key for key in self.rows if key >= start]
+        start, end = base64.b64decode(fields["key"]), base64.b64decode(fields["range_end"])
+        first, last = (
+            bisect_left(self.keys, start),
+            len(self.keys) if end == b"\0" else bisect_left(self.keys, end),
+        )
+        self.walked += last - first
         page = [
-            {"key": base64.b64encode(key).decode(), "value": self.rows[key], "mod_revision": "1"}
-            for key in remaining[: fields["limit"]]
+            {"key": base64.b64encode(key).decode(), "value": self.value, "mod_revision": "1"}
+            for key in self.keys[first : min(last, first + fields.get("limit", 0))]
         ]
-        return {"kvs": page, "more": len(remaining) > len(page)} if page else {}
+        return {"kvs": page, "more": last - first > len(page), "count": str(last - first)} if last > first else {}
+
+    def digest(self) -> tuple[int, str]:
+        return contents.compute_digest(self, 7)  # type: ignore[arg-type]
 
 
-def test_the_digest_covers_all_pages(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(contents, "PAGE_SIZE", 2)
-    digest = contents.compute_digest(Server(a="1", ab="2", b="3", c="4", d="5"), 7)  # type: ignore[arg-type]
-    assert digest[0] == 5
-    assert digest != contents.compute_digest(Server(a="1", ab="2", b="3", c="4", d="6"), 7)  # type: ignore[arg-type]
-    assert contents.compute_digest(Server(), 7)[0] == 0  # type: ignore[arg-type]
+KINDS: dict[str, Callable[[int], bytes]] = {
+    "numbered": lambda i: b"/shop/orders/%d" % i,
+    "tenants": lambda i: b"/%d/a/long/part/that/all/keys/share/%05d" % (i % 37, i),
+    "binary": lambda i: random.Random(i).randbytes(1 + i % 6),
+    "highest bytes": lambda i: b"\xff\xff" + i.to_bytes(2, "big") + b"\0" * (i % 3),
+}
+
+
+@pytest.fixture(autouse=True)
+def small_pages(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(contents, "PAGE_SIZE", 4)
+    monkeypatch.setattr(contents, "RANGE_SIZE", 50)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_digest_has_the_format_of_stored_backups(kind: str) -> None:
+    server = Server(map(KINDS[kind], range(1000)))
+    text = b"".join(base64.b64encode(key) + b" 1 dg==\n" for key in server.keys)
+    assert server.digest() == (len(server.keys), hashlib.sha256(text).hexdigest())
+    assert server.digest() != Server(server.keys, "dw==").digest()
+    assert Server([]).digest()[0] == 0
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_ten_times_the_keys_do_not_cost_a_hundred_times_the_work(kind: str) -> None:
+    small, large = (Server(map(KINDS[kind], range(size))) for size in (2000, 20_000))
+    small.digest()
+    large.digest()
+    assert large.walked < 25 * small.walked
