@@ -292,7 +292,8 @@ def describe_restored_files(restored: "RestoreResult") -> str:
     if "into" in details:
         return f"{', '.join(details['copies'].values())}: {verb} to {details['into']}"
     if "copies" in details:
-        return f"{', '.join(details['copies'].values())}: {verb} on {', '.join(details['nodes'])}"
+        note = f"\nnext: {details['note']}" if "note" in details else ""
+        return f"{', '.join(details['copies'].values())}: {verb} on {', '.join(details['nodes'])}{note}"
     return f"done on {', '.join(details['nodes'])}"
 
 

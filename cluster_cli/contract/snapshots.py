@@ -19,6 +19,10 @@ class Snapshots(FileSet):
         unused_units: The systemd units from `packages` that must not start on the backup node.
         needs_majority: Whether the service works only if most of its nodes have data. If so, `paths` must be one
             directory, and all nodes must run all `units`.
+        unit_seconds: The time limit to stop or start a unit. A server saves or loads its data then.
+        version_query: A shell command that prints the version of a node's software. If the nodes print different
+            versions, the step `put` gets the environment variable CLUSTER_MIXED_VERSIONS.
+        restore_note: What the user must do after a restore.
         program: A module of `cluster_node` that implements the steps below.
 
     The program implements these steps:
@@ -41,6 +45,9 @@ class Snapshots(FileSet):
     packages: tuple[str, ...] = ()
     unused_units: tuple[str, ...] = ()
     needs_majority: bool = False
+    unit_seconds: int = 900
+    version_query: str = ""
+    restore_note: str = ""
 
 
 def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topology:

@@ -5,10 +5,12 @@ on backup nodes, which do not have etcd's settings file.
 """
 
 import json
+import os
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
+from cluster_node.base.commands import command_output
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.steps import run_step
@@ -18,6 +20,9 @@ from cluster_node.etcd.server import DATA_DIR, peer_url
 from cluster_node.etcd.temporary_server import TemporaryServer, restore
 
 SNAPSHOT_FILE, ABOUT_FILE = "snapshot.db", "about.json"
+# A restore adds this to the revision. It is a constant, because all members must add the same number, even if an
+# interrupted restore is continued later. It exceeds the writes of a month at 3,000 a second.
+REVISION_BUMP = 10_000_000_000
 
 
 def local_client() -> Client:
@@ -66,7 +71,20 @@ def restore_snapshot(folder: str, target: str) -> None:
         f"--initial-advertise-peer-urls={urls[settings['node']]}",
         # The new token keeps out any member that still has the data from before the restore.
         f"--initial-cluster-token={settings['cluster']}-{metadata['revision']}",
+        *bump_options(),
     )
+
+
+def bump_options() -> list[str]:
+    """Return the options that keep revisions from going backwards; none if any member's etcd lacks them.
+
+    Watches then fail with "compacted" instead of missing changes, and no revision is used twice (etcd's
+    documentation, "Disaster recovery"). etcd 3.4.23 of Debian 12 does not have these options.
+    """
+    usage = command_output("env", "ETCDCTL_API=3", "etcdctl", "snapshot", "restore", "--help")
+    if "--bump-revision" not in usage or os.environ.get("CLUSTER_MIXED_VERSIONS"):
+        return []
+    return [f"--bump-revision={REVISION_BUMP}", "--mark-compacted"]
 
 
 STEPS: Mapping[str, Callable[..., Any]] = {

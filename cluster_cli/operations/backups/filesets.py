@@ -178,20 +178,34 @@ def restore_in_place(
     selection = f"{name} absent" if absent and not isinstance(files, Snapshots) else name
     with record_run(workspace, "restore", ["bring", "exchange"], arguments=arguments, plain=request.plain) as run:
         with run.stage("bring", f"Copy the files of {name} to their nodes"):
+            prefix = "CLUSTER_MIXED_VERSIONS=1 " if has_mixed_versions(hosts, files) else ""
             for host in hosts:
-                send_backup(source, host, name, backups[host.name], selection)
+                send_backup(
+                    source, host, name, backups[host.name], f"{prefix}{EXCHANGE_PROGRAM} receive {selection}"
+                )
             prepare_empty_members(hosts, files)
         with run.stage("exchange", f"Replace the files of {name}"), service_stopped(hosts, files):
             results = {host.name: run_step(host, "put", selection) for host in hosts}
     result["aside"] = {node: node_result["aside"] for node, node_result in results.items()}
+    if isinstance(files, Snapshots) and files.restore_note:
+        result["note"] = files.restore_note
     return RestoreResult(name, source.name, False, result)
 
 
-def send_backup(source: Host, host: Host, name: str, backup_id: str, selection: str) -> None:
-    """Send a backup to a node, unless the node already has it from an interrupted restore."""
+def has_mixed_versions(hosts: list[Host], files: FileSet) -> bool:
+    """Return whether the nodes of a service run different versions of its software, or might do so."""
+    if not (isinstance(files, Snapshots) and files.version_query):
+        return False
+    query = files.version_query
+    replies = ssh.on_all(hosts, lambda host: ssh.run(host, query, timeout=STEP_SECONDS)).values()
+    return any(reply.rc for reply in replies) or len({reply.out for reply in replies}) > 1
+
+
+def send_backup(source: Host, host: Host, name: str, backup_id: str, command: str) -> None:
+    """Send a backup to a command on a node, unless the node already has it from an interrupted restore."""
     state = run_step(host, "look", name)
     if not (state["aside"] and state["coming"]):
-        receiver = start_piped(host, f"{EXCHANGE_PROGRAM} receive {selection}", stdin=subprocess.PIPE)
+        receiver = start_piped(host, command, stdin=subprocess.PIPE)
         stream_backup(source, name, backup_id, receiver)
 
 

@@ -9,7 +9,6 @@ from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.nodes import ssh
 from cluster_cli.topology.backup import FileSet
 
-TIMEOUT_SECONDS = 900.0  # long, because a server saves its data when it stops, and loads it when it starts
 # A node can have the unit installed without using it, so skip a unit that is not enabled.
 COMMAND = "if systemctl is-enabled --quiet {1}; then systemctl {0} {1}; fi"
 
@@ -21,13 +20,13 @@ def service_stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
     Each systemd unit is stopped on all nodes before the next unit is stopped. For a plain file set, nothing is
     stopped. Raises ClusterError if a unit does not stop or start.
     """
-    units = files.units if isinstance(files, Snapshots) else ()
+    units, seconds = (files.units, files.unit_seconds) if isinstance(files, Snapshots) else ((), 0)
     try:
         for unit in units:
-            raise_first(control_unit(hosts, "stop", unit))
+            raise_first(control_unit(hosts, "stop", unit, seconds))
         yield
     finally:
-        raise_first([error for unit in reversed(units) for error in control_unit(hosts, "start", unit)])
+        raise_first([error for unit in reversed(units) for error in control_unit(hosts, "start", unit, seconds)])
 
 
 def raise_first(errors: Sequence[ClusterError]) -> None:
@@ -36,10 +35,10 @@ def raise_first(errors: Sequence[ClusterError]) -> None:
         raise errors[0]
 
 
-def control_unit(hosts: Sequence[Host], verb: str, unit: str) -> list[ClusterError]:
+def control_unit(hosts: Sequence[Host], verb: str, unit: str, seconds: float) -> list[ClusterError]:
     """Stop or start a unit on all nodes at the same time, and return the errors."""
     command = COMMAND.format(verb, unit)
-    replies = ssh.on_all(hosts, lambda host: ssh.run(host, command, timeout=TIMEOUT_SECONDS))
+    replies = ssh.on_all(hosts, lambda host: ssh.run(host, command, timeout=seconds))
     return [
         ClusterError(
             f"{unit} failed to {verb}",

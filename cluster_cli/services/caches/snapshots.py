@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.services.caches.rules import release_lacking_engine
 from cluster_cli.services.caches.variables import redis_caches
+from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
@@ -25,6 +26,7 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
                 paths=tuple(f"{STATE_FOLDER}/{name}/{file}" for file in DATA_FILES),
                 program="redis.snapshots",
                 units=UNITS,
+                unit_seconds=900 + mebibytes(cache.memory) // 8,  # enough to save or load 8 MiB/s
                 packages=(f"{cache.engine}-server",),
                 unused_units=(f"{cache.engine}-server.service",),
             )

@@ -7,6 +7,8 @@ from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
+ETCD_VERSION = "ETCDCTL_API=3 etcdctl version | grep API"  # prints, for example, "API version: 3.5"
+
 
 def snapshots(topology: Topology) -> Iterator[Snapshots]:
     """Yield the snapshots of services that are backed up."""
@@ -23,6 +25,8 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
                 packages=engine.packages,
                 unused_units=(engine.packaged_unit,) if engine.packaged_unit else (),
                 needs_majority=True,
+                version_query=ETCD_VERSION if service.engine == "etcd" else "",
+                restore_note=f"restart all clients of {name}, because their watches and locks are outdated",
             )
 
 
