@@ -12,6 +12,7 @@ from cluster_node.base.errors import RefusedError
 SETTINGS = "/etc/cluster/etcd/settings.json"  # this node's settings, written by role etcd
 CLIENT_PORT, PEER_PORT = 2379, 2380
 TIMEOUT, SNAPSHOT_TIMEOUT = 5.0, 600.0
+SLOW_BYTES_PER_SECOND = 2_000_000
 ROOT = "root"
 INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED = 3, 7, 16  # gRPC's documentation, "Status codes"
 AUTH_ERROR_CODES = (INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED)
@@ -106,6 +107,11 @@ class Client:
     def size(self) -> int:
         """Return the size of the member's data file in bytes."""
         return int(self.call("maintenance/status").get("dbSize", 0))
+
+
+def time_limit(size: int) -> float:
+    """Return the seconds that etcd gets to read or rewrite a data file of `size` bytes, even on a slow disk."""
+    return 600 + size / SLOW_BYTES_PER_SECOND
 
 
 def encoded(text: str) -> str:

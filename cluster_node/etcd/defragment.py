@@ -11,9 +11,9 @@ from typing import Any
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.waiting import wait_for
-from cluster_node.etcd.client import SETTINGS, Client, EtcdError
+from cluster_node.etcd.client import SETTINGS, Client, EtcdError, time_limit
 
-MAINTENANCE_TIMEOUT, TRANSFER_TIMEOUT = 600.0, 60.0
+TRANSFER_TIMEOUT = 60.0
 
 
 def defragment() -> dict[str, Any]:
@@ -37,7 +37,7 @@ def defragment() -> dict[str, Any]:
         if member is local:
             transfer_leadership(local)
         size_before = member.size()
-        member.call("maintenance/defragment", MAINTENANCE_TIMEOUT)
+        member.call("maintenance/defragment", time_limit(size_before))
         sizes[member.node] = {"bytes_before": size_before, "bytes_after": member.size()}
     clear_alarms(local)
     return sizes
@@ -70,7 +70,7 @@ def compact_revisions(local: Client) -> None:
     """Discard the old revisions of all keys. Ignore errors, such as "already compacted"."""
     with suppress(EtcdError):
         revision = local.call("maintenance/status")["header"]["revision"]
-        local.call("kv/compaction", MAINTENANCE_TIMEOUT, revision=revision, physical=True)
+        local.call("kv/compaction", time_limit(local.size()), revision=revision, physical=True)
 
 
 def clear_alarms(local: Client) -> None:

@@ -14,7 +14,7 @@ from cluster_node.etcd import server
 from cluster_node.etcd.client import SETTINGS, Client, EtcdError
 
 Member = Mapping[str, Any]
-CHANGE_TIMEOUT, COPY_TIMEOUT = 30.0, 1800.0
+CHANGE_TIMEOUT, COPY_TIMEOUT = 30.0, 1800.0  # the second applies while a copy makes no progress
 POLL_INTERVAL = 0.5
 
 
@@ -93,7 +93,8 @@ def withdraw() -> None:
 def join() -> dict[str, Any]:
     """Add this node to the cluster. If some members are not in the topology, this node replaces one of them.
 
-    In the result, `aside` is the path to which old data was moved, or "" if there was none.
+    In the result, `aside` is the path to which old data was moved, or "" if there was none. The next step
+    is `finish_join`.
     """
     settings = read_json(SETTINGS)
     old_data_path = server.set_aside()
@@ -102,9 +103,14 @@ def join() -> dict[str, Any]:
     added = change_membership(settings, "add", [{"peerURLs": [url]}])
     urls = {member.get("name") or settings["node"]: member["peerURLs"][0] for member in added["members"]}
     server.start_without_data(settings, urls, "existing")
+    return {"aside": old_data_path}
+
+
+def finish_join() -> None:
+    """Wait until this new member has copied the data, and give it its quota."""
+    settings = read_json(SETTINGS)
     server.wait_for_majority(settings, COPY_TIMEOUT)
     server.finish_first_start(settings)
-    return {"aside": old_data_path}
 
 
 def remove_former_members() -> dict[str, Any]:

@@ -7,8 +7,8 @@ from typing import Any
 
 from cluster_node.base import data_unit
 from cluster_node.base.commands import run
-from cluster_node.base.files import write_atomically
-from cluster_node.etcd.client import PEER_PORT, Client
+from cluster_node.base.files import read_json, write_atomically
+from cluster_node.etcd.client import PEER_PORT, SETTINGS, Client, time_limit
 
 UNIT, DEFRAGMENT_TIMER = "etcd", "cluster-etcd-defragment.timer"
 FOLDER = Path("/var/lib/cluster-etcd")
@@ -19,7 +19,7 @@ INCOMPLETE_MARKER = FOLDER / "incomplete"
 # The unit starts only if the node has data or this file exists, so a node without data cannot start a new
 # cluster by accident.
 FIRST_START_FILE = Path("/run/cluster/etcd.env")
-START_TIMEOUT, DEFRAGMENT_TIMEOUT = 60.0, 600.0
+START_TIMEOUT = 60.0  # without progress
 # Time limit for one check whether this member has a majority. The limit is short, because a request that is sent
 # while there is no majority stays blocked even after the majority is back.
 ATTEMPT_TIMEOUT = 2.0
@@ -66,7 +66,7 @@ def finish_first_start(settings: Mapping[str, Any]) -> None:
     if FIRST_START_FILE.exists():
         client = Client(settings, settings["node"])
         client.log_in()
-        client.call("maintenance/defragment", DEFRAGMENT_TIMEOUT)
+        client.call("maintenance/defragment", time_limit(client.size()))
         FIRST_START_FILE.unlink()
         run("systemctl", "stop", UNIT)
         data_unit.start(UNIT)
@@ -77,7 +77,13 @@ def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_TIMEOU
     """Wait until this node is a voting member and has a majority. Raises RefusedError with the last log lines."""
     client = Client(settings, settings["node"])
     failure = "etcd did not reach a majority of its cluster"
-    data_unit.wait_until_voting(UNIT, lambda: client.has_quorum(ATTEMPT_TIMEOUT), seconds, failure)
+    data_unit.wait_until_voting(UNIT, DATA_DIR, lambda: client.has_quorum(ATTEMPT_TIMEOUT), seconds, failure)
+
+
+def start_progress() -> dict[str, str]:
+    """Return how far this member's start has come (see `data_unit.start_progress`)."""
+    settings = read_json(SETTINGS)
+    return data_unit.start_progress(UNIT, DATA_DIR, Client(settings, settings["node"]).has_quorum(ATTEMPT_TIMEOUT))
 
 
 def retire(state: str = "") -> None:

@@ -14,11 +14,12 @@ from pathlib import Path
 from cluster_node.base.commands import run, stop_process
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for_start
-from cluster_node.etcd.client import ROOT, Client, EtcdError, encoded
+from cluster_node.etcd.client import ROOT, Client, EtcdError, encoded, time_limit
 
 DATA, KEY, LOG = "restored", "key", "log"  # names in the snapshot's directory
 SOCKET, PEER = "client:1", "peer:1"  # etcd requires a port number, which becomes part of the socket's name
-START_TIMEOUT, STOP_TIMEOUT = 300.0, 60.0
+STOP_TIMEOUT = 60.0
+TOKEN_SECONDS = 86400  # the comparison of all keys must not outlast the login
 MAX_AUTH_REVISION = 1_000_000  # highest auth revision that `log_in` tries
 
 
@@ -65,7 +66,8 @@ class TemporaryServer:
             ["etcd", *args], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
         )
         client = SocketClient(f"{self.folder}/{SOCKET}")
-        wait_for_start(self.process, client.has_quorum, START_TIMEOUT, self.describe_start_failure)
+        seconds = time_limit((self.folder / self.snapshot).stat().st_size)
+        wait_for_start(self.process, client.has_quorum, seconds, self.describe_start_failure)
         self.log_in(client)
         return client
 
@@ -107,7 +109,7 @@ def restore(snapshot: str, data_dir: str, *options: str) -> None:
 
 def signed_token(key: str, auth_revision: int) -> str:
     """Return a JSON Web Token for root (RFC 7519) that names the given auth revision."""
-    claims = {"username": ROOT, "revision": auth_revision, "exp": int(time.time()) + 3600}
+    claims = {"username": ROOT, "revision": auth_revision, "exp": int(time.time()) + TOKEN_SECONDS}
     content = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
     signature = hmac.new(key.encode(), content.encode(), hashlib.sha256).digest()
     return f"{content}.{base64url(signature)}"

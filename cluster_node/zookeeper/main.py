@@ -2,13 +2,16 @@
 
   look                 report the state of this node
   begin                start a new ensemble together with all other nodes
-  start                start this member with its existing data
+  launch               start this member with its existing data, and do not wait
+  progress             report how far a starting member has copied or loaded the data
+  start                start this member with its existing data, and wait until it votes
   prepare              write the configuration before the server starts
   run MEGABYTES        run the server with a Java heap of that size
   withdraw             has no effect. `cluster` runs the same steps for ZooKeeper and for etcd. With etcd, this
                        step removes a node that has lost its data from the member list. With ZooKeeper, `join`
                        removes the old entry instead.
-  join                 add this node to the ensemble
+  join                 begin to add this node to the ensemble
+  finish_join          wait until this node has copied the data, and complete its membership
   trim                 remove the members that are not in the topology
   accounts [--check]   update the accounts; with --check, only list the changes
   retire               take this member out of service, and rename its data directory
@@ -23,17 +26,21 @@ The result is JSON. On failure, the program prints the reason and exits with cod
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from cluster_node.base import data_unit
 from cluster_node.base.steps import run_step
 from cluster_node.zookeeper import accounts, membership, server, status
 
 STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "look": membership.node_state,
     "begin": membership.create_ensemble,
+    "launch": lambda: data_unit.start(server.UNIT),
+    "progress": server.start_progress,
     "start": membership.start,
     "prepare": server.prepare,
     "run": server.run,
     "withdraw": lambda: None,  # ZooKeeper needs no action here (see the usage text above)
     "join": membership.join,
+    "finish_join": membership.finish_join,
     "trim": membership.remove_former_members,
     "accounts": accounts.update,
     "retire": server.retire,

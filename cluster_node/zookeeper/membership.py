@@ -17,7 +17,7 @@ from cluster_node.zookeeper.client import (
     ZooKeeperError,
 )
 
-CHANGE_SECONDS, COPY_SECONDS, PERIOD = 30.0, 1800.0, 0.5
+CHANGE_SECONDS, COPY_SECONDS, PERIOD = 30.0, 1800.0, 0.5  # the second applies while a copy makes no progress
 MIN_MEMBERS = 2  # the ensemble keeps at least two members, so that each write is stored on two nodes
 
 
@@ -94,7 +94,7 @@ def start() -> None:
 
 
 def join() -> dict[str, Any]:
-    """Copy all data to this node, then add the node to the ensemble.
+    """Start to copy all data to this node. `finish_join` then adds the node to the ensemble.
 
     If a member is not in the topology, this node replaces that member. This node always gets a new member number,
     because it starts without data. If it kept its old number, the other members would assume that it still has the
@@ -110,11 +110,19 @@ def join() -> dict[str, Any]:
     members = remove_unreachable(settings, members)
     others = {member: members[member] for member in members if members[member] != address}
     server.start_first(number, {**others, number: address})
-    server.wait_for_majority(settings, COPY_SECONDS)
-    leaving = sorted(members.keys() - others.keys()) or former_members(settings, members)[:1]
-    change_members(settings, {number: address}, leaving)
-    server.FIRST_START.unlink()
     return {"aside": old_data_dir}
+
+
+def finish_join() -> None:
+    """Wait until this node has copied the data. Then add it to the ensemble, in place of its old entry if any."""
+    settings = server.settings_of_node()
+    number, address = server.own_number(), settings["addresses"][settings["node"]]
+    server.wait_for_majority(settings, COPY_SECONDS)
+    with log_in(settings) as client:
+        members = ensemble.read(client)
+    old_entries = sorted(member for member in members if members[member] == address and member != number)
+    change_members(settings, {number: address}, old_entries or former_members(settings, members)[:1])
+    server.FIRST_START.unlink()
 
 
 def remove_unreachable(settings: Mapping[str, Any], members: ensemble.Members) -> dict[int, str]:

@@ -25,7 +25,7 @@ INCOMPLETE = FOLDER / "incomplete"
 # The unit starts only if the node has data, or if this file exists. Without that condition, nodes that lost their
 # data would start a new ensemble.
 FIRST_START = Path("/run/cluster/zookeeper-first-start")
-START_SECONDS = 120.0
+START_SECONDS = 120.0  # without progress
 ATTEMPT_SECONDS = 2.0
 
 
@@ -75,7 +75,13 @@ def has_majority(settings: Mapping[str, Any], node: str, seconds: float = ATTEMP
 def wait_for_majority(settings: Mapping[str, Any], seconds: float = START_SECONDS) -> None:
     """Wait until this node reaches a majority. On failure, raises RefusedError with the last log lines."""
     reason = "ZooKeeper did not reach a majority of its members"
-    data_unit.wait_until_voting(UNIT, lambda: has_majority(settings, settings["node"]), seconds, reason)
+    data_unit.wait_until_voting(UNIT, DATA, lambda: has_majority(settings, settings["node"]), seconds, reason)
+
+
+def start_progress() -> dict[str, str]:
+    """Return how far this member's start has come (see `data_unit.start_progress`)."""
+    settings = settings_of_node()
+    return data_unit.start_progress(UNIT, DATA, has_majority(settings, settings["node"]))
 
 
 def set_aside() -> str:

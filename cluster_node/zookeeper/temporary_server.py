@@ -13,6 +13,7 @@ from cluster_node.zookeeper.messages import identity
 
 HOST = "127.0.0.1"
 START_SECONDS, STOP_SECONDS, REPLY_SECONDS = 600.0, 60.0, 60.0
+SECONDS_PER_MEGABYTE = 0.25  # further time to load the data, by the size of the heap
 CONFIGURATION = """\
 tickTime=1000
 dataDir={folder}
@@ -42,7 +43,8 @@ class TemporaryServer:
         with (self.folder / "output").open("w", encoding="utf-8") as output:
             args = server_command(self.folder / "zoo.cfg", self.megabytes)
             self.process = subprocess.Popen(args, stdout=output, stderr=subprocess.STDOUT)
-        self.client = wait_for_start(self.process, self.connect, START_SECONDS, self.describe_start_failure)
+        seconds = START_SECONDS + self.megabytes * SECONDS_PER_MEGABYTE
+        self.client = wait_for_start(self.process, self.connect, seconds, self.describe_start_failure)
         self.client.log_in(ROOT, self.password)
         return self.client
 

@@ -15,7 +15,7 @@
       - "{{ zookeeper_authority }}"
     reload: false
     healthy: python3 -IB {{ __zookeeper_program }} healthy
-    timeout: 120
+    timeout: "{{ 2 * __zookeeper_copy_seconds }}" # to load its own data, and then to copy the leader's
     carries: python3 -IB {{ __zookeeper_program }} leads
 
 - name: Start the unit that stops ZooKeeper when this member is removed from the ensemble

@@ -59,8 +59,6 @@ def test_a_new_node_replaces_a_former_member(cluster: Cluster, monkeypatch: pyte
     started: list[tuple[Any, ...]] = []
     monkeypatch.setattr(server, "set_aside", lambda: "")
     monkeypatch.setattr(server, "start_without_data", lambda *args: started.append(args[1:]))
-    monkeypatch.setattr(server, "wait_for_majority", lambda *_: None)
-    monkeypatch.setattr(server, "finish_first_start", lambda _: None)
     assert membership.join() == {"aside": ""}
     assert names(cluster) == ["n2", "n3", "new"]
     urls = {"n2": "https://10.0.0.2:2380", "n3": "https://10.0.0.3:2380", "n4": "https://10.0.0.4:2380"}

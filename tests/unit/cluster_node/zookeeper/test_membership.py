@@ -36,7 +36,8 @@ def cluster(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Cluster:
     monkeypatch.setattr(server, "set_aside", lambda: "")
     monkeypatch.setattr(server, "wait_for_majority", lambda *_: None)
     monkeypatch.setattr(server, "FIRST_START", tmp_path / "first-start")
-    monkeypatch.setattr(server, "start_first", lambda *_: server.FIRST_START.touch())
+    monkeypatch.setattr(server, "start_first", lambda number, _: server.FIRST_START.write_text(str(number)))
+    monkeypatch.setattr(server, "NUMBER", server.FIRST_START)
     monkeypatch.setattr(membership, "log_in", lambda _: fake)
     monkeypatch.setattr(membership, "PERIOD", 0)
     monkeypatch.setattr(membership, "is_election_port_open", lambda _: True)
@@ -48,6 +49,7 @@ def cluster(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Cluster:
 def test_a_new_node_replaces_a_former_member(cluster: Cluster) -> None:
     cluster.refusals = [NOT_READY, NOT_READY]
     assert membership.join() == {"aside": ""}
+    membership.finish_join()
     assert cluster.members == {2: "10.0.0.2", 3: "10.0.0.3", 4: "10.0.0.4"}
     assert not server.FIRST_START.exists()
 
@@ -61,19 +63,21 @@ def test_an_unreachable_former_member_leaves_before_the_new_one_starts(
     """
     at_start = []
 
-    def start_first(*_: object) -> None:
+    def start_first(number: int, _: object) -> None:
         at_start.extend(cluster.members)
-        server.FIRST_START.touch()
+        server.FIRST_START.write_text(str(number))
 
     monkeypatch.setattr(membership, "is_election_port_open", lambda _: False)
     monkeypatch.setattr(server, "start_first", start_first)
     membership.join()
+    membership.finish_join()
     assert (at_start, list(cluster.members)) == ([2, 3], [2, 3, 4])
 
 
 def test_a_node_that_lost_its_data_gets_another_number(cluster: Cluster) -> None:
     cluster.members = {2: "10.0.0.2", 3: "10.0.0.3", 4: "10.0.0.4"}
     membership.join()
+    membership.finish_join()
     assert cluster.members == {2: "10.0.0.2", 3: "10.0.0.3", 5: "10.0.0.4"}
 
 

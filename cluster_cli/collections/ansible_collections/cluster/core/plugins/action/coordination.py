@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import fcntl
 import json
+import math
 from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.cluster.core.plugins.plugin_utils.catch_up import follow_progress
 from ansible_collections.cluster.core.plugins.plugin_utils.coordination_plan import (
     NodeState,
     UnknownStateError,
@@ -16,7 +18,8 @@ from ansible_collections.cluster.core.plugins.plugin_utils.coordination_plan imp
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note, show_old_data
 
-START_SECONDS, JOIN_SECONDS = 120, 7200
+# A node's progress is shown until it stops for this long. The next step then decides how much longer to wait.
+SHOW_SECONDS = 30
 
 
 class StepFailedError(Exception):
@@ -56,10 +59,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         try:
             is_new_cluster = is_new(states, members)
         except UnknownStateError as error:
+            self.messages.publish("failed")
             return {"failed": True, "msg": str(error)}
         if is_new_cluster:
             self._run_step("begin")
         elif own_state.holds and not own_state.votes:
+            self._run_step("launch")
+            self._show_progress()
             self._run_step("start")
         elif not own_state.votes:
             self._join(states)
@@ -74,12 +80,20 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         missing. So every node that lost its data is first removed from the list (the step "withdraw").
         """
         empty_nodes = {node for node, state in states.items() if not state.votes and not state.holds}
-        self.messages.wait_for("votes", states.keys() - empty_nodes, START_SECONDS)
+        self.messages.wait_for("votes", states.keys() - empty_nodes, math.inf)  # or until they fail
         self._run_step_locked("withdraw")
         self.messages.publish("withdrawn")
-        self.messages.wait_for("withdrawn", empty_nodes, START_SECONDS)
-        if old_data_path := self._run_step_locked("join")["aside"]:
-            show_old_data(self.messages.node, old_data_path)
+        self.messages.wait_for("withdrawn", empty_nodes, math.inf)
+        with self.messages.lock.open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if old_data_path := self._run_step("join")["aside"]:
+                show_old_data(self.messages.node, old_data_path)
+            self._show_progress()
+            self._run_step("finish_join")
+
+    def _show_progress(self) -> None:
+        """Show how far this node's server has copied or loaded the data."""
+        follow_progress(self.messages.node, lambda: str(self._run_step("progress")["progress"]), SHOW_SECONDS)
 
     def _update_accounts(self) -> list[str]:
         """Create or update the accounts, and return the changes. Only the first node to get the lock does this."""
@@ -96,7 +110,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
         The first node to get the lock removes the former members, so the other nodes have nothing to do.
         """
-        self.messages.wait_for("votes", states.keys(), JOIN_SECONDS)
+        self.messages.wait_for("votes", states.keys(), math.inf)
         if self.messages.senders("failed"):
             return []
         removed: list[str] = self._run_step_locked("trim")["removed"]

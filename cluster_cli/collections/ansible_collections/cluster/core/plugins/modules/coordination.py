@@ -28,7 +28,7 @@ options:
   step:
     description: The step to run. Set by the action plugin.
     type: str
-    choices: [look, begin, start, withdraw, join, trim, accounts]
+    choices: [look, begin, launch, progress, start, withdraw, join, finish_join, trim, accounts]
     default: look
 author: the cluster maintainers
 """
@@ -46,7 +46,7 @@ answer: {description: Result of the step., type: dict, returned: always}
 """
 
 PROGRAMS = "/usr/local/lib/cluster"
-STEPS = ["look", "begin", "start", "withdraw", "join", "trim", "accounts"]
+STEPS = ["look", "begin", "launch", "progress", "start", "withdraw", "join", "finish_join", "trim", "accounts"]
 
 
 def main():
