@@ -11,7 +11,8 @@ from cluster_cli.databases.live import ProgressReporter, RoleApplier, ignore_pro
 from cluster_cli.databases.plan import Plan, refusal_error
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.services.caches.status import PROGRAM, QUERY, REPLICA, describe_cache
+from cluster_cli.services.caches.problems import REPLICA
+from cluster_cli.services.caches.status import PROGRAM, QUERY, describe_cache
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.caches import Cache

@@ -17,6 +17,10 @@ DEFAULT_PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
 REPLICATED_ENGINES = ("redis", "valkey")  # engines with a primary, replicas and Sentinel
 
 KeyPattern = Annotated[str, TextFormat(r"[!-~]+", "a key pattern", "without spaces, such as session:*", 200)]
+Command = Annotated[
+    str,
+    TextFormat(r"[A-Za-z][A-Za-z_-]*([ |][A-Za-z][A-Za-z_-]*)?", "a command", "such as KEYS or CLIENT LIST", 60),
+]
 
 
 class CacheAccount(Model):
@@ -29,6 +33,11 @@ class CacheAccount(Model):
         default="write",
         description="Privileges of the account. `read` can read keys, `write` can also change keys, and `owner` "
         "can also list and delete all keys.",
+    )
+    commands: tuple[Command, ...] = Field(
+        default=(),
+        description="Further commands that the account can run, such as `KEYS`, `CLIENT LIST` or `CONFIG GET`. "
+        "Commands that change the servers' settings, accounts or replication are refused.",
     )
 
 

@@ -17,21 +17,21 @@ from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
 
 RDB_12_HEADER, RDB_11_HEADER = b"REDIS0012", b"REDIS0011"
 CHECKSUM_BYTES = 8  # a snapshot ends with a checksum; if that checksum is all zeros, the server does not check it
-REPLY_SECONDS, PAUSE_SECONDS = 60.0, 3600
+REPLY_SECONDS, PAUSE_SECONDS = 60.0, 86400  # the pause ends when the server stops
 
 
 def save_for_other_engine(settings: Settings) -> None:
     """If this node's server is about to be replaced by the other engine, save a snapshot for that engine.
 
-    Writes are paused first. The append-only log is turned off, so that the new server loads the snapshot instead
-    of the log. Only the snapshot records the replication offset.
+    Writes are paused first. Once the snapshot exists, the append-only log is turned off, so that the new server
+    loads the snapshot instead of the log. Only the snapshot records the replication offset.
     """
     with Connection(settings.login, settings.address, settings.port, REPLY_SECONDS) as server:
         if ("valkey_version" in server.info("server")) != (settings.engine == "valkey"):
             server.call("CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
+            save_snapshot(server)
             server.call("CONFIG", "SET", "appendonly", "no")
             server.call("CONFIG", "REWRITE")
-            save_snapshot(server)
 
 
 def adopt_data_files(settings: Settings) -> None:

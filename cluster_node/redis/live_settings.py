@@ -15,6 +15,7 @@ MIN_REPLICAS, TOO_MANY_REPLICAS = "min-replicas-to-write", 1000
 # To keep a replica disconnected, replica_guard.py makes it log in with an account that the primary does not have.
 # That account's name is this prefix followed by the primary's address.
 ACCOUNT_SETTING, EXCEPT_PREFIX = "masteruser", "cluster_except_"
+REPLY_SECONDS = 60.0  # a replica that starts to load a copy does not respond while it frees its old data
 
 
 def read_config(path: str) -> dict[str, str]:
@@ -39,7 +40,7 @@ def apply_settings(settings: Settings) -> None:
     `appendonly yes` but had no append-only log yet, it would start empty instead of loading its snapshot.
     """
     desired = {**read_config(settings.live), "appendonly": "yes" if settings.append_only else "no"}
-    with Connection(settings.login, settings.address, settings.port) as server:
+    with Connection(settings.login, settings.address, settings.port, REPLY_SECONDS) as server:
         for name, value in desired.items():
             current = server.call("CONFIG", "GET", name)[1:]
             if current != [value] and not is_set_by_a_guard(settings, name, "".join(current)):

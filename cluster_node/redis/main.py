@@ -8,11 +8,12 @@
   apply_settings          apply changed settings to the running server
   hand_over               before the server stops, make a replica the primary
   switch_over [PRIMARY]   promote the replica at that address (default: any suitable replica)
-  take_over               make this replica the primary, after the primary at the other site was lost
-  guard_replica           disconnect a replica from an unresponsive primary; this runs until it is stopped
+  take_over               make this replica the primary, after the primary was lost
+  guard_replica           keep a failover from losing data; this runs until it is stopped
   guard_site              allow writes at only one site; this runs until it is stopped
   state                   print the state of the server and of Sentinel
   check_server            fail if the server is unhealthy
+  sync_progress           print how far a replica has copied the data; fail if it is neither connected nor copying
   check_sentinel          fail if Sentinel is unhealthy
   is_primary              fail if the server is a replica
 
@@ -37,6 +38,7 @@ from cluster_node.redis import (
 )
 from cluster_node.redis.sentinel_timing import set_sentinel_timing
 from cluster_node.redis.settings import Settings, read_settings
+from cluster_node.redis.synchronization import sync_progress
 
 
 def check_is_primary(settings: Settings) -> None:
@@ -59,6 +61,7 @@ STEPS: Mapping[str, Callable[..., Any]] = {
     "guard_site": site_guard.run,
     "state": state.node_state,
     "check_server": state.check_server,
+    "sync_progress": sync_progress,
     "check_sentinel": state.check_sentinel,
     "is_primary": check_is_primary,
 }

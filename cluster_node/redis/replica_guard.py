@@ -1,6 +1,6 @@
 """Stop a replica from acknowledging the writes of a primary that the Sentinels might replace.
 
-This program runs on every node that has a server.
+This program runs on every node that has a server. It also runs the checks of priority.py and kept_data.py.
 
 If the old primary comes back during a failover, the replicas that still follow it would acknowledge new writes.
 The promoted replica would never get these writes. So this program disconnects its replica from an unresponsive
@@ -12,10 +12,15 @@ unresponsive primary. The account exists on all other servers, so the replica ca
 """
 
 import time
+from functools import partial
+from threading import Thread
 
+from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import AnswerError, Connection, UnreachableError
 from cluster_node.redis.guard_loop import check_forever
-from cluster_node.redis.live_settings import ACCOUNT_SETTING, EXCEPT_PREFIX
+from cluster_node.redis.kept_data import Keeper
+from cluster_node.redis.live_settings import ACCOUNT_SETTING, EXCEPT_PREFIX, read_config
+from cluster_node.redis.priority import Priority
 from cluster_node.redis.sentinels import is_undisputed
 from cluster_node.redis.servers import read_state
 from cluster_node.redis.settings import Settings
@@ -62,7 +67,7 @@ def check(settings: Settings, server: Connection, pinger: Pinger) -> None:
     """Disconnect this node's server from a failing primary, or allow it to connect again."""
     primary, account = read_state(server).follows, server.call("CONFIG", "GET", ACCOUNT_SETTING)[1]
     if account.startswith(EXCEPT_PREFIX) and account != EXCEPT_PREFIX + primary:
-        server.call("CONFIG", "SET", ACCOUNT_SETTING, settings.user)
+        allow_login(settings, server)
         print(f"{primary or settings.address} is the new primary", flush=True)
     if not primary:
         pinger.close()
@@ -70,12 +75,17 @@ def check(settings: Settings, server: Connection, pinger: Pinger) -> None:
         # Disconnect again: a full sync that was already running needs no new login, so it would continue.
         disconnect_from(server, primary)
         if stays_primary(settings, primary, pinger):
-            server.call("CONFIG", "SET", ACCOUNT_SETTING, settings.user)
+            allow_login(settings, server)
             print(f"reconnecting to {primary}: the Sentinels keep it as the primary", flush=True)
     elif pinger.ping_fails(primary):
         server.call("CONFIG", "SET", ACCOUNT_SETTING, EXCEPT_PREFIX + primary)
         disconnect_from(server, primary)
         print(f"disconnected from {primary} until a majority of the Sentinels keeps or replaces it", flush=True)
+
+
+def allow_login(settings: Settings, server: Connection) -> None:
+    """Make the server log in with its configured account again."""
+    server.call("CONFIG", "SET", ACCOUNT_SETTING, read_config(settings.live)[ACCOUNT_SETTING])
 
 
 def disconnect_from(server: Connection, primary: str) -> None:
@@ -97,6 +107,14 @@ def stays_primary(settings: Settings, primary: str, pinger: Pinger) -> bool:
 
 
 def run(settings: Settings) -> None:
-    """Check the server in an endless loop."""
-    pinger = Pinger(settings)
-    check_forever(settings, lambda server: check(settings, server, pinger), PERIOD)
+    """Run each check in an endless loop. Each has a thread, so that a slow disk cannot delay a disconnection.
+
+    If a check fails unexpectedly, the program exits, and systemd restarts it.
+    """
+    checks = (partial(check, settings, pinger=Pinger(settings)), Priority(settings).check, Keeper(settings).check)
+    threads = [Thread(target=check_forever, args=(settings, each, PERIOD), daemon=True) for each in checks]
+    for thread in threads:
+        thread.start()
+    while all(thread.is_alive() for thread in threads):
+        time.sleep(PERIOD)
+    raise RefusedError("a check has failed")

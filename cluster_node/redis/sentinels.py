@@ -56,6 +56,13 @@ def read_view(settings: Settings, address: str, seconds: float = TIMEOUT_SECONDS
     )
 
 
+def read_primary_fields(settings: Settings, address: str) -> dict[str, str]:
+    """Return all that the Sentinel at this address knows about the primary."""
+    with Connection(settings.login, address, SENTINEL_PORT) as sentinel:
+        reply = sentinel.call("SENTINEL", "MASTER", settings.cache)
+    return dict(zip(reply[::2], reply[1::2], strict=True))
+
+
 def primary(settings: Settings) -> str:
     """Return the address of the primary according to the Sentinels, or "" if no Sentinel responds."""
     views = query_all(settings.sentinels, lambda address: read_view(settings, address))

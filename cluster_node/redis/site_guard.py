@@ -1,33 +1,26 @@
 """Make sure that only one site of a two-site cache accepts writes. This runs on every node with a server.
 
 All servers form one replication group. To prevent an automatic failover to the site that does not have the
-primary, the replicas at that site get priority 0. Sentinel never promotes a replica with that priority.
+primary, the replicas at that site get priority 0 (see priority.py).
 
 A primary accepts writes only while it holds a lease. It holds the lease if a majority of the Sentinels has
 reported it as the primary within the last LEASE_SECONDS.
 """
 
 import math
-import os
 import shutil
-import time
-from pathlib import Path
 
 from cluster_node.base.site_permit import seconds_since_boot
 from cluster_node.redis.connection import Connection
 from cluster_node.redis.guard_loop import check_forever
+from cluster_node.redis.kept_data import preserve_data
 from cluster_node.redis.live_settings import MIN_REPLICAS, TOO_MANY_REPLICAS, read_config
 from cluster_node.redis.saving import save_snapshot
 from cluster_node.redis.sentinels import is_confirmed
 from cluster_node.redis.servers import read_state
 from cluster_node.redis.settings import Settings
-from cluster_node.redis.state_files import LOG_FOLDER, SNAPSHOT
-from cluster_node.redis.switchover import DEFAULT_PRIORITY, NEVER_PROMOTE, PREFERRED_PRIORITY
 
 LEASE_SECONDS, PERIOD = 10.0, 1.0
-# A switchover gives a replica the preferred priority for a short time. If the replica still has that priority
-# after this time, the switchover was interrupted, so the priority is reset.
-PREFERRED_SECONDS = 60.0
 
 
 class Guard:
@@ -36,18 +29,16 @@ class Guard:
     Attributes:
         confirmed_at: When the server was last a replica, or a primary that the Sentinels confirmed.
         kept_folder: The directory with the data that the server had when its lease expired.
-        not_preferred_at: When the server last had a priority other than the preferred one.
     """
 
     def __init__(self, settings: Settings) -> None:
         self.settings, self.kept_folder = settings, ""
-        self.confirmed_at = self.not_preferred_at = seconds_since_boot()
+        self.confirmed_at = seconds_since_boot()
 
     def check(self, server: Connection) -> None:
-        """Set the priority of the server, and stop or allow its writes."""
+        """Stop or allow the writes of the server."""
         settings, now = self.settings, seconds_since_boot()
         primary = read_state(server).follows or settings.address
-        self.set_priority(server, DEFAULT_PRIORITY if settings.is_at_own_site(primary) else NEVER_PROMOTE)
         if primary != settings.address or is_confirmed(settings):
             self.confirmed_at = now
         elif int(server.call("CONFIG", "GET", MIN_REPLICAS)[1]) == TOO_MANY_REPLICAS:
@@ -60,17 +51,6 @@ class Guard:
         if not self.kept_folder:  # if saving fails, the next check tries again
             save_snapshot(server)
             self.kept_folder = preserve_data(settings)
-
-    def set_priority(self, server: Connection, priority: int) -> None:
-        """Set the priority of the server, unless a command is promoting the server right now."""
-        current = int(server.call("CONFIG", "GET", "replica-priority")[1])
-        if current != PREFERRED_PRIORITY:
-            self.not_preferred_at = seconds_since_boot()
-        elif seconds_since_boot() - self.not_preferred_at < PREFERRED_SECONDS:
-            return
-        # `set_config` would read the priority again, and overwrite a preference that was set in the meantime.
-        if current != priority:
-            server.call("CONFIG", "SET", "replica-priority", priority)
 
     def allow_writes(self, server: Connection, *, is_primary: bool) -> None:
         """Allow writes again.
@@ -89,18 +69,6 @@ def set_config(server: Connection, name: str, value: int) -> bool:
     if differs:
         server.call("CONFIG", "SET", name, value)
     return differs
-
-
-def preserve_data(settings: Settings) -> str:
-    """Hard-link the data files into a new directory, and return its path. The links need no additional space."""
-    data, folder = Path(settings.state), f"{settings.state}.before-{time.strftime('%Y%m%dT%H%M%S')}"
-    for path in (*data.glob(SNAPSHOT), *data.glob(f"{LOG_FOLDER}/*")):
-        target = Path(folder, path.relative_to(data))
-        target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        os.link(path, target)
-    if os.path.isdir(folder):
-        print(f"the data of this node is kept in {folder}", flush=True)
-    return folder
 
 
 def run(settings: Settings) -> None:

@@ -2,10 +2,9 @@
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
-from cluster_node.redis.connection import Connection
-from cluster_node.redis.sentinels import query_all
+from cluster_node.redis.sentinels import query_all, read_primary_fields
 from cluster_node.redis.servers import query_server
-from cluster_node.redis.settings import SENTINEL_PORT, Settings
+from cluster_node.redis.settings import Settings
 from cluster_node.redis.site_guard import LEASE_SECONDS, PERIOD
 from cluster_node.redis.switchover import call_server, prefer_replica, start_failover, wait_for_promotion
 
@@ -52,11 +51,5 @@ def promote(settings: Settings, old_primary: str) -> None:
 
 def has_lease_expired(settings: Settings) -> bool:
     """Return whether a majority of the Sentinels has had no reply from the primary for long enough."""
-
-    def silent_seconds(address: str) -> float:
-        with Connection(settings.login, address, SENTINEL_PORT) as sentinel:
-            row = sentinel.call("SENTINEL", "MASTER", settings.cache)
-        return int(dict(zip(row[::2], row[1::2], strict=True))["last-ok-ping-reply"]) / 1000
-
-    durations = query_all(settings.sentinels, silent_seconds).values()
-    return sum(seconds >= SILENT_SECONDS for seconds in durations) >= settings.quorum
+    rows = query_all(settings.sentinels, lambda address: read_primary_fields(settings, address)).values()
+    return sum(int(row["last-ok-ping-reply"]) / 1000 >= SILENT_SECONDS for row in rows) >= settings.quorum

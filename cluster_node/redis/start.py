@@ -8,10 +8,11 @@ from pathlib import Path
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import UnreachableError
 from cluster_node.redis.conversion import adopt_data_files
+from cluster_node.redis.kept_data import preserve_data, update_links
+from cluster_node.redis.lost_data import nominate_replicas
 from cluster_node.redis.sentinels import is_confirmed, primary, query_all, read_view
 from cluster_node.redis.servers import query_server
 from cluster_node.redis.settings import Settings
-from cluster_node.redis.site_guard import preserve_data
 from cluster_node.redis.state_files import (
     APPEND_ONLY,
     SENTINEL_FILE,
@@ -46,6 +47,8 @@ def choose_role(settings: Settings) -> None:
     new_primary = wait_for_primary(settings, last_primary)
     if settings.site:
         check_site(settings, last_primary, new_primary)
+    if last_primary == settings.address != new_primary:
+        update_links(settings)
     adopt_data_files(settings)
     lines = read_lines(path)
     kept_lines = (
@@ -81,7 +84,7 @@ def wait_for_primary(settings: Settings, last_primary: str) -> str:
     """
     deadline = time.monotonic() + FAILOVER_SECONDS
     while (new_primary := primary(settings) or last_primary) == settings.address and (
-        peers := peers_possibly_ahead(settings)
+        peers := peers_possibly_ahead(settings) or dict.fromkeys(nominate_replicas(settings), PeerState.AHEAD)
     ):
         if time.monotonic() > deadline:
             states = "; ".join(f"{node} {state.value}" for node, state in peers.items())

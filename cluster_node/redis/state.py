@@ -4,9 +4,13 @@ from typing import Any
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import Connection
+from cluster_node.redis.kept_data import kept_folders
+from cluster_node.redis.live_settings import MIN_REPLICAS
 from cluster_node.redis.sentinels import has_majority, read_view
 from cluster_node.redis.servers import query_server, read_state
 from cluster_node.redis.settings import Settings
+from cluster_node.redis.state_files import NEVER_PROMOTE
+from cluster_node.redis.synchronization import own_progress
 
 COUNTERS = {  # maps each metric to its field in INFO
     "clients": "connected_clients",
@@ -39,6 +43,7 @@ def server_status(settings: Settings) -> dict[str, Any]:
     """Return the state of this node's server."""
     with Connection(settings.login, settings.address, settings.port) as connection:
         state, info = read_state(connection), connection.info("all")
+        min_replicas = int(connection.call("CONFIG", "GET", MIN_REPLICAS)[1])
     return {
         "primary": not state.follows,
         "follows": names_by_address(settings).get(state.follows),
@@ -46,6 +51,11 @@ def server_status(settings: Settings) -> dict[str, Any]:
         "replicas": state.replicas,
         "offset": state.offset,
         "silent_seconds": state.silent_seconds,
+        "promotable": int(info.get("slave_priority", NEVER_PROMOTE)) != NEVER_PROMOTE,
+        "copying": own_progress(info),
+        "lacks_replicas": not state.follows and int(info.get("min_slaves_good_slaves", 0)) < min_replicas,
+        "cannot_save": "err" in (info["rdb_last_bgsave_status"], info["aof_last_write_status"]),
+        "kept_data": [str(path) for path in kept_folders(settings)],
         "used_bytes": int(info["used_memory"]),
         "limit_bytes": int(info["maxmemory"]),
         "counters": {name: int(info[field]) for name, field in COUNTERS.items()},
@@ -54,9 +64,10 @@ def server_status(settings: Settings) -> dict[str, Any]:
 
 def sentinel_status(settings: Settings) -> dict[str, Any]:
     """Return the primary according to this node's Sentinel, and whether that Sentinel reaches a majority."""
-    primary = read_view(settings, settings.address).primary
+    view = read_view(settings, settings.address)
     return {
-        "primary": names_by_address(settings).get(primary),
+        "primary": names_by_address(settings).get(view.primary),
+        "primary_answers": view.answers,
         "majority": has_majority(settings, settings.address),
     }
 

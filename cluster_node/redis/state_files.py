@@ -9,6 +9,7 @@ them to other files.
 import os
 import pwd
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from cluster_node.base.files import write_atomically
@@ -17,6 +18,7 @@ from cluster_node.redis.settings import Settings
 SERVER_FILE, SENTINEL_FILE = "server.conf", "sentinel.conf"
 SNAPSHOT, LOG_FOLDER = "dump.rdb", "appendonlydir"  # where the server stores its data
 APPEND_ONLY = "appendonly "  # the directive that turns the append-only log on or off
+PRIORITY, NEVER_PROMOTE = "replica-priority", 0  # a replica starts with this value (see priority.py)
 # The directives in which Sentinel records its state.
 STATE_DIRECTIVES = (
     "myid",
@@ -32,6 +34,20 @@ STATE_DIRECTIVES = (
 def read_lines(path: Path) -> list[str]:
     """Return the lines of a file, or an empty list if the file does not exist."""
     return path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+
+
+def data_files(folder: str | Path) -> dict[Path, int]:
+    """Return the inode of each file in which a server stores its data, by its path relative to `folder`."""
+    paths = (
+        *Path(folder).glob(SNAPSHOT),
+        *Path(folder).glob("appendonly.aof"),
+        *Path(folder, LOG_FOLDER).glob("*"),
+    )
+    inodes = {}
+    for path in paths:
+        with suppress(FileNotFoundError):  # the server has just deleted it
+            inodes[path.relative_to(folder)] = path.stat().st_ino
+    return inodes
 
 
 def has_append_only_file(settings: Settings) -> bool:
@@ -55,7 +71,9 @@ def write_lines(settings: Settings, path: Path, lines: Iterable[str]) -> None:
 def server_lines(lines: Sequence[str], settings: Settings, primary: str) -> list[str]:
     """Return the server's new configuration lines. If `primary` is another server, they include `replicaof`."""
     kept = [line for line in lines if line.startswith(APPEND_ONLY)]
-    return kept if primary == settings.address else [*kept, f"replicaof {primary} {settings.port}"]
+    if primary == settings.address:
+        return kept
+    return [*kept, f"replicaof {primary} {settings.port}", f"{PRIORITY} {NEVER_PROMOTE}"]
 
 
 def followed_primary(lines: Iterable[str]) -> str:

@@ -11,23 +11,27 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 from cluster_node.redis.connection import AnswerError, Connection
 from cluster_node.redis.conversion import save_for_other_engine
+from cluster_node.redis.kept_data import delete_links
+from cluster_node.redis.priority import DEFAULT_PRIORITY, PREFERRED_PRIORITY
 from cluster_node.redis.sentinels import primary, query_all
 from cluster_node.redis.servers import ServerState, query_server
 from cluster_node.redis.settings import SENTINEL_PORT, Settings
+from cluster_node.redis.state_files import PRIORITY
 
 PAUSE_SECONDS = 10  # the primary accepts writes again after this time, even if this program hangs or dies
 CATCH_UP_SECONDS, TAKE_OVER_SECONDS = 3.0, 6.0
 NOTICE_SECONDS = 15.0  # must exceed the 10-second interval at which Sentinel reads replica priorities
 PERIOD = 0.05
-# Values of replica-priority. Sentinel promotes the replica with the lowest value above 0.
-DEFAULT_PRIORITY, PREFERRED_PRIORITY, NEVER_PROMOTE = 100, 1, 0
 
 
 def hand_over(settings: Settings) -> None:
     """Prepare this node's server for shutdown. If the server has a suitable replica, promote that replica."""
     with suppress(RefusedError, OSError):
         if query_server(settings, settings.address).replicas:
-            switch_over(settings)
+            promoted = switch_over(settings)
+            delete_links(settings)
+            # If the server restarted before the Sentinels noticed the promotion, it would be a second primary.
+            wait_for(lambda: primary(settings) == promoted, NOTICE_SECONDS, "")
     with suppress(RefusedError, OSError):
         save_for_other_engine(settings)
 
@@ -44,6 +48,8 @@ def switch_over(settings: Settings, new_primary: str = "") -> str:
         raise RefusedError(f"{old_primary or 'the cache'} has no connected replica")
     if new_primary and new_primary not in candidates.values():
         raise RefusedError(f"{new_primary} is not a connected replica of {old_primary}")
+    if not new_primary:
+        wait_until_promotable(settings, candidates)
     with prefer_replica(settings, new_primary), pause_writes(settings, old_primary):
         wait_for_offset(settings, query_server(settings, old_primary).offset, candidates)
         start_failover(settings, old_primary)
@@ -79,7 +85,7 @@ def prefer_replica(
     if not new_primary:
         yield
         return
-    call_server(settings, new_primary, "CONFIG", "SET", "replica-priority", PREFERRED_PRIORITY)
+    call_server(settings, new_primary, "CONFIG", "SET", PRIORITY, PREFERRED_PRIORITY)
     try:
         wait_for(
             lambda: sentinels_know_priority(settings, new_primary) or stop_waiting(),
@@ -88,19 +94,38 @@ def prefer_replica(
         )
         yield
     finally:
-        call_server(settings, new_primary, "CONFIG", "SET", "replica-priority", DEFAULT_PRIORITY)
+        call_server(settings, new_primary, "CONFIG", "SET", PRIORITY, DEFAULT_PRIORITY)
 
 
 def sentinels_know_priority(settings: Settings, new_primary: str) -> bool:
     """Return whether all running Sentinels know that a replica is preferred."""
+    return {row.get(new_primary) for row in known_priorities(settings)} == {PREFERRED_PRIORITY}
 
-    def priority(address: str) -> str:
+
+def wait_until_promotable(settings: Settings, candidates: Mapping[str, str]) -> None:
+    """Wait until the Sentinels would promote a candidate. They can be 10 s late to see that it has synchronized.
+
+    After the time limit, return anyway: the Sentinel that is asked for the failover might be up to date.
+    """
+    addresses = [address for address in candidates.values() if settings.is_at_own_site(address)]
+    with suppress(RefusedError):
+        wait_for(
+            lambda: not addresses or all(any(map(row.get, addresses)) for row in known_priorities(settings)),
+            NOTICE_SECONDS,
+            "",
+        )
+
+
+def known_priorities(settings: Settings) -> list[dict[str, int]]:
+    """Return, for each running Sentinel, the priority of each replica by address."""
+
+    def priorities(address: str) -> dict[str, int]:
         with Connection(settings.login, address, SENTINEL_PORT) as sentinel:
             rows = sentinel.call("SENTINEL", "REPLICAS", settings.cache)
         replicas = [dict(zip(row[::2], row[1::2], strict=True)) for row in rows]
-        return next((row["slave-priority"] for row in replicas if row["ip"] == new_primary), "")
+        return {row["ip"]: int(row["slave-priority"]) for row in replicas}
 
-    return set(query_all(settings.sentinels, priority).values()) == {str(PREFERRED_PRIORITY)}
+    return list(query_all(settings.sentinels, priorities).values())
 
 
 @contextmanager

@@ -13,5 +13,5 @@ caches:
     nodes: [c1, c2, c3]
     memory: 64m
     accounts:
-      shop: {}
+      shop: {commands: [CLIENT LIST, CONFIG GET]}
       reports: {keys: ["session:*"], rights: read}

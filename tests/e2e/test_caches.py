@@ -43,7 +43,7 @@ caches:
     through: edge
     memory: 64m
     backup: true
-    accounts: {{shop: {{}}}}
+    accounts: {{shop: {{commands: [CONFIG GET]}}}}
 backup: {{nodes: [bak1]}}
 """
 MEMCACHED = """\
@@ -85,6 +85,10 @@ with Connection(settings.login, settings.address, settings.port) as server:
     server.call("CONFIG", "SET", "masteruser", "nobody")
     server.call("CLIENT", "KILL", "TYPE", "master")
 '"""
+# Slows down a server's snapshots by this many microseconds for each key, and ends a running copy.
+SAVE_DELAY = WRONG_ACCOUNT.replace('"masteruser", "nobody"', '"rdb-key-save-delay", {}').replace(
+    '"master"', '"replica"'
+)
 # Runs on the load balancer. While the primary is disabled, 14 clients connect, and 10 of them give up. Half of the
 # clients send a byte. Prints how many connections reach the primary afterwards.
 IMPATIENT_CLIENTS = """
@@ -470,6 +474,51 @@ def test_the_cache_starts_after_a_power_loss_of_all_nodes(cache: Cache) -> None:
         cache.stack.lab.start(last)
     cache.wait_until_ready()
     check_up_changes_nothing(cache)
+
+
+@only_in_drills
+def test_a_replica_takes_over_if_the_primary_stays_off_after_a_power_loss(cache: Cache) -> None:
+    cache.wait_until_ready()
+    old = cache.primary()
+    for node in NODES:
+        cache.stack.lab.kill(node)
+    for node in set(NODES) - {old}:
+        cache.stack.lab.start(node)
+    wait_for("a replica to take over", lambda: cache.state()["primary"], 120, every=2)
+    cache.stack.lab.start(old)
+    cache.wait_until_ready()
+
+
+@only_in_drills
+def test_replicas_that_are_still_copying_are_not_promoted(cache: Cache) -> None:
+    """Both replicas lose their disks, and the primary hangs while they copy its data."""
+    cache.wait_until_ready()
+    primary = cache.primary()
+    cache.call("MSET", *(word for number in range(3000) for word in (f"key:{number}", "value")))
+    cache.stack.on(primary, SAVE_DELAY.format(30000))
+    for node in set(NODES) - {primary}:
+        wipe = "rm /var/lib/cluster-cache/sessions/dump.rdb"
+        cache.stack.on(node, f"systemctl stop cluster-cache && {wipe} && systemctl start cluster-cache")
+    assert "cannot fail over" in str(cache.stack.status()["problems"])
+    with frozen_on(cache.stack, DRILL_PREFIX, [primary], "cluster-cache"):
+        time.sleep(OUTAGE_SECONDS)
+    cache.stack.on(primary, SAVE_DELAY.format(0))
+    cache.wait_until_ready()
+    assert (cache.primary(), cache.call("GET", "key:2999")) == (primary, "value")
+
+
+@pytest.mark.usefixtures("open_ports")
+def test_an_application_can_confirm_the_primary_that_a_sentinel_names(cache: Cache) -> None:
+    cache.wait_until_ready()
+    with Connection(cache.login, cache.addresses()[NODES[0]], SENTINEL_PORT) as sentinel:
+        assert sentinel.info("sentinel")["sentinel_masters"] == "1"
+        address, _ = sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "sessions")
+    with Connection(cache.login, address, PORT) as server:
+        assert server.call("ROLE")[0] == "master"
+        assert server.call("CONFIG", "GET", "masteruser")[1] == "cluster_replica"
+        assert server.call("CONFIG", "GET", "client-output-buffer-limit")[1].count(" 268435456 0 0") == 1
+        with pytest.raises(AnswerError, match="NOPERM"):
+            server.call("CLIENT", "LIST")
 
 
 @only_in_drills

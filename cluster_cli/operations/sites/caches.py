@@ -8,7 +8,8 @@ from cluster_cli.base.durations import short_duration
 from cluster_cli.databases import cache as switchover
 from cluster_cli.databases.cache import LiveCache
 from cluster_cli.databases.plan import Plan, refusal_error
-from cluster_cli.services.caches.status import PROGRAM, REPLICA
+from cluster_cli.services.caches.problems import REPLICA
+from cluster_cli.services.caches.status import PROGRAM
 
 PROMOTION_SECONDS = 90.0
 

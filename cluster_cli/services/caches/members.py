@@ -5,7 +5,7 @@ from functools import partial
 
 from cluster_cli.contract.members import Document, Members, majority
 from cluster_cli.services.caches import memcached
-from cluster_cli.services.caches.status import PRIMARY, REPLICA
+from cluster_cli.services.caches.problems import PRIMARY, REPLICA
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.model import Topology
 

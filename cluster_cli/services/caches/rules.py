@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.services.caches.commands import objection
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT
 from cluster_cli.topology.model import Topology
@@ -68,10 +69,20 @@ def check_tls_enabled(topology: Topology) -> Iterator[Problem]:
             yield Problem(("caches", name, "tls"), f"{cache.engine} always uses TLS", "remove it")
 
 
+def check_commands(topology: Topology) -> Iterator[Problem]:
+    """Report further commands of accounts that do not exist, or that only `cluster` may run."""
+    for name, cache in redis_caches(topology).items():
+        for account, row in cache.accounts.items():
+            for i, command in enumerate(row.commands):
+                if found := objection(command):
+                    yield Problem(("caches", name, "accounts", account, "commands", i), *found)
+
+
 RULES = (
     check_failover_is_possible,
     check_one_cache_per_node,
     check_engine_is_packaged,
     check_names,
     check_tls_enabled,
+    check_commands,
 )

@@ -5,7 +5,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.status import QueryResults, Status, StatusProblem, node_reachability
+from cluster_cli.contract.status import QueryResults, Status
+from cluster_cli.services.caches.problems import DISCONNECTED, PRIMARY, REPLICA, problems
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.addresses import address_texts
@@ -14,7 +15,8 @@ from cluster_cli.topology.model import Topology
 
 PROGRAM = "/usr/local/lib/cluster/redis"
 QUERY = f"python3 -IB {PROGRAM} state"
-PRIMARY, REPLICA, DISCONNECTED = "primary", "replica", "disconnected"
+# Why a primary refuses writes, by the key in its reply.
+REFUSALS = {"lacks_replicas": "it has too few connected replicas", "cannot_save": "it cannot save its data"}
 
 
 def describe_cache(topology: Topology, cache: Cache, replies: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
@@ -24,6 +26,7 @@ def describe_cache(topology: Topology, cache: Cache, replies: Mapping[str, Mappi
     primary_votes = Counter(row["primary"] for row in sentinels.values() if row)
     elected = primary_votes.most_common(1)[0][0] if primary_votes else None
     nodes = {node: describe_server(replies[node].get("server")) for node in cache.nodes}
+    views = [row for row in sentinels.values() if row and row["primary"] == elected]
     return {
         "engine": cache.engine,
         "through": cache.through,
@@ -31,6 +34,7 @@ def describe_cache(topology: Topology, cache: Cache, replies: Mapping[str, Mappi
         "sentinels": [f"{address_of[node]}:{SENTINEL_PORT}" for node in cache.voters],
         "majority": any(row and row["majority"] for row in sentinels.values()),
         "primary": elected if elected in nodes and nodes[elected]["state"] == PRIMARY else None,
+        "elected": elected if any(row.get("primary_answers") for row in views) else None,
         "nodes": nodes,
         "sites": nodes_by_site(topology, cache),
     }
@@ -39,13 +43,26 @@ def describe_cache(topology: Topology, cache: Cache, replies: Mapping[str, Mappi
 def describe_server(row: Mapping[str, Any] | None) -> dict[str, Any]:
     """Return the state of a server, and how much of its memory is used."""
     if row is None:
-        return {"state": None, "memory_percent": None, "offset": None, "silent_seconds": None}
+        unknown = (
+            "state",
+            "memory_percent",
+            "offset",
+            "silent_seconds",
+            "promotable",
+            "copying",
+            "refuses_writes",
+        )
+        return {**dict.fromkeys(unknown), "kept_data": []}
     state = PRIMARY if row["primary"] else REPLICA if row["linked"] else DISCONNECTED
     return {
         "state": state,
         "memory_percent": round(100 * row["used_bytes"] / max(1, row["limit_bytes"])),
         "offset": row.get("offset"),
         "silent_seconds": row.get("silent_seconds"),
+        "promotable": row.get("promotable"),
+        "copying": row.get("copying") or None,
+        "refuses_writes": next((text for key, text in REFUSALS.items() if row["primary"] and row.get(key)), None),
+        "kept_data": row.get("kept_data", []),
     }
 
 
@@ -57,36 +74,6 @@ def client_addresses(topology: Topology, cache: Cache) -> dict[str, str]:
     return {"write": f"{balancer.virtual_ips[0].address}:{cache.service_port}"}
 
 
-def problems(document: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield the problems of all caches. Unreachable nodes are reported elsewhere."""
-    is_reachable = node_reachability(document)
-    for name, row in document["caches"].items():
-        if row["primary"] is None:
-            yield StatusProblem(
-                f"cache {name}: no node accepts writes", command_without_primary(row, is_reachable)
-            )
-        if not row["majority"]:
-            yield StatusProblem(
-                f"cache {name}: its Sentinels have no majority, so it cannot fail over", "cluster up"
-            )
-        for node, server_state in row["nodes"].items():
-            if server_state["state"] == DISCONNECTED and is_reachable.get(node):
-                text = f"{node}: this replica of cache `{name}` is not connected to the primary"
-                yield StatusProblem(text, f"cluster logs -n {node} -s cluster-cache -s cluster-cache-replica")
-            elif server_state["state"] == PRIMARY and row["primary"] not in (None, node):
-                text = f"{node}: this former primary of cache `{name}` does not replicate from the new primary"
-                yield StatusProblem(text, f"cluster logs -n {node} -s cluster-sentinel")
-
-
-def command_without_primary(row: Mapping[str, Any], is_reachable: Mapping[str, bool]) -> str:
-    """Return the command to suggest if a cache has no primary.
-
-    If only one of the cache's two sites is reachable, the suggestion is to promote that site.
-    """
-    sites = [site for site, nodes in row["sites"].items() if any(is_reachable.get(node) for node in nodes)]
-    return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"
-
-
 def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the nodes and addresses of each cache for `cluster status`."""
     for name, row in caches.items():
@@ -96,6 +83,8 @@ def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         )
         addresses = [f"{kind} at {address}" for kind, address in row["addresses"].items()]
         yield "  over TLS", ", ".join([*addresses, f"Sentinel at {' '.join(row['sentinels'])}"])
+        if kept := [f"{node}:{path}" for node, server in row["nodes"].items() for path in server["kept_data"]]:
+            yield "  earlier data", ", ".join(kept)
 
 
 def describe_caches(answers: QueryResults) -> dict[str, Any]:

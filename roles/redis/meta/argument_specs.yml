@@ -85,6 +85,10 @@ argument_specs:
             description: >-
               With read, the account can only read. With write, it can also write. With owner, it can also list and delete all
               keys.
+          commands:
+            type: list
+            elements: str
+            description: Further commands that the account can run, in lower case and as in ACL rules, such as client|list.
       redis_secret:
         type: str
         description: Name of the secret with the password of the account `cluster`, which manages the cache.

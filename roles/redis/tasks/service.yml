@@ -1,4 +1,15 @@
 ---
+# This service comes first, because the Sentinels promote a restarted replica only after it has raised the replica's priority.
+- name: Run the service that keeps a failover from losing data
+  cluster.core.service_config:
+    service: "{{ __redis_replica_guard }}"
+    restart_config:
+      - "{{ __redis_folder }}/node.json"
+      - "{{ __redis_program }}"
+      - "{{ __redis_units }}/{{ __redis_replica_guard }}.service"
+    reload: false
+  when: __redis_serves
+
 - name: Run the server
   cluster.core.service_config:
     service: "{{ __redis_server }}"
@@ -6,12 +17,14 @@
       - "{{ __redis_folder }}/server.conf"
       - "{{ __redis_folder }}/server-secrets.conf"
       - "{{ __redis_folder }}/server-users.acl"
+      - "{{ __redis_stop_time }}"
       - "{{ redis_certificate }}"
       - "{{ redis_authority }}"
     restart_config: ["{{ __redis_units }}/{{ __redis_server }}.service"]
-    healthy: "{{ __redis_run }} check_server"
+    healthy: "{{ __redis_run }} sync_progress"
+    catch_up: "{{ __redis_run }} sync_progress"
     carries: "{{ __redis_run }} is_primary"
-    timeout: 600 # long, because a replica first copies all data
+    timeout: 600 # without progress
   when: __redis_serves
 
 - name: Run Sentinel
@@ -28,16 +41,6 @@
     healthy: "{{ __redis_run }} check_sentinel"
     timeout: 60 # Sentinels find each other within seconds
   when: __redis_votes
-
-- name: Run the service that disconnects a replica from an unresponsive primary
-  cluster.core.service_config:
-    service: "{{ __redis_replica_guard }}"
-    restart_config:
-      - "{{ __redis_folder }}/node.json"
-      - "{{ __redis_program }}"
-      - "{{ __redis_units }}/{{ __redis_replica_guard }}.service"
-    reload: false
-  when: __redis_serves
 
 - name: Run the service that allows writes at only one site
   cluster.core.service_config:

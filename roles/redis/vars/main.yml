@@ -33,17 +33,27 @@ __redis_max_lag_seconds: 3
 # 25 % of the memory limit, because the backlog counts towards that limit.
 __redis_backlog_bytes: >-
   {{ [[64, redis_memory_megabytes // 10] | max * 1048576, redis_memory_megabytes * 1048576 // 4] | min }}
+# The writes that the primary buffers for its replicas: a quarter of the memory limit, and at least Redis's default of 256 MiB.
+__redis_replica_buffer_bytes: "{{ [256, redis_memory_megabytes // 4] | max * 1048576 }}"
+# Enough to save all data at 8 MiB/s.
+__redis_stop_seconds: "{{ 300 + redis_memory_megabytes // 8 }}"
+__redis_stop_time: "{{ __redis_units }}/{{ __redis_server }}.service.d/50-stop-time.conf"
 
 __redis_user: cluster
 __redis_watcher: cluster_watcher
 __redis_passwords: "{{ lookup('cluster.core.secret', redis_secret, valid=true) }}"
+# CONFIG GET shows the password with which a replica logs in. If an application may run that command, replicas use an account
+# that can only replicate. Its passwords are derived from those of __redis_user, which they do not reveal.
+__redis_replica_user: cluster_replica
+__redis_replica_passwords: "{{ __redis_passwords | map('regex_replace', '^', 'replica:') | map('hash', 'sha256') }}"
+__redis_shows_password: "{{ 'config|get' in redis_accounts | map(attribute='commands', default=[]) | flatten }}"
 __redis_rights:
-  read: "-@all +@read +@connection -@dangerous"
-  write: "+@all -@admin -@dangerous +info"
-  owner: "+@all -@admin -@dangerous +info +keys +sort +flushdb +flushall"
+  read: "-@all +@read +@connection +@transaction -@dangerous +info +role"
+  write: "+@all -@admin -@dangerous +info +role"
+  owner: "+@all -@admin -@dangerous +info +role +keys +sort +flushdb +flushall"
 # The Sentinel commands that clients need to find the primary.
 __redis_sentinel_rights: >-
-  -@all +@connection -@dangerous +ping +role +subscribe +psubscribe +sentinel|master +sentinel|masters
+  -@all +@connection -@dangerous +ping +role +info +subscribe +psubscribe +sentinel|master +sentinel|masters
   +sentinel|replicas +sentinel|slaves +sentinel|sentinels +sentinel|get-master-addr-by-name
 
 __redis_tls: |-
@@ -78,6 +88,7 @@ __redis_files: >-
   {%-   set _ = found.append({'path': __redis_units ~ '/' ~ name ~ '.service.d/50-cluster.conf',
                               'content': lookup('cluster.core.template', 'not-used.conf.j2')}) -%}
   {%- endfor -%}
+  {%- set _ = found.append({'path': __redis_stop_time, 'content': lookup('cluster.core.template', 'stop-time.conf.j2')}) -%}
   {{ found }}
 
 # systemd sandbox settings for all units of this role.

@@ -13,6 +13,6 @@ caches:
   taken: {nodes: [b, c, d], through: edge, backup: true}
   orders: {engine: valkey, nodes: [e, f, g], through: inner, memory: 256MB}
   lost: {engine: valkey, nodes: [e, f, g], through: egde, accounts: {default: {}, cluster_x: {keys: ["a b"]}}}
-  named: {engine: valkey, nodes: [e, f, g], through: inner, accounts: {default: {}, cluster_x: {}}}
+  named: {engine: valkey, nodes: [e, f, g], through: inner, accounts: {default: {}, cluster_x: {commands: [CONFIG SET, CLIENT LSIT]}}}
   main: {nodes: [a, b, c]}
   free: {nodes: [a, b, c], through: egde}

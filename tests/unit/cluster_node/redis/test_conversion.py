@@ -54,4 +54,4 @@ def test_a_server_saves_its_position_only_if_the_engine_changes(
     monkeypatch.setattr(conversion, "Connection", connect)
     monkeypatch.setattr(conversion, "save_snapshot", lambda _: calls.append("save"))
     conversion.save_for_other_engine(SETTINGS._replace(engine="valkey"))
-    assert calls == (["CLIENT", "CONFIG", "CONFIG", "save"] if saves else [])
+    assert calls == (["CLIENT", "save", "CONFIG", "CONFIG"] if saves else [])

@@ -55,6 +55,7 @@ class Replica:
 def replica(monkeypatch):
     fake = Replica()
     monkeypatch.setattr(replica_guard, "PERIOD", 0)
+    monkeypatch.setattr(replica_guard, "read_config", lambda _: {ACCOUNT_SETTING: "cluster"})
     monkeypatch.setattr(replica_guard, "read_state", lambda _: fake)
     monkeypatch.setattr(replica_guard, "Connection", fake.connect)
     monkeypatch.setattr(

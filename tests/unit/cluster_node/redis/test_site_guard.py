@@ -10,7 +10,7 @@ import pytest
 
 from cluster_node.redis import site_guard
 from cluster_node.redis.settings import Settings
-from cluster_node.redis.site_guard import LEASE_SECONDS, MIN_REPLICAS, PREFERRED_SECONDS, TOO_MANY_REPLICAS, Guard
+from cluster_node.redis.site_guard import LEASE_SECONDS, MIN_REPLICAS, TOO_MANY_REPLICAS, Guard
 
 
 class Node:
@@ -18,7 +18,7 @@ class Node:
 
     def __init__(self):
         self.now, self.follows, self.confirmed = 0.0, "", True
-        self.config = {"replica-priority": 100, MIN_REPLICAS: 1}
+        self.config = {MIN_REPLICAS: 1}
 
     def call(self, _config, verb, name, value=None):
         if verb == "SET":
@@ -43,34 +43,6 @@ def node(tmp_path, monkeypatch):
         Settings("sessions", "redis", "e1", 1, {}, {}, str(data), "", "", False, "", "", [], ["e1", "e2"])
     )
     return fake
-
-
-@pytest.mark.parametrize(("primary", "priority"), [("", 100), ("e2", 100), ("w1", 0)])
-def test_only_replicas_at_the_site_of_the_primary_can_be_promoted(node, primary, priority):
-    node.follows = primary
-    node.check()
-    assert node.config["replica-priority"] == priority
-
-
-def test_a_preference_that_is_set_during_a_check_is_kept(node):
-    node.follows, node.config["replica-priority"], call = "w1", 0, node.call
-
-    def prefer_after_first_call(*args):
-        reply = call(*args)
-        node.config["replica-priority"], node.call = 1, call
-        return reply
-
-    node.call = prefer_after_first_call
-    node.check()
-    assert node.config["replica-priority"] == 1
-
-
-def test_a_preferred_replica_stays_preferred_for_a_while(node):
-    node.follows, node.config["replica-priority"] = "w1", 1
-    node.check()
-    assert node.config["replica-priority"] == 1
-    node.check(PREFERRED_SECONDS)
-    assert node.config["replica-priority"] == 0
 
 
 @pytest.mark.parametrize(("primary_afterwards", "kept"), [("", []), ("w1", ["keys"])])

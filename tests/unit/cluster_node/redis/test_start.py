@@ -30,6 +30,7 @@ def config_after_start(
     monkeypatch.setattr(start, "adopt_data_files", lambda _: None)
     replica = ServerState(follows=C1, linked=False, synced=synced, offset=0, replicas=0)
     monkeypatch.setattr(start, "PERIOD", 0)
+    monkeypatch.setattr(start, "nominate_replicas", lambda _: [])
     monkeypatch.setattr(start, "primary", lambda _: primaries.pop(0) if len(primaries) > 1 else primaries[0])
     monkeypatch.setattr(start, "query_server", lambda *_: replica)
     monkeypatch.setattr(
@@ -41,7 +42,14 @@ def config_after_start(
 
 def test_a_crashed_primary_waits_for_its_successor(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     lines = config_after_start(monkeypatch, tmp_path, [C1, C1, C2], synced=True)
-    assert lines == f"appendonly yes\nreplicaof {C2} 6379\n"
+    assert lines == f"appendonly yes\nreplicaof {C2} 6379\nreplica-priority 0\n"
+
+
+def test_a_former_primary_keeps_its_files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    (tmp_path / "data").mkdir()
+    (tmp_path / "data/dump.rdb").write_text("keys")
+    config_after_start(monkeypatch, tmp_path / "data", [C2], synced=True)
+    assert [path.read_text() for path in tmp_path.glob("data.*/dump.rdb")] == ["keys"]
 
 
 def test_a_primary_starts_if_no_replica_has_newer_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -64,7 +72,7 @@ def test_a_primary_waits_for_its_replicas_if_no_sentinel_responds(
 ) -> None:
     assert (
         config_after_start(monkeypatch, tmp_path, ["", "", C2], synced=True)
-        == f"appendonly yes\nreplicaof {C2} 6379\n"
+        == f"appendonly yes\nreplicaof {C2} 6379\nreplica-priority 0\n"
     )
 
 
@@ -102,4 +110,7 @@ def test_a_blocked_server_differs_from_a_stopped_one(monkeypatch: pytest.MonkeyP
 def test_a_server_without_an_append_only_file_reads_its_snapshot(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    assert config_after_start(monkeypatch, tmp_path, [C2], synced=True, log=False) == f"replicaof {C2} 6379\n"
+    assert (
+        config_after_start(monkeypatch, tmp_path, [C2], synced=True, log=False)
+        == f"replicaof {C2} 6379\nreplica-priority 0\n"
+    )

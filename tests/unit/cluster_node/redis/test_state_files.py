@@ -15,7 +15,7 @@ SETTINGS = Settings("sessions", "redis", C1, 6379, NODES, NODES, "", "", "", Fal
 
 def test_a_former_primary_follows_the_new_one() -> None:
     lines = ["maxmemory 1", "appendonly yes", f"replicaof {C3} 6379"]
-    assert server_lines(lines, SETTINGS, C2) == ["appendonly yes", f"replicaof {C2} 6379"]
+    assert server_lines(lines, SETTINGS, C2) == ["appendonly yes", f"replicaof {C2} 6379", "replica-priority 0"]
     assert server_lines(lines, SETTINGS, C1) == ["appendonly yes"]
 
 

@@ -2,8 +2,11 @@
 
 from typing import Any
 
+import pytest
+
 from cluster_cli.render.load import parse
-from cluster_cli.services.caches.status import describe_cache, problems, rows
+from cluster_cli.services.caches.problems import problems
+from cluster_cli.services.caches.status import describe_cache, rows
 
 TOPOLOGY = parse("""
 name: shop
@@ -40,4 +43,35 @@ def test_problems_name_what_is_missing() -> None:
         "cache sessions: no node accepts writes",
         "cache sessions: its Sentinels have no majority, so it cannot fail over",
         "c1: this replica of cache `sessions` is not connected to the primary",
+        "c2: the server of cache `sessions` does not answer",
+        "c3: the server of cache `sessions` does not answer",
     ]
+
+
+@pytest.mark.parametrize(
+    ("primary", "replica", "expected"),
+    [
+        ({"cannot_save": True}, {}, "its primary, c2, refuses writes, because it cannot save its data"),
+        ({"lacks_replicas": True}, {}, "refuses writes, because it has too few connected replicas"),
+        ({}, {"promotable": False}, "it cannot fail over, because no replica is known to have the data"),
+        ({}, {"linked": False, "copying": "loading the data: 1.0 MiB"}, "is loading the data: 1.0 MiB"),
+        ({}, None, "c1: the server of cache `sessions` does not answer"),
+    ],
+)
+def test_a_cache_with_running_services_can_be_unhealthy(primary: Any, replica: Any, expected: str) -> None:
+    other = {"server": None if replica is None else server() | replica, "sentinel": SENTINEL}
+    status = document(c1=other, c2={"server": server(primary=True) | primary, "sentinel": SENTINEL}, c3=other)
+    assert expected in next(problems(status)).text
+
+
+@pytest.mark.parametrize(("answers", "expected"), [(True, "is unknown"), (False, "no node accepts writes")])
+def test_an_unreachable_primary_is_down_only_if_the_sentinels_say_so(answers: bool, expected: str) -> None:
+    other = {"server": server(), "sentinel": SENTINEL | {"primary_answers": answers}}
+    status = document(c1=other, c2={}, c3=other)
+    status["nodes"]["c2"]["reachable"] = False
+    assert expected in next(problems(status)).text
+
+
+def test_data_that_was_set_aside_is_shown() -> None:
+    status = document(c1={"server": server() | {"kept_data": ["/data.before-1"]}}, c2={}, c3={})
+    assert dict(rows(status["caches"]))["  earlier data"] == "c1:/data.before-1"

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import fcntl
+import json
 import re
 import sys
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.cluster.core.plugins.plugin_utils.catch_up import follow_progress
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note
 
@@ -55,7 +57,29 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             messages.wait_for_less_used_nodes(sys.maxsize)
             if failed := messages.senders("failed"):
                 return self._unchanged_result(failed[0])
-        return self._call(task_vars)
+        return self._change(messages.node, task_vars)
+
+    def _change(self, node: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Apply the change. With the option `catch_up`, then wait until the service has caught up."""
+        result, args = self._call(task_vars), self._task.args
+        if not args.get("catch_up") or result.get("failed") or result.get("unreachable"):
+            return result
+        if stalled := follow_progress(node, lambda: self._read_progress(task_vars), int(args["timeout"])):
+            reason = f"{args['service']} has made no progress for {args['timeout']} s: {stalled}"
+            hint = f"Next: read its log, with: cluster logs -n {node} -s {args['service']}"
+            return {**result, "failed": True, "msg": f"{reason}. {hint}"}
+        return result
+
+    def _read_progress(self, task_vars: dict[str, Any] | None) -> str:
+        """Run the command `catch_up` on the node. Return the progress that it prints, or its error."""
+        result = self._execute_module(
+            module_name="ansible.legacy.command",
+            module_args={"cmd": self._task.args["catch_up"]},
+            task_vars=task_vars,
+        )
+        if result.get("rc") == 0:
+            return str(json.loads(result["stdout"]))
+        return str(result.get("stderr") or result.get("msg") or "the node does not answer")
 
     def _unchanged_result(self, failed_node: str) -> dict[str, Any]:
         """Return the result of a node that is not changed, because the change failed on another node."""
@@ -77,7 +101,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 fcntl.flock(lock, fcntl.LOCK_UN)
             outcome = "failed"  # even if the connection is lost, which raises an exception
             try:
-                result = self._call(task_vars)
+                result = self._change(messages.node, task_vars)
                 outcome = "failed" if result.get("failed") or result.get("unreachable") else "succeeded"
             finally:
                 messages.publish(outcome)

@@ -55,6 +55,13 @@ options:
       - The change fails if at least one part of a group was up before the change, and none is up afterwards.
     type: str
   timeout: {description: Time limit in seconds for the health command to succeed., type: int, default: 10}
+  catch_up:
+    description:
+      - Command that prints, as a JSON string, how far a healthy service has caught up with the other nodes, and
+        an empty string when it has. The next node is changed only then. Requires C(timeout).
+      - The action plugin shows the text. It fails if there is no new text for C(timeout) seconds, and restores
+        no files in that case.
+    type: str
   roll_back:
     description: Whether the previous files are restored if the service is not healthy after the change.
     type: bool
@@ -427,6 +434,7 @@ def main():
             "parts": {"type": "str"},
             "timeout": {"type": "int", "default": 10},
             "enabled": {"type": "bool", "default": True},
+            "catch_up": {"type": "str"},
             "canary": {"type": "bool", "default": False},
             "start_last": {"type": "bool", "default": False},
             "in_use": {"type": "str", "aliases": ["carries"]},

@@ -1,0 +1,70 @@
+"""Find the problems of caches in the status document."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from cluster_cli.contract.status import StatusProblem, node_reachability
+
+PRIMARY, REPLICA, DISCONNECTED = "primary", "replica", "disconnected"  # the states of a server
+Row = Mapping[str, Any]
+
+
+def problems(document: Row) -> Iterator[StatusProblem]:
+    """Yield the problems of all caches. Unreachable nodes are reported elsewhere."""
+    is_reachable = node_reachability(document)
+    for name, row in document["caches"].items():
+        yield from write_problems(name, row, is_reachable)
+        yield from failover_problems(name, row)
+        for node in filter(is_reachable.get, row["nodes"]):
+            yield from server_problems(name, row, node)
+
+
+def write_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
+    """Report a cache that does not accept writes, or for which that is unknown."""
+    if primary := row["primary"]:
+        if reason := row["nodes"][primary]["refuses_writes"]:
+            text = f"cache {name}: its primary, {primary}, refuses writes, because {reason}"
+            yield StatusProblem(text, f"cluster logs -n {primary} -s cluster-cache")
+    elif row["elected"] and not is_reachable.get(row["elected"]):
+        text = f"cache {name}: the state of its primary, {row['elected']}, is unknown; it answers the Sentinels"
+        yield StatusProblem(text, "cluster status")
+    elif not row["majority"] and not any(map(is_reachable.get, row["nodes"])):
+        yield StatusProblem(f"cache {name}: it is unknown whether a node accepts writes", "cluster status")
+    else:
+        yield StatusProblem(f"cache {name}: no node accepts writes", command_without_primary(row, is_reachable))
+
+
+def command_without_primary(row: Row, is_reachable: Mapping[str, bool]) -> str:
+    """Return the command to suggest if a cache has no primary.
+
+    If only one of the cache's two sites is reachable, the suggestion is to promote that site.
+    """
+    sites = [site for site, nodes in row["sites"].items() if any(is_reachable.get(node) for node in nodes)]
+    return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"
+
+
+def failover_problems(name: str, row: Row) -> Iterator[StatusProblem]:
+    """Report a cache whose primary the Sentinels could not replace."""
+    if not row["majority"]:
+        yield StatusProblem(f"cache {name}: its Sentinels have no majority, so it cannot fail over", "cluster up")
+    site = next((nodes for nodes in row["sites"].values() if row["primary"] in nodes), row["nodes"])
+    others = {node: row["nodes"][node] for node in site if node != row["primary"]}
+    barred = [node for node, server in others.items() if server["promotable"] is False]
+    if barred and not any(server["promotable"] for server in others.values()):
+        text = f"cache {name}: it cannot fail over, because no replica is known to have the data"
+        yield StatusProblem(text, f"cluster logs -n {barred[0]} -s cluster-cache -s cluster-cache-replica")
+
+
+def server_problems(name: str, row: Row, node: str) -> Iterator[StatusProblem]:
+    """Report a server that is neither the primary nor a connected replica."""
+    server, logs = row["nodes"][node], f"cluster logs -n {node} -s"
+    if server["state"] is None:
+        yield StatusProblem(f"{node}: the server of cache `{name}` does not answer", f"{logs} cluster-cache")
+    elif server["copying"]:
+        yield StatusProblem(f"{node}: this server of cache `{name}` is {server['copying']}", "cluster status")
+    elif server["state"] == DISCONNECTED:
+        text = f"{node}: this replica of cache `{name}` is not connected to the primary"
+        yield StatusProblem(text, f"{logs} cluster-cache -s cluster-cache-replica")
+    elif server["state"] == PRIMARY and row["primary"] not in (None, node):
+        text = f"{node}: this former primary of cache `{name}` does not replicate from the new primary"
+        yield StatusProblem(text, f"{logs} cluster-sentinel")
