@@ -3,6 +3,8 @@
 from collections.abc import Collection, Iterator, Mapping
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.glusterfs.export_ids import export_ids, rival
+from cluster_node.glusterfs.exports import ID_OPTION, describe_conflict
 from cluster_node.glusterfs.settings import Settings, Share
 from cluster_node.glusterfs.volumes import Volume
 
@@ -18,6 +20,7 @@ def plan_changes(settings: Settings, pool: Collection[str], volumes: Mapping[str
     for address in settings.peers:
         if address not in pool:
             yield f"add {address} to the pool", ("peer", PROBE, address)
+    yield from store_export_ids(settings, volumes)
     for share in settings.shares:
         if volume := volumes.get(share.name):
             yield from volume_changes(share, volume)
@@ -26,6 +29,21 @@ def plan_changes(settings: Settings, pool: Collection[str], volumes: Mapping[str
             command = ("volume", "create", share.name, "replica", str(len(share.nodes)), *arbiter)
             yield f"create share {share.name}", (*command, *share.bricks, "force")
     yield from stop_removed_shares(settings, volumes)
+
+
+def store_export_ids(settings: Settings, volumes: Mapping[str, Volume]) -> Iterator[Change]:
+    """Yield the changes that store the missing NFS export IDs.
+
+    Raise RefusedError if a brick would move to a node on which another share has the same ID.
+    """
+    ids = export_ids(settings, volumes)
+    for name, number in ids.items():
+        if ID_OPTION not in volumes[name].options:
+            yield f"give share {name} the NFS export ID {number}", ("volume", "set", name, ID_OPTION, str(number))
+    for share in (share for share in settings.shares if share.name in ids):
+        new_nodes = set(share.data_nodes) - set(volumes[share.name].data_nodes)
+        if other := rival(ids[share.name], new_nodes, ids, volumes):
+            raise RefusedError(describe_conflict(share.name, other, ids[share.name]))
 
 
 def volume_changes(share: Share, volume: Volume) -> Iterator[Change]:

@@ -19,7 +19,8 @@ from cluster_node.glusterfs.volumes import list_volumes
 
 WAIT_TIMEOUT = 20
 METADATA_DIR = ".glusterfs"  # GlusterFS's metadata directory in each brick
-UNKNOWN_BRICK_ERROR = "destination brick is new"
+UNKNOWN_BRICK_ERROR, BRICK_RUNS_ERROR = "destination brick is new", "Source brick must be stopped"
+MAX_RESETS = 3
 
 
 def prepare(settings: Settings) -> None:
@@ -109,15 +110,24 @@ def rebuild_brick(settings: Settings, share: Share) -> None:
 
 
 def reset_brick(settings: Settings, share: Share) -> None:
-    """Reset this node's brick, so that GlusterFS rebuilds it from the other bricks."""
+    """Reset this node's brick, so that GlusterFS rebuilds it from the other bricks.
+
+    If a peer connects between the two commands, glusterd starts the brick again. Both commands are then repeated.
+    """
     brick = settings.own_brick(share)
-    gluster("volume", "reset-brick", share.name, brick, "start")
-    gluster("volume", "reset-brick", share.name, brick, brick, "commit", "force")
+    for attempt in range(1, MAX_RESETS + 1):
+        gluster("volume", "reset-brick", share.name, brick, "start")
+        try:
+            gluster("volume", "reset-brick", share.name, brick, brick, "commit", "force")
+            return
+        except RefusedError as error:
+            if BRICK_RUNS_ERROR not in str(error) or attempt == MAX_RESETS:
+                raise
 
 
 def wait_for_data_brick(settings: Settings, share: Share) -> None:
     """Wait until a data brick of the share is running on another node. An arbiter does not count."""
-    data_nodes = set(share.nodes[:-1] if share.arbiter else share.nodes) - {settings.address}
+    data_nodes = set(share.data_nodes) - {settings.address}
     failure = (
         f"this node's brick of share {share.name} is lost, and no other data brick is running. "
         "Next: start the other bricks"

@@ -4,6 +4,7 @@
   close          make the bricks of two-site shares read-only; run this before GlusterFS starts
   filter         keep writable bricks writable after GlusterFS has rewritten their volume files
   prepare        create the directories of the bricks
+  report_ids     store the IDs with which this node exports shares that have no NFS export ID yet
   apply          create and change all shares of the pool
   list           print what `apply` would do
   restore        rebuild this node's lost bricks
@@ -19,7 +20,7 @@ import sys
 from collections.abc import Callable, Mapping
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.glusterfs import apply, copies, disks, gate, pool
+from cluster_node.glusterfs import apply, copies, disks, export_ids, gate, pool
 from cluster_node.glusterfs.settings import Settings, read_settings
 
 STEPS: Mapping[str, Callable[[Settings], object]] = {
@@ -27,6 +28,7 @@ STEPS: Mapping[str, Callable[[Settings], object]] = {
     "close": gate.make_all_read_only,
     "filter": gate.apply_flags,
     "prepare": disks.prepare,
+    "report_ids": export_ids.report_former_ids,
     "apply": apply.apply,
     "list": apply.list_changes,
     "restore": disks.restore,

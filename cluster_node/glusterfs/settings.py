@@ -32,6 +32,11 @@ class Share:
         return self.options.get(READ_ONLY) == "on"
 
     @property
+    def data_nodes(self) -> Sequence[str]:
+        """Return the addresses of the nodes that store the files. An arbiter does not count."""
+        return self.nodes[:-1] if self.arbiter else self.nodes
+
+    @property
     def brick(self) -> str:
         """Return the brick's directory.
 

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from .conftest import Stack
+from .support import nfs_handles
 from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
@@ -275,6 +276,29 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
     mounted, serving = map(int, share.stack.on(server, show_start_times).split())
     assert 0 < mounted < serving
     share.check_up_changes_nothing()
+
+
+def test_an_nfs_handle_stays_in_its_share_when_shares_come_and_go(share: Share) -> None:
+    def client(node: str, *args: str) -> str:
+        source = Path(nfs_handles.__file__).read_text(encoding="utf-8")
+        return share.stack.on(node, shlex.join(["python3", "-c", source, *args])).strip()
+
+    def find_on_all_servers(handle: str) -> set[int]:
+        hosts = share.stack.workspace.inventory.group("nfs_ganesha")
+        return {int(client(host.name, str(host.address), "find", handle, "mark")) for host in hosts}
+
+    topology = share.stack.folder / "topology.yml"
+    original = topology.read_text()
+    nfs = f"{{nodes: [fs1, fs2, fs3], nfs: {{through: files, networks: [{NETWORK}.0/24]}}}}"
+    share.stack.on("fs1", "touch /srv/uploads/mark")
+    handles = {"uploads": client("client", VIP, "handle", "uploads")}
+    for name in ("archive", "scans"):
+        topology.write_text(original.replace("shares:\n", f"shares:\n  {name}: {nfs}\n"))
+        up(share)
+        handles[name] = client("client", VIP, "handle", name)
+        assert find_on_all_servers(handles["uploads"]) == {nfs_handles.FOUND}
+    assert find_on_all_servers(handles["scans"]) == {nfs_handles.NO_SUCH_FILE}
+    assert find_on_all_servers(handles["archive"]) == {nfs_handles.STALE}
 
 
 def test_faults_fire_alerts(share: Share, receiver: Receiver) -> None:

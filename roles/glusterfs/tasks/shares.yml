@@ -4,6 +4,12 @@
     cmd: "{{ __glusterfs_with_umask }} {{ __glusterfs_command }} prepare"
   changed_when: false # only a new share needs new directories, and the next task reports that change
 
+- name: Report the NFS export IDs that are in use
+  ansible.builtin.command:
+    cmd: "{{ __glusterfs_command }} report_ids"
+  throttle: 1 # one node at a time, because GlusterFS refuses concurrent changes to a volume
+  changed_when: false # only a share without a stored ID gets a report, and the next task reports that change
+
 - name: Create and change the shares
   ansible.builtin.command:
     cmd: "{{ __glusterfs_with_umask }} {{ __glusterfs_command }} {{ 'list' if ansible_check_mode else 'apply' }}"

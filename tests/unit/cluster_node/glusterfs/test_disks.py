@@ -65,3 +65,17 @@ def test_mount_points_are_read_from_fstab(tmp_path: Path) -> None:
     file.write_text("\n".join(lines))
     assert list(disks.mount_points(str(file))) == ["/data"]
     assert list(disks.mount_points(str(tmp_path / "missing"))) == []
+
+
+def test_a_reset_is_repeated_if_glusterd_starts_the_brick_again(monkeypatch: pytest.MonkeyPatch) -> None:
+    steps: list[str] = []
+
+    def gluster(*args: str) -> None:
+        steps.append(args[-1])
+        if steps == ["start", "force"]:
+            raise RefusedError("volume reset-brick: failed: Source brick must be stopped.")
+
+    monkeypatch.setattr(disks, "gluster", gluster)
+    share = Share("uploads", "/data/uploads", ["a", "b"], False, {})
+    disks.reset_brick(Settings("a", ["a", "b"], [share]), share)
+    assert steps == ["start", "force", "start", "force"]
