@@ -12,6 +12,7 @@ import click
 
 from cluster_cli import __version__
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.given_command import remember_command
 from cluster_cli.commands.closed_pipe import ignore_closed_stdout
 from cluster_cli.commands.colour import paint
 from cluster_cli.commands.corrected_line import corrected_line
@@ -53,6 +54,10 @@ class Commands(click.Group):
                 formatter.write_dl(
                     [(verb.ljust(width), command.get_short_help_str()) for verb, command in commands if command]
                 )
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        remember_command(ctx, args)
+        return super().parse_args(ctx, args)
 
     def invoke(self, ctx: click.Context) -> object:
         with ignore_closed_stdout():

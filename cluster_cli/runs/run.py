@@ -14,6 +14,7 @@ from cluster_cli.base.current_user import current_session
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Event, Listener, RunEnded, RunStarted, StageEnded, StageStarted, Step, fan_out
 from cluster_cli.base.files import write_private
+from cluster_cli.base.given_command import given_command
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.nodes.contact import Contact
 from cluster_cli.nodes.lock.lease import LEASE_FILE, Lease, control_id
@@ -223,6 +224,7 @@ def record_in_history(
     facts = {
         "run": run,
         "verb": verb,
+        "command": given_command(),
         **current_session(),
         "topology_sha256": workspace.sha256,
         "args": dict(arguments),

@@ -21,13 +21,16 @@ def history_table(rows: Sequence[Mapping[str, Any]]) -> Columns:
 
 
 def run_row(row: Mapping[str, Any]) -> tuple[Cell, ...]:
-    """Return a run's name, its duration, its result, and the user who started the run."""
+    """Return a run's name, its duration, its result, the user who started it, and the command."""
     label = result_label(row["code"])
     outcome = Text(label, style=STYLES[result_tone(label)]).append(
         "".join(f", {text}" for text in run_details(row))
     )
     duration = "" if row["seconds"] is None else duration_text(row["seconds"])
-    return str(row["run"]), duration, outcome.append(f"  {row['who']}", style="dim")
+    outcome.append(f"  {row['who']}", style="dim")
+    if command := row.get("command"):
+        outcome.append(f"\n{command if command.isprintable() else ascii(command)}")
+    return str(row["run"]), duration, outcome
 
 
 def run_details(row: Mapping[str, Any]) -> Iterator[str]:

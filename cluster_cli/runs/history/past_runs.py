@@ -21,6 +21,7 @@ class PastRun:
     """A past run. `code` and `seconds` are None if the run was killed or is still running.
 
     Attributes:
+        command: The command line that caused the run. One command can cause several runs.
         login: The user who logged in, before sudo or su.
         from_address: The client address of that user's SSH session.
         terminal: The terminal of that session.
@@ -30,6 +31,7 @@ class PastRun:
 
     run: str
     verb: str
+    command: str
     started: str
     seconds: float | None
     code: int | None
@@ -75,6 +77,7 @@ def load_past_run(name: str, folder: rundir.RunDir | None, started: Line, ended:
     return PastRun(
         run=name,
         verb=run.verb,
+        command=str(started.get("command", "")),
         started=run.started.isoformat(),
         seconds=end_record.get("seconds"),
         code=end_record.get("code"),

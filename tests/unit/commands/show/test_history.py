@@ -51,3 +51,9 @@ def test_pending_changes_and_killed_runs_are_marked() -> None:
     ]
     assert "changes pending, 57 changes  root@desk" in plan
     assert "no end" in killed
+
+
+def test_a_run_shows_the_command_that_caused_it() -> None:
+    lines = render_lines({"verify_passed": 0, "command": "cluster node drain web2"})
+    assert lines[2].strip() == "cluster node drain web2"
+    assert "\x1b" not in "".join(render_lines({"command": "cluster exec '\x1b[2J'"}))

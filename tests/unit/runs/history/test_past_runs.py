@@ -41,6 +41,7 @@ def test_a_row_describes_a_run(tmp_path: Path) -> None:
     assert row | {"run": ""} == {
         "run": "",
         "verb": "up",
+        "command": "",
         "started": "2026-05-04T00:00:00+00:00",
         "seconds": 12.0,
         "code": 1,
