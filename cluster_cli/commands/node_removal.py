@@ -22,6 +22,7 @@ from cluster_cli.operations.nodes_in_use import (
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.up import CONTACT
 from cluster_cli.operations.upgrade.losses import data_only_on_node
+from cluster_cli.operations.upgrade.safety import add_node_hint
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.node_edits.removing import remove, remove_references, remove_services
 from cluster_cli.render.workspace import Workspace, short_path
@@ -99,7 +100,7 @@ def removal_refusal(workspace: Workspace, nodes: Sequence[str]) -> Refusal:
     """Return the message and hint to use if the topology would not be valid without the nodes."""
     members = [group for group in cluster_of(workspace.topology).members() if group.removal_hint]
     hints = (group.removal_hint.format(node=node) for group in members for node in nodes if node in group.nodes)
-    hint = next(hints, f"add another node first: cluster node add NAME --like {nodes[0]}")
+    hint = next(hints, add_node_hint(workspace.topology, nodes[0]))
     return Refusal(f"{' and '.join(nodes)} cannot be removed", hint)
 
 

@@ -6,6 +6,8 @@ First the other nodes take over. Then the new machine gets the node's services a
 import json
 from collections.abc import Mapping
 from dataclasses import asdict
+from functools import partial
+from typing import Any
 
 import click
 
@@ -16,8 +18,8 @@ from cluster_cli.commands.node_changes import Options, Result, show_diff
 from cluster_cli.commands.node_removal import show_remaining, uninstall
 from cluster_cli.commands.node_traffic import apply_unverified, open_drained_workspace
 from cluster_cli.commands.node_turns import NodeChange, change_nodes
-from cluster_cli.commands.timeline import Timeline, warn_unapplied_changes
-from cluster_cli.lab.workspace_lab import open_lab
+from cluster_cli.commands.timeline import Timeline, print_wait, warn_unapplied_changes
+from cluster_cli.lab.workspace_lab import node_suite, open_lab
 from cluster_cli.operations.nodes_in_use import unreachable_machines
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import system_tables
@@ -28,6 +30,7 @@ from cluster_cli.operations.upgrade.machine_settings import (
     write_settings,
 )
 from cluster_cli.operations.upgrade.order import client_effects
+from cluster_cli.operations.upgrade.releases import RELEASE_ORDER, downgrade_obstacle
 from cluster_cli.operations.upgrade.safety import refuse_needed_node
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import record_command
@@ -48,6 +51,8 @@ def replace_node(node: str, settings: Mapping[str, str], options: Options) -> in
     changed = prepare_settings_change(workspace, node, settings)
     document = gather(workspace.topology, workspace.inventory)
     refuse_needed_node(workspace.topology, document, node, replacing=True)
+    if "release" in settings:
+        refuse_older_software(workspace, document, node, settings["release"])
     result = Result("replace", [node])
     if changed.diff:
         show_diff(changed, options, result)
@@ -75,6 +80,15 @@ def replace_node(node: str, settings: Mapping[str, str], options: Options) -> in
     return Exit.OK
 
 
+def refuse_older_software(workspace: Workspace, document: Mapping[str, Any], node: str, release: str) -> None:
+    """Raise ClusterError if a lab node with this release could not copy its data from the other nodes."""
+    topology, newer_releases = workspace.topology, RELEASE_ORDER[RELEASE_ORDER.index(release) + 1 :]
+    newer_nodes = [name for name in topology.nodes if node_suite(topology, name) in newer_releases]
+    if node in newer_nodes and (reason := downgrade_obstacle(topology, document, node, newer_nodes)):
+        message, hint = f"{node} cannot go back to {release}", "repeat the command without --release"
+        raise ClusterError(message, why=f"{reason}; nothing was changed", hint=hint, code=Exit.USAGE)
+
+
 def replacement_change(
     node: str, settings: Mapping[str, str], options: Options, result: Result | None = None
 ) -> NodeChange:
@@ -93,7 +107,7 @@ def replacement_change(
         write_settings(Workspace.open(options.cluster), node, settings)
         new_workspace = open_drained_workspace(options)
         apply_unverified(new_workspace, options, required=[node])
-        system_tables.upgrade_system_tables(new_workspace, node)
+        system_tables.upgrade_system_tables(new_workspace, node, partial(print_wait, node))
 
     return NodeChange(node, "gets a new machine", replace_machine, replacing=True)
 

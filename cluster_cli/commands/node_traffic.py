@@ -104,7 +104,7 @@ def apply_unverified(
         only=only,
         verify=False,
         plain=options.plain,
-        detail="quiet",
+        detail="waits",
         debug=options.debug,
         may_ask=not options.as_json,
     )

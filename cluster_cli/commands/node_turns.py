@@ -114,7 +114,7 @@ def hand_over_writes(workspace: Workspace, document: Mapping[str, Any], node: st
     """Switch over each service whose primary is this node, if another node can take over the writes."""
     if services_to_switch_over(workspace.topology, document, node):
         timeline.log(node, "its writes move to another node")
-        with record_run(workspace, "switchover", [MOVE_STAGE], arguments={"node": node}, detail="quiet") as run:
+        with record_run(workspace, "switchover", [MOVE_STAGE], arguments={"node": node}, detail="waits") as run:
             switch_over_primaries(run, MOVE_STAGE, document, node)
 
 
@@ -130,7 +130,7 @@ def change_and_check(
     timeline.log(node, description)
     action(drained)
     workspace = open_drained_workspace(options)  # reopen the workspace: a new machine may have a different address
-    with record_run(workspace, "verify", [WAIT_STAGE, VERIFY], arguments={"nodes": [node]}, detail="quiet") as run:
+    with record_run(workspace, "verify", [WAIT_STAGE, VERIFY], arguments={"nodes": [node]}, detail="waits") as run:
         check_node(run, node)
 
 

@@ -5,15 +5,17 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.events import Step
 from cluster_cli.commands.node_changes import Options
 from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import packages, progress, system_tables
+from cluster_cli.operations.upgrade.activity import Report
 from cluster_cli.operations.upgrade.order import client_effects, order_nodes
 from cluster_cli.operations.upgrade.packages import NodeUpdates
 from cluster_cli.operations.upgrade.plan import NodePlan, UpgradePlan
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import record_run
+from cluster_cli.runs.run import Run, record_run
 
 INSTALL_STAGE = "install"
 # The plan prints one of these two texts after "point of no return:".
@@ -32,7 +34,7 @@ class PackageUpgrade:
         nodes: The nodes to upgrade; empty for all nodes.
         package_names: The packages to upgrade; empty if the user named no packages.
         everything: Whether to install all updates, and not only security updates.
-        reboots: The nodes that need a reboot afterwards. The list is filled during the upgrade.
+        reboots: The reasons why each node needs a reboot afterwards. They are added during the upgrade.
     """
 
     workspace: Workspace
@@ -40,7 +42,7 @@ class PackageUpgrade:
     nodes: Sequence[str]
     package_names: Sequence[str]
     everything: bool
-    reboots: list[str] = field(default_factory=list)
+    reboots: dict[str, list[str]] = field(default_factory=dict)
 
     def plan(self) -> UpgradePlan:
         """Return the plan. Raises ClusterError if a named package has no update, or a named node is unreachable.
@@ -105,16 +107,22 @@ class PackageUpgrade:
         """Install packages on a node."""
         arguments = {"node": node, "packages": versions}
         with (
-            record_run(workspace, "upgrade", [INSTALL_STAGE], arguments=arguments, detail="quiet") as run,
+            record_run(workspace, "upgrade", [INSTALL_STAGE], arguments=arguments, detail="waits") as run,
             run.stage(INSTALL_STAGE, f"Install packages on {node}"),
         ):
-            if packages.install(workspace.host(node), versions):
-                self.reboots.append(node)
+            report = step_reporter(run, node)
+            if reasons := packages.install(workspace.host(node), versions, report):
+                self.reboots[node] = reasons
             if any(name.startswith("mariadb-server") for name in versions):
-                system_tables.upgrade_system_tables(workspace, node)
+                system_tables.upgrade_system_tables(workspace, node, report)
 
     def finish(self) -> None:
         """Do nothing, because a package upgrade is complete after its last node."""
+
+
+def step_reporter(run: Run, node: str) -> Report:
+    """Return a function that reports the progress of the installation on a node."""
+    return lambda text: run.emit(Step(INSTALL_STAGE, text, node))
 
 
 def interrupted_first(nodes: Sequence[str], interrupted: Sequence[str]) -> list[str]:

@@ -12,7 +12,8 @@ from cluster_cli.commands.node_changes import Options
 from cluster_cli.commands.node_replacement import replacement_change
 from cluster_cli.commands.node_traffic import apply_unverified
 from cluster_cli.commands.node_turns import NodeChange
-from cluster_cli.commands.package_upgrade import INSTALL_STAGE, interrupted_first
+from cluster_cli.commands.package_upgrade import INSTALL_STAGE, interrupted_first, step_reporter
+from cluster_cli.commands.timeline import print_wait
 from cluster_cli.lab.workspace_lab import build_images, node_suite
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.topology_change import Refusal, prepare_change
@@ -25,6 +26,7 @@ from cluster_cli.operations.upgrade.releases import (
     RELEASE_ORDER,
     describe_data_at_risk,
     describe_point_of_no_return,
+    points_of_no_return,
     version_changes,
 )
 from cluster_cli.render.node_edits.release import set_release
@@ -41,18 +43,20 @@ class ReleaseUpgrade:
     Attributes:
         nodes: The nodes to upgrade; empty for all nodes.
         release: The name of the new Debian release.
-        reboots: The machines that need a reboot afterwards. The list is filled during the upgrade.
+        reboots: The reasons why each machine needs a reboot afterwards. They are added during the upgrade.
         old_releases: Each node's release before the upgrade.
         incomplete_nodes: The machines whose earlier upgrade was interrupted.
+        irreversible: The lab nodes that cannot get their old release again after a failure.
     """
 
     workspace: Workspace
     options: Options
     nodes: Sequence[str]
     release: str
-    reboots: list[str] = field(default_factory=list)
+    reboots: dict[str, list[str]] = field(default_factory=dict)
     old_releases: Mapping[str, str] = field(default_factory=dict)
     incomplete_nodes: Sequence[str] = ()
+    irreversible: Collection[str] = ()
 
     def plan(self) -> UpgradePlan:
         """Return the plan. Raises ClusterError if a node is unreachable, or has a newer release."""
@@ -74,6 +78,9 @@ class ReleaseUpgrade:
             if (release != self.release or node in interrupted) and node not in skipped
         ]
         nodes = interrupted_first(order_nodes(topology, document, changing), interrupted)
+        old_nodes = [node for node, current in releases.items() if current != self.release]
+        points = list(points_of_no_return(topology, document, nodes, old_nodes))
+        self.irreversible = {*by_node.databases(topology), *(node for point in points for node in point.nodes)}
         return UpgradePlan(
             [
                 NodePlan(
@@ -88,9 +95,7 @@ class ReleaseUpgrade:
                 for node in nodes
             ],
             skipped,
-            describe_point_of_no_return(
-                topology, nodes, [node for node, current in releases.items() if current != self.release]
-            ),
+            describe_point_of_no_return(topology, points),
         )
 
     def current_releases(self) -> dict[str, str]:
@@ -102,10 +107,9 @@ class ReleaseUpgrade:
         systems = packages.query_updates(self.workspace.inventory.hosts)
         self.incomplete_nodes = [node for node, system in systems.items() if system.upgrading]
         changing = self.nodes or tuple(systems)
-        refuse_pending_updates(
-            {node: systems[node] for node in changing if systems[node].release != self.release},
-            (*self.incomplete_nodes, *progress.nodes_to_repeat(self.workspace)),
-        )
+        outdated = {node: systems[node] for node in changing if systems[node].release != self.release}
+        refuse_pending_updates(outdated, (*self.incomplete_nodes, *progress.nodes_to_repeat(self.workspace)))
+        refuse_full_disks(outdated)
         return {node: system.release for node, system in systems.items()}
 
     def prepare(self, nodes: Sequence[str]) -> None:
@@ -117,18 +121,16 @@ class ReleaseUpgrade:
     def node_change(self, plan: NodePlan) -> NodeChange:
         """Return the change that upgrades one node.
 
-        A lab node (a container) can be rolled back to its old release, unless it runs a database. A database node
-        would have to copy its data from the other nodes, and an older MariaDB version cannot use data that was
-        copied from a newer version.
+        A lab node (a container) can be rolled back to its old release, unless it runs a database or is past a
+        point of no return. It would have to copy its data from the other nodes, and the old software cannot use
+        data that was copied from a newer version.
         """
         if self.workspace.topology.is_lab:
             node_change, old_release = (
                 replacement_change(plan.node, {"release": self.release}, self.options),
                 self.old_releases[plan.node],
             )
-            reversible = old_release != self.release and plan.node not in by_node.databases(
-                self.workspace.topology
-            )
+            reversible = old_release != self.release and plan.node not in self.irreversible
             rollback = (
                 replacement_change(plan.node, {"release": old_release}, self.options).action
                 if reversible
@@ -141,13 +143,14 @@ class ReleaseUpgrade:
         """Upgrade a machine with apt. Then apply its roles again, because some settings depend on the release."""
         arguments = {"node": node, "release": self.release}
         with (
-            record_run(workspace, "upgrade", [INSTALL_STAGE], arguments=arguments, detail="quiet") as run,
+            record_run(workspace, "upgrade", [INSTALL_STAGE], arguments=arguments, detail="waits") as run,
             run.stage(INSTALL_STAGE, f"Upgrade {node} to {self.release}"),
         ):
-            if packages.upgrade_release(workspace.host(node), self.old_releases[node], self.release):
-                self.reboots.append(node)
+            host, report = workspace.host(node), step_reporter(run, node)
+            if reasons := packages.upgrade_release(host, self.old_releases[node], self.release, report):
+                self.reboots[node] = reasons
         apply_unverified(workspace, self.options, required=[node])
-        system_tables.upgrade_system_tables(workspace, node)
+        system_tables.upgrade_system_tables(workspace, node, partial(print_wait, node))
 
     def finish(self) -> None:
         """If a whole lab was upgraded, set the new release once in `lab.release`, instead of on each node."""
@@ -191,6 +194,18 @@ def refuse_pending_updates(systems: Mapping[str, NodeUpdates], interrupted: Coll
                 hint="install the updates first: cluster upgrade --all",
                 code=Exit.USAGE,
             )
+
+
+def refuse_full_disks(systems: Mapping[str, NodeUpdates]) -> None:
+    """Raise ClusterError if machines whose upgrade has not begun lack the space for it."""
+    if full := {
+        node: system.no_room for node, system in systems.items() if system.no_room and not system.upgrading
+    }:
+        raise ClusterError(
+            f"there is not enough space for a new release on {', '.join(full)}",
+            why="\n         ".join(f"{node}: {problem}" for node in full for problem in full[node]),
+            hint="free or add space, or use a newly installed machine: cluster node replace NODE",
+        )
 
 
 def refuse_downgrade(releases: Mapping[str, str], target: str, *, lab: bool) -> None:

@@ -8,6 +8,7 @@ import click
 
 from cluster_cli.operations.upgrade.unapplied import has_unapplied_changes
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.progress.text import strip_controls
 
 
 @dataclass
@@ -28,6 +29,11 @@ class Timeline:
         seconds = round(time.monotonic() - self.started_at, 1)
         self.rows.append({"seconds": seconds, "node": node, "text": text})
         click.echo(f"{seconds:7.1f}s  {node}  {text}", err=True)
+
+
+def print_wait(node: str, text: str) -> None:
+    """Print the progress of a long step that is not part of a run."""
+    click.echo(f"{'':10}{node}  {strip_controls(text)}", err=True)
 
 
 def warn_unapplied_changes(workspace: Workspace) -> None:

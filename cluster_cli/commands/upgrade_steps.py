@@ -3,6 +3,7 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
+from functools import partial
 from typing import Any
 
 import click
@@ -14,7 +15,7 @@ from cluster_cli.commands.node_changes import Options
 from cluster_cli.commands.node_turns import change_nodes
 from cluster_cli.commands.package_upgrade import PackageUpgrade
 from cluster_cli.commands.release_upgrade import ReleaseUpgrade
-from cluster_cli.commands.timeline import Timeline, warn_unapplied_changes
+from cluster_cli.commands.timeline import Timeline, print_wait, warn_unapplied_changes
 from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.plan import UpgradePlan, plan_lines
 from cluster_cli.render.workspace import Workspace, command_line, short_path
@@ -86,7 +87,7 @@ def upgrade(request: Request) -> int:
         upgrader.finish()
     if options.as_json:
         document = {"verb": "upgrade", **asdict(plan), "timeline": timeline.rows, "code": Exit.OK}
-        document["reboots"] = list(dict.fromkeys(upgrader.reboots))
+        document["reboots"] = list(upgrader.reboots)
         click.echo(json.dumps({"schema_version": 1, **document}, indent=1))
     elif plan.nodes:
         rerun_hint, verify_command = (
@@ -101,7 +102,7 @@ def wait_for_installations(workspace: Workspace) -> None:
     """Wait for package installations that are still running on nodes after an interrupted upgrade."""
     for node in progress.nodes_to_repeat(workspace):
         click.echo(f"waiting for any package installation on {node} to finish", err=True)
-        packages.wait_for_installation(workspace.host(node))
+        packages.wait_for_installation(workspace.host(node), partial(print_wait, node))
 
 
 def describe_upgrade(plan: UpgradePlan, *, deleting: bool) -> str:
@@ -115,11 +116,12 @@ def describe_upgrade(plan: UpgradePlan, *, deleting: bool) -> str:
     return f"this {verb} {count(len(plan.nodes), 'node')}{'; lost: ' if lost else ''}{', '.join(lost)}"
 
 
-def show_reboots(workspace: Workspace, nodes: Sequence[str]) -> None:
-    """Print how to reboot the nodes that need it."""
-    for node in dict.fromkeys(nodes):
+def show_reboots(workspace: Workspace, nodes: Mapping[str, Sequence[str]]) -> None:
+    """Print why these nodes need a reboot, and how to reboot them."""
+    for node, reasons in nodes.items():
         reboot = f"{command_line(workspace, f'ssh {node}')} -- sudo reboot"
         click.echo(f"{node} needs a reboot for all updates to take effect: {reboot}", err=True)
+        click.echo(f"  {'; '.join(reasons)}", err=True)
     if nodes:
         click.echo(
             "Reboot one node at a time. Before each reboot, move the node's writes\n"

@@ -43,6 +43,8 @@ class Members:
             In a group of more than 16 nodes, this attribute is treated as false.
         has_replicas: Whether each node has a full copy of the data.
         backlog: Returns how many items, such as files, have not yet been replicated to all nodes.
+        copying_units: The units that load or receive the data before a node is healthy. A wait for the node
+            continues while they move data.
         state: The path of keys to the service's entry in the status document, for example ("databases", "main").
             Set `state` only for a service in which a single node accepts the writes. Such a service must support
             `cluster switchover NAME`. In the entry, the key `primary` names the node that accepts the writes. The
@@ -67,6 +69,7 @@ class Members:
     one_at_a_time: bool = True
     has_replicas: bool = False
     backlog: Callable[[Document], int] = no_backlog
+    copying_units: tuple[str, ...] = ()
     state: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     balanced: bool = False

@@ -7,13 +7,13 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for
 from cluster_node.glusterfs.changes import PROBE, REPLACE, Change, plan_changes
 from cluster_node.glusterfs.command import gluster
-from cluster_node.glusterfs.copies import offline_obstacle
+from cluster_node.glusterfs.copies import is_healing, offline_obstacle
 from cluster_node.glusterfs.pool import connected_members, list_members
 from cluster_node.glusterfs.settings import Settings
 from cluster_node.glusterfs.volumes import list_volumes
 
 MAX_ROUNDS = 20  # one change can enable another, so changes are made in rounds; a new volume needs three rounds
-HEAL_TIMEOUT, JOIN_TIMEOUT = 120, 30
+HEAL_PATIENCE, JOIN_TIMEOUT = 120, 30  # the first is how long healing may make no progress
 EXISTS_ERROR, BRICK_IN_USE_ERROR = "already exists", "already part of a volume"
 
 
@@ -86,9 +86,18 @@ def hint_for_error(error: str) -> str:
 
 
 def wait_until_healed(volume: str, old_brick: str) -> None:
-    """Wait until `old_brick` can be replaced without losing files."""
-    deadline = time.monotonic() + HEAL_TIMEOUT
+    """Wait until `old_brick` can be replaced without losing files, for as long as healing makes progress.
+
+    Any change in the number of files is progress. The number also rises, because healing a directory finds its
+    files. It stays the same while a large file is copied.
+    """
+    deadline, previous = 0.0, ""
     while reason := offline_obstacle(volume, old_brick):
+        if reason != previous or is_healing(volume):
+            deadline, previous = time.monotonic() + HEAL_PATIENCE, reason
         if time.monotonic() > deadline:
-            raise RefusedError(f"cannot move a brick of share {volume}: {reason}. Next: try again later")
+            raise RefusedError(
+                f"cannot move a brick of share {volume}: {reason}, and nothing changed for {HEAL_PATIENCE} s. "
+                "Next: see `cluster status`, and try again later"
+            )
         time.sleep(1)

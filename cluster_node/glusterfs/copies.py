@@ -89,6 +89,12 @@ def offline_obstacle(volume: str, old_brick: str = "") -> str:
     return f"{count} files are not yet healed" if count else ""
 
 
+def is_healing(volume: str) -> bool:
+    """Return whether GlusterFS is copying a file between the bricks of a volume at this moment."""
+    counts = query("volume", "heal", volume, "info", "summary").iter("numberOfEntriesPossiblyHealing")
+    return any(count.text not in ("0", "-") for count in counts)
+
+
 def active_shares(settings: Settings) -> list[Share]:
     """Return the started shares that have a brick with data on this node."""
     active_bricks = {brick for volume in list_volumes().values() if volume.started for brick in volume.bricks}

@@ -13,8 +13,15 @@ import os
 import re
 import subprocess
 import sys
+from contextlib import suppress
+from glob import glob
 
-REPLACED_FILE = re.compile(r" /(?:usr/)?(?:lib\S*\.so\S*|s?bin/\S+) \(deleted\)$", re.MULTILINE)
+# Matches a line of /proc/PID/maps with executable code of a package, such as a library or a program in /usr/lib.
+REPLACED_FILE = re.compile(r"^\S+ ..x. .* /(?:usr/(?!local/)|lib|s?bin/)\S+ \(deleted\)$", re.MULTILINE)
+# Java does not map its code into memory, but keeps the files open.
+REPLACED_ARCHIVE = re.compile(r"/usr/(?:share|lib)/.+\.jar \(deleted\)")
+NEEDS_REBOOT = "uses replaced files until the next reboot"
+LOGINS = "logins"  # stands for the processes outside system services
 UNIT = re.compile(r"/([^/]+\.service)$")
 NEVER_RESTARTED = re.compile(
     r"dbus|systemd-logind|user@|getty@|apt-daily"
@@ -39,7 +46,7 @@ def main() -> int:
 def restart(unit: str) -> bool:
     """Restart a service if possible, and print the result. Return False if the restart failed."""
     if not unit.endswith(".service") or NEVER_RESTARTED.match(unit):
-        print(f"{unit}: uses replaced files until the next reboot")
+        print(f"{unit}: {'use replaced files until they end' if unit == LOGINS else NEEDS_REBOOT}")
         return True
     result = subprocess.run(
         ["systemctl", "try-restart", unit], capture_output=True, text=True, errors="replace", check=False
@@ -51,14 +58,30 @@ def restart(unit: str) -> bool:
 def outdated_units() -> list[str]:
     """Return the units with a process that uses a replaced program or library."""
     pids = [pid for pid in os.listdir("/proc") if pid.isdigit()]
-    return sorted({process_unit(pid) for pid in pids if REPLACED_FILE.search(read_text(f"/proc/{pid}/maps"))})
+    return sorted({process_unit(pid) for pid in pids if uses_replaced_code(pid)})
+
+
+def uses_replaced_code(pid: str) -> bool:
+    """Return whether a process uses a program, a library or a Java archive that was replaced."""
+    if REPLACED_FILE.search(maps := read_text(f"/proc/{pid}/maps")):
+        return True
+    return "/libjvm.so" in maps and any(map(REPLACED_ARCHIVE.fullmatch, open_files(pid)))
+
+
+def open_files(pid: str) -> list[str]:
+    """Return the paths of the files that a process has open."""
+    paths = []
+    for link in glob(f"/proc/{pid}/fd/*"):
+        with suppress(OSError):  # the file has just been closed
+            paths.append(os.readlink(link))
+    return paths
 
 
 def process_unit(pid: str) -> str:
     """Return the service unit of a process. If the process belongs to no service, return a generic label."""
     cgroups = [line.rpartition(":")[2] for line in read_text(f"/proc/{pid}/cgroup").splitlines()]
     units = [match[1] for cgroup in cgroups if "user.slice" not in cgroup and (match := UNIT.search(cgroup))]
-    return units[0] if units else "systemd and logins"
+    return units[0] if units else "systemd" if pid == "1" else LOGINS
 
 
 def read_text(path: str) -> str:

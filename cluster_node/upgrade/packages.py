@@ -13,6 +13,7 @@ overwritten, and apt asks no questions.
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -47,7 +48,11 @@ UNFINISHED_MARKER = "/var/lib/cluster/release-upgrade"  # names the new release 
 # is installed.
 SAVED_SOURCES = "/var/lib/cluster/release-upgrade-sources"
 LOCK = "/run/cluster-upgrade.lock"  # held during a request
-MIN_FREE_GB = 5  # a new release downloads and unpacks most packages of the system
+# A new release downloads and unpacks most packages of the system. The needs of one file system add up.
+NEEDED_GB = {"/": 0.5, "/usr": 2.0, "/var/lib/dpkg": 0.5, "/var/cache/apt/archives": 2.0}
+# Debian 13's release notes (5.1.5) ask for a /boot of 768 MB, with 300 MB free. The file system uses a part of it.
+BOOT, BOOT_SIZE_MB, BOOT_FREE_MB, USABLE_SHARE = "/boot", 768, 300, 0.9
+INDEX_LOCK_SECONDS = 120
 
 
 class UpgradeError(Exception):
@@ -70,24 +75,51 @@ def handle_request(request: dict[str, Any]) -> int:
             install(request["versions"])
         if request["step"] == "release":
             upgrade_release(request["old"], request["new"])
-        print(
-            json.dumps(list_updates() if request["step"] == "list" else {"reboot": os.path.exists(REBOOT_MARKER)})
-        )
+        print(json.dumps(list_updates() if request["step"] == "list" else {"reboot": reboot_reasons()}))
     except UpgradeError as error:
         print(error, file=sys.stderr)
         return 1
     return 0
 
 
+def reboot_reasons() -> list[str]:
+    """Return why the node needs a reboot. The marker is not enough, because few packages of Debian write it."""
+    booted_at = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
+    reasons = []
+    if any(os.lstat(path).st_ctime > booted_at for path in glob(f"{BOOT}/vmlinu[xz]-*")):
+        reasons.append("a new kernel is installed")
+    if os.path.exists(REBOOT_MARKER):
+        names = ", ".join(dict.fromkeys(read_text(f"{REBOOT_MARKER}.pkgs").split()))
+        reasons.append(f"requested by {names or 'a package'}")
+    return reasons
+
+
+def update_index() -> None:
+    """Refresh the package lists. Raise UpgradeError if a mirror cannot be read, which apt only warns about.
+
+    Wait if another program holds the lock of the lists. DPkg::Lock::Timeout does not cover that lock.
+    """
+    deadline = time.monotonic() + INDEX_LOCK_SECONDS
+    while True:
+        try:
+            run(["apt-get", "--quiet=2", "--error-on=any", "update"])
+            return
+        except UpgradeError as error:
+            if "Could not get lock" not in str(error) or time.monotonic() > deadline:
+                raise
+        time.sleep(1)
+
+
 def list_updates() -> dict[str, object]:
     """Refresh the package lists, and return the available updates of all installed packages."""
-    run(["apt-get", "--quiet=2", "-o", "DPkg::Lock::Timeout=60", "update"])
+    update_index()
     held = run(["apt-mark", "showhold"]).split()
     # With --ignore-hold, the output also has the new versions of held packages.
     available = parse_updates(run(["apt-get", "--simulate", "--with-new-pkgs", "--ignore-hold", "upgrade"]), held)
     downloadable = versions_on_mirrors([str(row["name"]) for row in available])
     rows = [{**row, "returnable": (row["name"], row["old"]) in downloadable} for row in available]
-    return {"updates": rows, "release": installed_release(), "upgrading": read_text(UNFINISHED_MARKER)}
+    system = {"release": installed_release(), "upgrading": read_text(UNFINISHED_MARKER)}
+    return {"updates": rows, **system, "no_room": space_problems()}
 
 
 def versions_on_mirrors(names: list[str]) -> set[tuple[str, ...]]:
@@ -111,10 +143,15 @@ def parse_updates(simulation: str, held: list[str]) -> list[dict[str, object]]:
 
 
 def install(versions: dict[str, str]) -> None:
-    """Install these versions."""
+    """Install these versions. Packages that were installed as dependencies remain marked as automatic."""
     specs = [f"{name}={version}" for name, version in sorted(versions.items())]
     complete_interrupted()
-    run_in_unit([*APT, "--allow-downgrades", "--no-install-recommends", "install", *specs])
+    command = [*APT, "--allow-downgrades", "--no-install-recommends", "install", *specs]
+    if automatic := run(["apt-mark", "showauto", *versions]).split() if versions else []:
+        # apt marks each named package as manual. The unit restores the marks, also if the installation fails.
+        restore = shlex.join(["apt-mark", "-qq", "auto", *automatic])
+        command = ["sh", "-c", f"trap {shlex.quote(restore)} EXIT; {shlex.join(command)}"]
+    run_in_unit(command)
 
 
 def upgrade_release(old: str, new: str) -> None:
@@ -131,7 +168,7 @@ def upgrade_release(old: str, new: str) -> None:
         if re.search(rf"\b{old}\b", text := read_text(path)):
             write_text(path, re.sub(rf"\b{old}\b", new, text))
     try:
-        run(["apt-get", "--quiet=2", "-o", "DPkg::Lock::Timeout=60", "--error-on=any", "update"])
+        update_index()
         check_removals()
     except UpgradeError:
         if old_sources is not None:
@@ -166,10 +203,38 @@ def original_sources(old: str) -> dict[str, str] | None:
 
 
 def check_disk_space() -> None:
-    """Raise UpgradeError if the packages of a new release could fill the disk."""
-    free = shutil.disk_usage("/").free / 1e9
-    if free < MIN_FREE_GB:
-        raise UpgradeError(f"only {free:.1f} GB are free on /, and a new release needs {MIN_FREE_GB} GB")
+    """Raise UpgradeError if a new release could fill a disk. An installation that has begun is not refused."""
+    has_begun = read_text(UNFINISHED_MARKER) and not read_text(SAVED_SOURCES)
+    if not has_begun and (problems := space_problems()):
+        raise UpgradeError("; ".join(problems))
+
+
+def space_problems() -> list[str]:
+    """Describe each file system that is too small for a release upgrade."""
+    needs: dict[str, float] = {}
+    for path, gigabytes in NEEDED_GB.items():
+        needs[mount_point(path)] = needs.get(mount_point(path), 0) + gigabytes
+    problems = [
+        f"only {free:.1f} GB are free on {path}, and a new release needs {gigabytes:g} GB"
+        for path, gigabytes in needs.items()
+        if (free := shutil.disk_usage(path).free / 1e9) < gigabytes
+    ]
+    if os.path.ismount(BOOT):
+        boot = shutil.disk_usage(BOOT)
+        if boot.total / 1e6 < BOOT_SIZE_MB * USABLE_SHARE or boot.free / 1e6 < BOOT_FREE_MB:
+            problems.append(
+                f"{BOOT} has {boot.total / 1e6:.0f} MB with {boot.free / 1e6:.0f} MB free, "
+                f"and a new release needs {BOOT_SIZE_MB} MB with {BOOT_FREE_MB} MB free"
+            )
+    return problems
+
+
+def mount_point(path: str) -> str:
+    """Return the mount point of the file system that holds a path."""
+    path = os.path.realpath(path)
+    while not os.path.ismount(path):
+        path = os.path.dirname(path)
+    return path
 
 
 def check_removals() -> None:
@@ -232,7 +297,7 @@ def run_in_unit(command: list[str]) -> None:
     )
     if result.returncode:
         lines = (result.stderr + read_text(LOG)).strip().splitlines()[-12:]
-        raise UpgradeError("\n".join([f"{command[0]} failed; the full output is in {LOG}", *lines]))
+        raise UpgradeError("\n".join([f"the full output is in {LOG}", *lines]))
 
 
 def wait_for_interrupted() -> None:

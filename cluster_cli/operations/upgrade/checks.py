@@ -1,6 +1,5 @@
 """Wait until all services on an upgraded or replaced node are healthy, then verify the node."""
 
-import math
 import time
 
 from cluster_cli.base.counts import count
@@ -8,7 +7,8 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.up import verify_run
-from cluster_cli.operations.upgrade.safety import unhealthy_reasons
+from cluster_cli.operations.upgrade.activity import Activity
+from cluster_cli.operations.upgrade.safety import catching_up_units, unhealthy_reasons
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import short_path
 from cluster_cli.runs.outcome import Outcome, collect_errors
@@ -16,9 +16,7 @@ from cluster_cli.runs.run import Run
 
 WAIT_STAGE = "wait"
 POLL_SECONDS = 1.0
-# How long to wait if no progress is visible. The limit is high, because a database node may have many changes to
-# catch up on, and a share may have many files to copy.
-TIMEOUT_SECONDS = 900.0
+TIMEOUT_SECONDS = 900.0  # how long to wait if no progress is visible
 
 
 def check_node(run: Run, node: str) -> None:
@@ -38,17 +36,22 @@ def check_node(run: Run, node: str) -> None:
 def wait_until_healthy(run: Run, node: str, seconds: float = TIMEOUT_SECONDS) -> None:
     """Wait until the status shows that all services on the node are healthy.
 
-    Raises ClusterError after `seconds`. The timeout restarts whenever the shares make progress in copying files.
+    Raises ClusterError after `seconds` without progress. A service makes progress if it moves data, or if the
+    number of its files to copy changes. That number can rise, because healing a directory finds its files.
     """
-    topology, deadline, fewest_files = run.workspace.topology, 0.0, math.inf
+    topology, activity = run.workspace.topology, Activity(run.workspace.host(node))
+    deadline, previous_backlogs = 0.0, None
     while reasons := list(
         unhealthy_reasons(topology, document := gather(topology, run.workspace.inventory), node)
     ):
-        files = sum(group.backlog(document) for group in cluster_of(topology).members())
-        if files < fewest_files:
-            fewest_files, deadline = files, time.monotonic() + seconds
+        backlogs = [group.backlog(document) for group in cluster_of(topology).members() if node in group.nodes]
+        activity.units = catching_up_units(topology, document, node)
+        if (activity.units and activity.has_moved_data()) or backlogs != previous_backlogs:
+            previous_backlogs, deadline = backlogs, time.monotonic() + seconds
         if time.monotonic() > deadline:
-            message = f"{node} still has unhealthy services after {seconds:g} s"
+            message = f"{node} still has unhealthy services after {seconds:g} s without progress"
             raise ClusterError(message, why="; ".join(reasons), hint="see: cluster status")
-        run.emit(Step(WAIT_STAGE, reasons[0] + (f" ({count(files, 'file')} left)" if files else ""), node))
+        files = f"{count(sum(backlogs), 'file')} left" if any(backlogs) else ""
+        details = ", ".join(filter(None, (files, activity.describe())))
+        run.emit(Step(WAIT_STAGE, reasons[0] + (f" ({details})" if details else ""), node))
         time.sleep(POLL_SECONDS)

@@ -4,6 +4,7 @@ This module does no I/O.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
@@ -42,24 +43,93 @@ def describe_data_at_risk(topology: Topology, document: Mapping[str, Any], node:
     return next((f"the data of {group.title}" for group in groups), "")
 
 
-def describe_point_of_no_return(topology: Topology, order: Sequence[str], old_nodes: Collection[str]) -> str:
-    """Return a text that says from which point the upgrade cannot be undone.
+@dataclass(frozen=True)
+class DataFormat:
+    """A service whose software of the old release cannot get data from the software of the new release.
+
+    Attributes:
+        title: The name of the service in messages.
+        primary: The node from which all others copy their data, if that is always the same node.
+    """
+
+    title: str
+    software: str
+    nodes: Sequence[str]
+    primary: str | None = None
+
+
+@dataclass(frozen=True)
+class PointOfNoReturn:
+    """The nodes of a service that cannot get their old release again, in the order of their upgrade."""
+
+    service: DataFormat
+    nodes: Sequence[str]
+    is_last: bool  # whether the first of them is the service's last node with the old release
+
+
+def data_formats(topology: Topology, document: Mapping[str, Any]) -> Iterator[DataFormat]:
+    """Yield the services that cannot go back.
+
+    Redis 7.0 cannot read the snapshots of Redis 8. etcd raises the version of a cluster when its last member is
+    upgraded, and older members then refuse to start.
+    """
+    for name, database in topology.databases.items():
+        if database.engine == "mariadb":
+            yield DataFormat(f"database {name}", "MariaDB", database.nodes)
+    for name, cache in topology.caches.items():
+        if cache.engine == "redis":
+            yield DataFormat(f"cache {name}", "Redis", cache.nodes, document["caches"][name]["primary"])
+    for name, service in topology.coordination.items():
+        if service.engine == "etcd":
+            yield DataFormat(f"coordination service {name}", "etcd", service.nodes)
+
+
+def points_of_no_return(
+    topology: Topology, document: Mapping[str, Any], order: Sequence[str], old_nodes: Collection[str]
+) -> Iterator[PointOfNoReturn]:
+    """Yield the point of no return of each service that has one in this upgrade.
 
     Args:
         order: The nodes to upgrade, in their order.
         old_nodes: All nodes that have the old release.
     """
+    for service in data_formats(topology, document):
+        changing = [node for node in order if node in service.nodes]
+        old = {*service.nodes} & {*old_nodes}
+        sources = {service.primary} if service.primary else {*service.nodes}
+        for index, node in enumerate(changing):
+            old.discard(node)
+            if node == service.primary:  # it first hands its writes to any other node
+                sources = {*service.nodes} - {node}
+            if not old or (service.primary and not sources <= old):
+                yield PointOfNoReturn(service, changing[index:], is_last=not old)
+                break
+
+
+def describe_point_of_no_return(topology: Topology, points: Sequence[PointOfNoReturn]) -> str:
+    """Return a text that says from which point the upgrade cannot be undone."""
     if not topology.is_lab:
         return "the first node; to roll a machine back, you need its own backup or snapshot"
-    points = []
-    for name, database in topology.databases.items():
-        changing = [node for node in order if node in database.nodes]
-        if database.engine == "mariadb" and changing and not set(database.nodes) & set(old_nodes) - set(order):
-            points.append(f"{changing[-1]}, the last node of database {name} with the old MariaDB")
     if not points:
         return "none; each node can be rolled back to its old release"
+    texts = [
+        f"{point.nodes[0]}, {'the last' if point.is_last else 'a'} node of {point.service.title} "
+        f"with the old {point.service.software}"
+        for point in points
+    ]
     backup = " Make a backup first with `cluster backup run`." if topology.backup else ""
-    return (
-        f"the upgrade of {', and of '.join(points)}, which cannot read newer data."
-        f"{backup} Do not change schemas or database users until the upgrade is complete"
-    )
+    has_database = any(point.service.software == "MariaDB" for point in points)
+    schemas = " Do not change schemas or database users until the upgrade is complete." if has_database else ""
+    text = f"the upgrade of {', and of '.join(texts)}, which cannot read newer data.{backup}{schemas}"
+    return text.removesuffix(".")
+
+
+def downgrade_obstacle(
+    topology: Topology, document: Mapping[str, Any], node: str, newer_nodes: Collection[str]
+) -> str:
+    """Return why a node could not get its data if it had an older release than `newer_nodes`; else ""."""
+    for service in data_formats(topology, document):
+        sources = ({service.primary} - {node, None}) or {*service.nodes} - {node}
+        if node in service.nodes and sources and sources <= {*newer_nodes}:
+            return f"the old {service.software} cannot read the data of {service.title} on the other nodes"
+    return ""

@@ -20,16 +20,18 @@ def refuse_needed_node(topology: Topology, document: Mapping[str, Any], node: st
     """
     for group in cluster_of(topology).members():
         if node in group.nodes and (explanation := reason_needed(group, document, node, replacing=replacing)):
-            hint = (
-                STATUS_HINT
-                if len(group.nodes) > 1
-                else f"add another node first: cluster node add NAME --like {node}"
-            )
+            hint = STATUS_HINT if len(group.nodes) > 1 else add_node_hint(topology, node)
             raise ClusterError(
                 f"{node} cannot be {'replaced' if replacing else 'changed'} now", why=explanation, hint=hint
             )
     if replacing:
         refuse_only_backups(document, node)
+
+
+def add_node_hint(topology: Topology, node: str) -> str:
+    """Return the hint to add a node with the same services. An existing machine needs its address."""
+    address = "" if topology.is_lab else " --address ADDRESS"
+    return f"add another node first: cluster node add NAME --like {node}{address}"
 
 
 def reason_needed(group: Members, document: Mapping[str, Any], node: str, *, replacing: bool) -> str:
@@ -64,3 +66,10 @@ def unhealthy_reasons(topology: Topology, document: Mapping[str, Any], node: str
                 yield f"it does not serve {group.title} yet"
             elif group.backlog(document):
                 yield f"the replicas of {group.title} are not yet in sync"
+
+
+def catching_up_units(topology: Topology, document: Mapping[str, Any], node: str) -> list[str]:
+    """Return the units on a node that may be loading or receiving the data of a service that is not ready."""
+    groups = (group for group in cluster_of(topology).members() if node in group.nodes and group.copying_units)
+    behind = (group for group in groups if not group.is_healthy(document, node) or group.backlog(document))
+    return [unit for group in behind for unit in group.copying_units]

@@ -11,10 +11,11 @@ from cluster_cli.base.events import Listener
 from cluster_cli.runs.progress.board import Board
 from cluster_cli.runs.progress.lines import Lines
 from cluster_cli.runs.progress.quiet import Quiet
+from cluster_cli.runs.progress.waits import Waits
 
 __all__ = ["Board", "Detail", "Lines", "create_progress_listener"]
 
-Detail = Literal["quiet", "verbose"] | None
+Detail = Literal["quiet", "waits", "verbose"] | None
 
 
 def create_progress_listener(
@@ -32,12 +33,15 @@ def create_progress_listener(
         stage_nodes: The nodes of each stage. The display names the nodes that a task is waiting for. Without this
             argument, it cannot do so for the first task of a stage, because no node has reported a result yet.
         plain: Whether to write plain lines even on a terminal.
-        detail: "verbose" writes a line for every change; "quiet" writes only the result.
+        detail: "verbose" writes a line for every change; "quiet" writes only the result; "waits" also
+            writes what a long step is waiting for.
     """
     board = Board(estimate or {}, stage_nodes or {})
     stream = sys.stderr or io.StringIO()  # sys.stderr is None if the caller closed it
     if detail == "quiet":
         return Quiet(board, stream)
+    if detail == "waits":
+        return Waits(board, stream)
     is_dumb_terminal = not stream.isatty() or os.environ.get("TERM", "dumb") in ("", "dumb", "unknown")
     if plain or is_dumb_terminal or detail == "verbose":
         return Lines(board, stream, verbose=detail == "verbose")

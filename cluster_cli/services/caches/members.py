@@ -33,6 +33,7 @@ def redis_members(topology: Topology) -> Iterator[Members]:
             needed,
             is_healthy=partial(holds_data, name),
             has_replicas=True,
+            copying_units=("cluster-cache",),
             state=("caches", name),
             impact={node: warning.format(node) for node in cache.nodes if len(cache.nodes) <= needed},
         )

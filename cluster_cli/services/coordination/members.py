@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from cluster_cli.contract.members import Document, Members, fixed_size_hint, majority
+from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.services.coordination.status import VOTING_STATES
 from cluster_cli.topology.model import Topology
 
@@ -18,6 +19,7 @@ def members(topology: Topology) -> Iterator[Members]:
             needed=majority(service.nodes),
             is_healthy=partial(is_voting, name),
             has_replicas=True,
+            copying_units=(ENGINES[service.engine].unit,),
             removal_hint=fixed_size_hint(f"coordination.{name}.nodes"),
         )
 

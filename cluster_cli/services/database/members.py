@@ -3,11 +3,9 @@
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, is_node_healthy, majority
+from cluster_cli.contract.members import Document, Members, fixed_size_hint, is_node_healthy, majority
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
-
-REMOVAL_HINT = "first replace it with a spare node: cluster db replace {node}"
 
 
 def members(topology: Topology) -> Iterator[Members]:
@@ -19,12 +17,24 @@ def members(topology: Topology) -> Iterator[Members]:
             database.nodes,
             is_healthy=partial(holds_data, name),
             has_replicas=True,
+            # A replica need not catch up to be healthy. One that has stopped with an error still receives data.
+            copying_units=() if database.mode == "replication" else (database.engine,),
             state=("databases", name),
-            removal_hint=REMOVAL_HINT,
+            removal_hint=removal_hint(name, database),
         )
         if database.mode != "replication":
             needed, works = majority(database.voters), partial(is_voting, name, database)
-            yield Members("database", name, database.voters, needed, works)
+            hint = fixed_size_hint(f"databases.{name}.arbiter")
+            yield Members("database", name, database.voters, needed, works, removal_hint=hint)
+
+
+def removal_hint(name: str, database: Database) -> str:
+    """Return how to replace a data node that the database needs. `cluster db replace` needs a spare node."""
+    if database.spares:
+        return "first replace it with a spare node: cluster db replace {node}"
+    return (
+        f"add a node without a database to `databases.{name}.spares`, run `cluster up`, then repeat this command"
+    )
 
 
 def holds_data(name: str, document: Document, node: str) -> bool:

@@ -21,6 +21,7 @@ def members(topology: Topology) -> Iterator[Members]:
             is_healthy=is_healthy,
             has_replicas=True,
             backlog=partial(unhealed_count, name),
+            copying_units=("glusterd",),
             removal_hint=fixed_size_hint(f"{field}.nodes"),
         )
         needed, removal_hint = majority(share.members), fixed_size_hint(f"{field}.arbiter")

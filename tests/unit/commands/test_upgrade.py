@@ -9,15 +9,18 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands import node_turns, package_upgrade, release_upgrade, upgrade_steps
+from cluster_cli.commands import node_replacement, node_turns, package_upgrade, release_upgrade, upgrade_steps
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.commands.node_changes import Options
 from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.contract.host import Host
+from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.upgrade import packages, progress
+from cluster_cli.operations.upgrade.activity import Report
 from cluster_cli.operations.upgrade.packages import NodeUpdates, Update
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
+from tests.unit.operations.status_document import status_document
 from tests.unit.operations.upgrade.three_tier import document
 
 TEXT = (ROOT / "inventories/three-tier/topology.yml").read_text(encoding="utf-8")
@@ -163,10 +166,11 @@ def test_needed_reboots_are_reported_even_if_another_node_fails(
         "record_run",
         lambda *_, **__: nullcontext(SimpleNamespace(stage=lambda *_: nullcontext())),
     )
-    monkeypatch.setattr(packages, "install", lambda *_: True)
+    monkeypatch.setattr(packages, "install", lambda *_: ["a new kernel is installed"])
     result = upgrade(tmp_path, "--yes")
     assert str(result.exception) == "lb1 failed"
     assert "web1 needs a reboot" in result.stderr
+    assert "a new kernel is installed" in result.stderr
 
 
 def test_an_upgrade_needs_a_confirmation(tmp_path: Path) -> None:
@@ -191,7 +195,58 @@ def test_the_wait_for_a_running_installation_uses_the_long_install_timeout(
     (tmp_path / "topology.yml").write_text(MACHINES)
     progress.mark_started(Workspace.open(tmp_path), "web1")
     queried: list[tuple[str, float]] = []
-    monkeypatch.setattr(packages, "send_request", lambda host, _, seconds: queried.append((host.name, seconds)))
+
+    def send_request(host: Host, _step: object, patience: float, report: Report) -> CommandResult:
+        queried.append((host.name, patience))
+        report("Unpacking libc6")
+        return CommandResult(host.name, 0, "{}", "")
+
+    monkeypatch.setattr(packages, "send_request", send_request)
     result = upgrade(tmp_path, "--dry-run", text=MACHINES)
     assert result.stderr.startswith("waiting for any package installation on web1 to finish\n")
-    assert queried == [("web1", packages.INSTALL_SECONDS)]
+    assert queried == [("web1", packages.INSTALL_PATIENCE)]
+    assert "web1  Unpacking libc6" in result.stderr
+
+
+def test_a_machine_without_space_is_refused_before_the_first_change(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    full = {"db1": ["only 0.3 GB are free on /var"]}
+    monkeypatch.setattr(
+        packages,
+        "query_updates",
+        lambda hosts: {host.name: NodeUpdates("bookworm", [], "", full.get(host.name, ())) for host in hosts},
+    )
+    result = upgrade(tmp_path, "--release", "trixie", "--dry-run", text=MACHINES)
+    assert "db1: only 0.3 GB are free on /var" in str(result.exception)
+
+
+STORES = """\
+name: stores
+provider: podman
+lab: {release: bookworm}
+nodes: {"r[1:3]": {}, "e[1:3]": {}}
+caches: {sessions: {nodes: ["r[1:3]"]}}
+coordination: {locks: {nodes: ["e[1:3]"]}}
+"""
+
+
+def test_redis_and_etcd_have_a_point_of_no_return(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(release_upgrade, "gather", lambda topology, _: status_document(topology))
+    output = upgrade(tmp_path, "--release", "trixie", "--dry-run", text=STORES).stderr
+    assert "r1, the last node of cache sessions with the old Redis" in output
+    assert "e3, the last node of coordination service locks with the old etcd" in output
+    options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
+    work = release_upgrade.ReleaseUpgrade(Workspace.open(tmp_path), options, [], "trixie")
+    turns = [work.node_change(entry) for entry in work.plan().nodes]
+    assert {turn.node for turn in turns if not turn.rollback} == {"r1", "e3"}
+
+
+@pytest.mark.parametrize("node", ["r2", "e2"])
+def test_a_node_that_could_not_get_its_data_is_not_given_the_old_release(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, node: str
+) -> None:
+    monkeypatch.setattr(node_replacement, "gather", lambda topology, _: status_document(topology))
+    (tmp_path / "topology.yml").write_text(STORES.replace("bookworm", "trixie"))
+    args = ["node", "replace", node, "--release", "bookworm", "--dry-run", "-C", str(tmp_path)]
+    assert f"{node} cannot go back to bookworm" in str(CliRunner().invoke(cluster, args, obj=Session()).exception)

@@ -145,7 +145,14 @@ def test_some_nodes_hand_over_their_services_before_a_lab_deletes_them() -> None
 @pytest.mark.parametrize(
     ("node", "hint"),
     [
-        ("db1", "first replace it with a spare node: cluster db replace db1"),
+        (
+            "db1",
+            "add a node without a database to `databases.main.spares`, run `cluster up`, then repeat this command",
+        ),
+        (
+            "c1",
+            "replace it in `databases.main.arbiter` with another node, run `cluster up`, then repeat this command",
+        ),
         (
             "s3",
             "replace it in `shares.files.arbiter` with another node, run `cluster up`, then repeat this command",

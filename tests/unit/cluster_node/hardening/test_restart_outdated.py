@@ -2,6 +2,7 @@
 
 import pytest
 
+from cluster_node.hardening import restart_outdated
 from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED_FILE
 
 
@@ -11,6 +12,8 @@ from cluster_node.hardening.restart_outdated import NEVER_RESTARTED, REPLACED_FI
         ("/usr/lib/x86_64-linux-gnu/libssl.so.3 (deleted)", True),
         ("/usr/bin/redis-check-rdb (deleted)", True),  # a cluster unit runs this binary as redis-server
         ("/usr/bin/redis-check-rdb", False),
+        ("/usr/lib/systemd/systemd-journald (deleted)", True),
+        ("/usr/local/bin/own-program (deleted)", False),
         ("/tmp/#1234 (deleted)", False),
     ],
 )
@@ -36,3 +39,20 @@ def test_replaced_files_are_found_in_the_memory_map(path: str, is_replaced: bool
 )
 def test_the_network_and_containers_are_not_restarted(unit: str, restarts: bool) -> None:
     assert (NEVER_RESTARTED.match(unit) is None) == restarts
+
+
+@pytest.mark.parametrize(
+    ("path", "is_replaced"),
+    [
+        ("/usr/share/java/zookeeper.jar (deleted)", True),
+        ("/usr/share/java/zookeeper.jar", False),
+        ("/tmp/unpacked.jar (deleted)", False),
+    ],
+)
+def test_replaced_java_archives_are_found_in_the_open_files(
+    monkeypatch: pytest.MonkeyPatch, path: str, is_replaced: bool
+) -> None:
+    maps = "7f00-7f01 r-xp 00000000 08:01 42   /usr/lib/jvm/java/lib/server/libjvm.so\n"
+    monkeypatch.setattr(restart_outdated, "read_text", lambda _: maps)
+    monkeypatch.setattr(restart_outdated, "open_files", lambda _: ["/dev/null", path])
+    assert restart_outdated.uses_replaced_code("42") == is_replaced

@@ -1,6 +1,8 @@
 """The update installer parses apt's output, and reports apt's errors."""
 
 import json
+import shutil
+import socket
 import subprocess
 import sys
 from fcntl import LOCK_EX, flock
@@ -70,10 +72,86 @@ def test_the_versions_that_mirrors_offer_are_listed(monkeypatch: pytest.MonkeyPa
     assert packages.versions_on_mirrors([]) == set()
 
 
-def test_a_new_release_needs_space(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(packages.shutil, "disk_usage", lambda _: SimpleNamespace(free=1.2e9))
-    with pytest.raises(packages.UpgradeError, match="only 1.2 GB are free"):
+@pytest.mark.parametrize(
+    ("free_gb", "boot_gb", "expected"),
+    [
+        ({"/": 1.2}, 0, "only 1.2 GB are free on /, and a new release needs 5 GB"),
+        ({"/": 50, "/var": 1}, 0, "only 1.0 GB are free on /var, and a new release needs 2.5 GB"),
+        ({"/": 50, "/boot": 0.1}, 1, "/boot has 1000 MB with 100 MB free"),
+        ({"/": 50, "/boot": 0.4}, 0.48, "/boot has 480 MB with 400 MB free"),
+        ({"/": 3, "/var": 3, "/boot": 0.5}, 0.73, ""),
+    ],
+)
+def test_a_new_release_needs_space_on_each_file_system(
+    monkeypatch: pytest.MonkeyPatch, free_gb: dict[str, float], boot_gb: float, expected: str
+) -> None:
+    monkeypatch.setattr(packages.os.path, "ismount", free_gb.__contains__)
+    monkeypatch.setattr(
+        packages.shutil, "disk_usage", lambda path: SimpleNamespace(free=free_gb[path] * 1e9, total=boot_gb * 1e9)
+    )
+    if not expected:
+        packages.check_disk_space()
+        return
+    with pytest.raises(packages.UpgradeError, match=expected):
         packages.upgrade_release("bookworm", "trixie")
+
+
+def test_a_new_kernel_needs_a_reboot_without_a_marker(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(packages, "BOOT", str(tmp_path))
+    monkeypatch.setattr(packages, "REBOOT_MARKER", str(tmp_path / "marker"))
+    assert packages.reboot_reasons() == []
+    (tmp_path / "vmlinuz-6.1.0-40-amd64").touch()
+    assert packages.reboot_reasons() == ["a new kernel is installed"]
+
+
+@pytest.fixture
+def own_apt(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Return a directory in which the real apt keeps everything. `shop` is installed, and `libshop` for it."""
+    if not shutil.which("apt-get"):
+        pytest.skip("apt-get is missing")
+    for folder in ("etc/apt/apt.conf.d", "var/lib/apt/lists/partial", "var/cache/apt/archives/partial"):
+        (tmp_path / folder).mkdir(parents=True)
+    entry = "Package: {}\nStatus: install ok installed\nVersion: 1\nArchitecture: all\n{}\n"
+    (tmp_path / "status").write_text(entry.format("libshop", "") + entry.format("shop", "Depends: libshop\n"))
+    settings = f'Dir "{tmp_path}"; Dir::State::status "{tmp_path}/status"; Debug::NoLocking "true";'
+    (tmp_path / "apt.conf").write_text(f'{settings} Acquire::Retries "0"; Acquire::http::Proxy "DIRECT";')
+    monkeypatch.setenv("APT_CONFIG", str(tmp_path / "apt.conf"))
+    return tmp_path
+
+
+def test_an_unreachable_mirror_is_an_error(own_apt: Path) -> None:
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        source = f"deb http://127.0.0.1:{closed.getsockname()[1]}/debian bookworm main"
+        (own_apt / "etc/apt/sources.list").write_text(source)
+        with pytest.raises(packages.UpgradeError, match="Failed to fetch"):
+            packages.list_updates()
+
+
+def test_updating_the_lists_waits_for_their_lock(monkeypatch: pytest.MonkeyPatch) -> None:
+    errors = ["E: Could not get lock /var/lib/apt/lists/lock"] * 2
+
+    def run(_: list[str]) -> None:
+        if errors:
+            raise packages.UpgradeError(errors.pop())
+
+    monkeypatch.setattr(packages, "run", run)
+    monkeypatch.setattr(packages.time, "sleep", lambda _: None)
+    packages.update_index()
+    assert not errors
+
+
+@pytest.mark.parametrize("code", [0, 100])
+@pytest.mark.usefixtures("own_apt")
+def test_dependencies_stay_automatic(monkeypatch: pytest.MonkeyPatch, code: int) -> None:
+    """A script stands in for the installation, which marks the named packages as manual."""
+    codes: list[int] = []
+    monkeypatch.setattr(packages, "APT", ("sh", "-c", f"apt-mark manual shop libshop; exit {code}"))
+    monkeypatch.setattr(packages, "complete_interrupted", lambda: None)
+    monkeypatch.setattr(packages, "run_in_unit", lambda command: codes.append(subprocess.call(command)))
+    packages.run(["apt-mark", "auto", "libshop"])
+    packages.install({"shop": "2", "libshop": "2"})
+    assert (packages.run(["apt-mark", "showauto"]).split(), codes) == (["libshop"], [code])
 
 
 @pytest.fixture
