@@ -71,6 +71,9 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
     another load balancer. New connections wait during those two seconds. The
     node stays drained until you run `cluster node undrain`.
 
+    The load balancers are changed first. Then the command applies the rest of
+    the topology, and tests the nodes.
+
     The command refuses to drain a node that accepts the writes for a database
     or cache. It also refuses if one of NODE's services would have no
     remaining node to serve clients.
@@ -79,7 +82,8 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
     cluster node drain web1 && cluster ssh web1 -- sudo reboot
     cluster node undrain web1
     """
-    from cluster_cli.commands.node_changes import Options, set_drained
+    from cluster_cli.commands.node_changes import Options
+    from cluster_cli.commands.node_drain import set_drained
 
     context.exit(set_drained(nodes, Options.from_context(context, options), drained=True))
 
@@ -90,7 +94,8 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
 @click.pass_context
 def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
     """Undo `cluster node drain`: let NODE serve clients again, with its previous load balancing weight."""
-    from cluster_cli.commands.node_changes import Options, set_drained
+    from cluster_cli.commands.node_changes import Options
+    from cluster_cli.commands.node_drain import set_drained
 
     context.exit(set_drained(nodes, Options.from_context(context, options), drained=False))
 
@@ -185,7 +190,7 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
 
     The command refuses if NODE accepts the writes for a database or cache, if NODE might have
     the only remaining copy of a service's data, or if a service needs NODE for its quorum. To
-    replace a database node with a spare node, use `cluster db replace` first.
+    replace a database node, add a node to the database's `spares`, and use `cluster db replace`.
 
     \b
     cluster node remove web3

@@ -3,7 +3,6 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
-from functools import partial, reduce
 from pathlib import Path
 from typing import Any
 
@@ -13,12 +12,10 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.apply import Request, apply
 from cluster_cli.commands.show.run import show_outcome
 from cluster_cli.operations.existing.consent import Consent
-from cluster_cli.operations.nodes_in_use import refuse_primaries, refuse_undrainable
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.topology_change import Refusal, TopologyChange, prepare_change
 from cluster_cli.render.node_edits.adding import add
 from cluster_cli.render.node_edits.references import find_references
-from cluster_cli.render.node_edits.settings import remove_value, set_value
 from cluster_cli.render.workspace import Workspace, command_line, short_path
 from cluster_cli.runs.history.journal import read
 from cluster_cli.runs.outcome import Outcome, json_summary, write_report
@@ -73,30 +70,6 @@ class Result:
     up: Mapping[str, Any] | None = None
     uninstalled: list[Mapping[str, Any]] = field(default_factory=list)
     remaining: dict[str, Sequence[str]] = field(default_factory=dict)
-
-
-def set_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> int:
-    """Drain nodes, or let them serve clients again. Return the exit code."""
-    workspace, names = Workspace.open(options.cluster), " and ".join(nodes)
-    for node in nodes:
-        workspace.host(node)
-    if drained:
-        refuse_undrainable(workspace.topology, nodes)
-        if options.applying:
-            refuse_primaries(workspace, nodes, removing=False)
-    verb, opposite_verb = ("drain", "undrain") if drained else ("undrain", "drain")
-    edit = partial(set_value, key=DRAINED, value="true") if drained else partial(remove_value, key=DRAINED)
-    to_change = [node for node in nodes if workspace.topology.nodes[node].drained != drained]
-    refusal = Refusal(f"{names} cannot be {verb}ed", "drain fewer nodes, or undrain another node first")
-    changed = prepare_change(workspace, nodes, lambda text: reduce(edit, to_change, text), refusal)
-    if unchanged := [node for node in nodes if changed.topology.nodes[node].drained != drained]:
-        reason = f"{unchanged[0]} inherits `drained` from a YAML anchor or from `node_defaults`"
-        raise ClusterError(refusal.message, why=reason, hint=f"change it in {changed.path}", code=Exit.USAGE)
-    result = Result(verb, nodes)
-    write_and_apply(workspace, changed, options, result)
-    return show_result(
-        workspace, options, result, undo=command_line(workspace, f"node {opposite_verb} {' '.join(nodes)}")
-    )
 
 
 def add_nodes(nodes: Sequence[str], like: str | None, settings: Mapping[str, str], options: Options) -> int:

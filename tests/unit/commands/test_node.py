@@ -8,11 +8,13 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands import node_changes, node_removal
+from cluster_cli.commands import node_changes, node_drain, node_removal, node_traffic
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.operations import nodes_in_use
 from cluster_cli.render.load import parse
+from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
+from cluster_cli.runs.run import record_command
 from tests.paths import ROOT
 from tests.unit.operations.status_document import status_document
 
@@ -89,6 +91,56 @@ def test_a_machine_needs_an_address(tmp_path: Path) -> None:
     message = error_message(run_node_command(tmp_path, "add", "web4", "--like", "web3", "--no-apply", text=OFFICE))
     assert "an existing machine needs its address" in message
     assert "--address" in message
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_a_drain_changes_the_load_balancers_first(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, fails: bool
+) -> None:
+    steps: list[object] = []
+
+    def apply_stages(workspace: Workspace, _options: object, only: list[str], nodes: tuple[str, ...]) -> None:
+        steps.append((workspace.topology.nodes["web2"].drained, only, nodes))
+        if fails:
+            raise ClusterError("lb1: no certificate")
+
+    monkeypatch.setattr(node_traffic, "apply_unverified", apply_stages)
+    monkeypatch.setattr(node_drain, "apply_topology", lambda *_: steps.append("everything"))
+    result = run_node_command(tmp_path, "drain", "web2")
+    assert steps == [(True, ["load_balancer", "keepalived"], ("lb1", "lb2")), "everything"]
+    assert ("not drained yet: lb1: no certificate" if fails else "drained: web2") in result.stderr
+    steps.clear()
+    run_node_command(tmp_path, "undrain", "web2")
+    assert steps == ["everything"]  # the node is set up before it gets requests
+
+
+def test_the_history_has_the_command_as_it_was_given(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def apply(*_: object) -> None:
+        with record_command(Workspace.open(tmp_path), "up", {}):
+            pass
+
+    monkeypatch.setattr(node_drain, "apply_topology", apply)
+    run_node_command(tmp_path, "undrain", "web2", "--plain")
+    listed = CliRunner().invoke(cluster, ["history", str(tmp_path), "-o", "json"], obj=Session())
+    [run] = json.loads(listed.stdout)["runs"]
+    assert run["command"] == f"cluster node undrain web2 --plain -C {tmp_path}"
+
+
+GALERA = """\
+name: shop
+provider: podman
+nodes: {db1: {}, db2: {}, db3: {}, free1: {}}
+databases: {main: {nodes: [db1, db2, db3], mode: galera}}
+"""
+
+
+def test_a_spare_is_recommended_only_if_the_database_has_one(tmp_path: Path) -> None:
+    args = ("remove", "db3", "--no-apply")
+    message = error_message(run_node_command(tmp_path, *args, text=GALERA))
+    assert "`databases.main.spares`" in message
+    assert "db replace" not in message
+    (tmp_path / "topology.yml").write_text(GALERA.replace("galera", "galera, spares: [free1]"))
+    assert "cluster db replace db3" in error_message(run_node_command(tmp_path, *args))
 
 
 class Steps(list[str]):
