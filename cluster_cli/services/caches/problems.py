@@ -47,7 +47,8 @@ def failover_problems(name: str, row: Row) -> Iterator[StatusProblem]:
     """Report a cache whose primary the Sentinels could not replace."""
     if not row["majority"]:
         yield StatusProblem(f"cache {name}: its Sentinels have no majority, so it cannot fail over", "cluster up")
-    site = next((nodes for nodes in row["sites"].values() if row["primary"] in nodes), row["nodes"])
+    sites = row["sites"].values()  # replicas at a site without the primary are never promoted
+    site = next((nodes for nodes in sites if row["primary"] in nodes), () if sites else row["nodes"])
     others = {node: row["nodes"][node] for node in site if node != row["primary"]}
     barred = [node for node, server in others.items() if server["promotable"] is False]
     if barred and not any(server["promotable"] for server in others.values()):

@@ -75,3 +75,10 @@ def test_an_unreachable_primary_is_down_only_if_the_sentinels_say_so(answers: bo
 def test_data_that_was_set_aside_is_shown() -> None:
     status = document(c1={"server": server() | {"kept_data": ["/data.before-1"]}}, c2={}, c3={})
     assert dict(rows(status["caches"]))["  earlier data"] == "c1:/data.before-1"
+
+
+def test_replicas_at_the_other_site_are_not_said_to_lack_the_data() -> None:
+    other = {"server": server(linked=False) | {"promotable": False}, "sentinel": SENTINEL}
+    status = document(c1=other, c2={}, c3=other)
+    status["caches"]["sessions"]["sites"] = {"east": ["c2"], "west": ["c1", "c3"]}
+    assert not any("have the data" in problem.text for problem in problems(status))
