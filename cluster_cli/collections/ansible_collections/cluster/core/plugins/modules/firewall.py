@@ -11,6 +11,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     open_connections,
     rollback_timer,
     text_files,
+    umask,
 )
 from ansible_collections.cluster.core.plugins.module_utils.ssh_connection import client_connection
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import unit_log
@@ -317,6 +318,7 @@ def remove(module):
 
 
 def main():
+    umask.reset()
     module = AnsibleModule(
         argument_spec={
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

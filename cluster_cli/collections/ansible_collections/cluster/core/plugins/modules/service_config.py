@@ -6,7 +6,7 @@ import os
 import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import ledger, previous_files, service_health
+from ansible_collections.cluster.core.plugins.module_utils import ledger, previous_files, service_health, umask
 from ansible_collections.cluster.core.plugins.module_utils.file_changes import checksum, last_change_time
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
     START_PROPERTY,
@@ -421,6 +421,7 @@ class Service:
 
 
 def main():
+    umask.reset()
     paths = {"type": "list", "elements": "path", "default": []}
     module = AnsibleModule(
         argument_spec={
