@@ -5,9 +5,11 @@ Usage: python3 - REQUEST
 REQUEST is a JSON object with the keys:
     operators: A list of objects, each with `name`, `role`, `keys` and `principal`.
     make: Whether to make the changes. If false, the changes are only reported.
+    lock: Whether to lock the accounts of former operators. If false, the program creates and unlocks accounts.
 
 The program prints a JSON object with the keys:
     done: A description of each change.
+    former: The accounts of former operators.
     problems: The conflicts with existing accounts. If there is a conflict, nothing is changed.
     files: The files that sshd needs to permit the logins. The caller writes these files.
 
@@ -43,13 +45,14 @@ def main() -> None:
     operator_names = [operator["name"] for operator in request["operators"]]
     existing = managed_accounts()
     problems = list(find_conflicts(operator_names, existing))
-    changes = [] if problems else list(plan_changes(operator_names, existing))
+    former = [name for name in existing if name not in operator_names]
+    planned = plan_locks(former) if request.get("lock") else plan_changes(operator_names, existing)
+    changes = [] if problems else list(planned)
     for _, command in changes if request["make"] else ():
         run(*command)
-    for name, entry in existing.items() if request["make"] and not problems else ():
-        if name not in operator_names:
-            kill_processes(entry.pw_uid)
-    report = {"problems": problems, "done": [description for description, _ in changes]}
+    for name in former if request["make"] and request.get("lock") and not problems else ():
+        kill_processes(existing[name].pw_uid)
+    report = {"problems": problems, "former": former, "done": [description for description, _ in changes]}
     print(json.dumps({**report, "files": list(sshd_files(request["operators"], existing))}))
 
 
@@ -111,7 +114,7 @@ def find_conflicts(operator_names: Sequence[str], existing: Accounts) -> Iterato
 
 
 def plan_changes(operator_names: Sequence[str], existing: Accounts) -> Iterator[tuple[str, Command]]:
-    """Yield the description and the command of each change that is needed."""
+    """Yield the description and the command of each change that the operators' accounts need."""
     if operator_names and not has_group():
         yield f"group {GROUP} created", ("groupadd", "--system", GROUP)
     for name in operator_names:
@@ -122,8 +125,12 @@ def plan_changes(operator_names: Sequence[str], existing: Accounts) -> Iterator[
             yield f"{name} unlocked", ("usermod", "--expiredate", "", name)
         if name in existing and name not in group_members():
             yield f"{name} added to {GROUP}", ("usermod", "-aG", GROUP, name)
-    for name in existing:
-        if name not in operator_names and not is_locked(name):
+
+
+def plan_locks(former: Sequence[str]) -> Iterator[tuple[str, Command]]:
+    """Yield the description and the command for each former operator whose account is not locked yet."""
+    for name in former:
+        if not is_locked(name):
             yield f"{name} locked", ("usermod", "--expiredate", LOCKED_EXPIRY, name)
 
 

@@ -23,6 +23,7 @@ from typing import Any
 
 HOST_KEY = "/etc/ssh/ssh_host_ed25519_key"
 SETTINGS = "/etc/ssh/sshd_config.d/00-cluster.conf"  # errors in this file are ignored: the role replaces it
+ANY_CONNECTION = "user=nobody,host=a,addr=192.0.2.1,laddr=192.0.2.2,lport=22"  # `Match LocalPort` needs one
 
 
 def main() -> None:
@@ -149,7 +150,7 @@ def can_use_a_key(name: str) -> bool:
 def effective_settings() -> str:
     """Return all settings of the SSH server, one on each line."""
     return subprocess.run(
-        [prepare_sshd(), "-T"], capture_output=True, text=True, errors="replace", check=False
+        [prepare_sshd(), "-TC", ANY_CONNECTION], capture_output=True, text=True, errors="replace", check=False
     ).stdout
 
 

@@ -12,7 +12,7 @@ from cluster_cli.base.events import Step
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_cli.operations.existing import data_machines, databases, releases, servers, services
+from cluster_cli.operations.existing import data_machines, databases, logins, releases, servers, services
 from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
@@ -69,6 +69,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
     workspace = run.workspace
     # A lab node has no pre-existing services, so the probes for them are skipped in labs.
     probes = [STATE, "releases", *([] if workspace.topology.is_lab else ["services", "servers"])]
+    if logins.STAGE in stages and not workspace.topology.is_lab:
+        probes.append("logins")
     if databases.STAGES & set(stages):
         probes.append("databases")
     prechecks = {name: item for name, item in PRECHECKS.items() if name in stages}
@@ -90,6 +92,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         replaced = list(services.replaced(workspace.topology, workspace.render(), in_use, stages))
         for node, report in reports.get("servers", {}).items():
             replaced += servers.servers_in_use(workspace.topology, node, report, in_use[node], stages)
+        for node, losses in reports.get("logins", {}).items():
+            replaced += logins.lost_logins(node, losses, in_use[node]["accepted"])
         return Inspection(tuple(replaced), initial_data, reports[STATE])
 
 
@@ -110,6 +114,8 @@ def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[st
     def program(node: str, name: str) -> tuple[str, Sequence[str]]:
         if name == STATE:
             return work.SOURCE, [work.build_state_request(topology, node)]
+        if name == "logins":
+            return logins.source(), [logins.request(run.workspace.host(node))]
         if name in PRECHECKS:
             return PRECHECKS[name].request(topology, node)
         if name == "servers":

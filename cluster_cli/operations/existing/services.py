@@ -102,14 +102,6 @@ def replaced_on_node(topology: Topology, host: Host, report: Mapping[str, Any]) 
         if report["units"].get("keepalived") and "keepalived" not in units:
             yield blocked_vrrp(host.name)
         yield from other_firewalls(host.name, report["firewalls"])
-    for name in report["passwords"]:
-        yield ReplacedService(
-            host.name,
-            "ssh",
-            "ssh_trust",
-            f"user `{name}` will no longer be able to log in over SSH, because the user has a password but no key",
-            f"add a key to ~{name}/.ssh/authorized_keys",
-        )
 
 
 def configured_units(topology: Topology, node: str) -> dict[str, str]:

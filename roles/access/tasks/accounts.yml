@@ -1,5 +1,5 @@
 ---
-- name: Create operator accounts, and lock the accounts of former operators
+- name: Create operator accounts
   ansible.builtin.command:
     argv: [python3, "-", "{{ {'operators': access_operators, 'make': not ansible_check_mode} | to_json }}"]
     stdin: "{{ lookup('cluster.core.program', 'access.accounts') }}"

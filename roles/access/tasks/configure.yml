@@ -1,6 +1,6 @@
 ---
 - name: Install the operators' keys, principals, sudo rules and programs
-  cluster.core.managed_files:
+  cluster.core.login_files:
     files: "{{ [__access_programs, __access_files, (__access_accounts.stdout | from_json).files] | flatten }}"
   vars:
     __access_programs: >- # the programs are written first, because the sudo rules refer to them

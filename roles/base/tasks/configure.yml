@@ -5,7 +5,7 @@
     groups: [sudo]
     append: true
     shell: /bin/bash
-  when: not (__base_state.stdout | from_json).admin.sudo
+  when: not (__base_state.stdout | from_json).admin.exists
 
 - name: Create the administrator's .ssh directory
   ansible.builtin.file:
@@ -19,7 +19,9 @@
   when: not __base_admin.ssh_ready
 
 - name: Write host names, system settings, and the administrator's sudo rule and keys
-  cluster.core.managed_files:
+  cluster.core.login_files:
+    # The rule for the group sudo asks for a password, and can override the account's own rule.
+    new_sudo_member: "{{ base_admin_user if __base_node.admin.exists and not __base_node.admin.sudo else '' }}"
     files:
       - {path: /etc/hostname, content: "{{ __base_node.hostname }}\n"}
       - {path: /etc/hosts, content: "{{ __base_node.hosts }}"}

@@ -23,7 +23,7 @@ ssh_trust_revoked: []
 # Settings of the SSH server. A jump host needs TCP forwarding: 'local' or 'yes'.
 ssh_trust_allow_tcp_forwarding: "no"
 ssh_trust_permit_root_login: prohibit-password
-ssh_trust_max_auth_tries: 3
+ssh_trust_max_auth_tries: 0 # 0 keeps the machine's own limit
 ssh_trust_max_startups: 50:30:200
 # Whether /etc/issue.net, which the role `hardening` writes, is shown before a login.
 ssh_trust_banner: false

@@ -69,7 +69,7 @@ argument_specs:
         description: PermitRootLogin of the SSH server.
       ssh_trust_max_auth_tries:
         type: int
-        description: Maximum number of keys that a client can try.
+        description: Maximum number of keys that a client can try. With 0, the machine keeps its own limit, but at least 3.
       ssh_trust_max_startups:
         type: str
         description: MaxStartups of the SSH server, in the format "start:rate:full".

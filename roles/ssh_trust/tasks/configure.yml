@@ -1,6 +1,7 @@
 ---
 - name: Write certificates, CA keys, and the settings of the SSH server and client
-  cluster.core.managed_files:
+  cluster.core.login_files:
+    reload_sshd: true
     files:
       - path: "{{ __ssh_trust_host_certificate }}"
         content: >
@@ -37,3 +38,4 @@
         validate: /usr/sbin/sshd -t -f %s
   vars:
     __ssh_trust_node: "{{ __ssh_trust_keys.stdout | from_json }}"
+    __ssh_trust_server: "{{ __ssh_trust_in_use.stdout | from_json }}"

@@ -7,14 +7,12 @@ configs    The configuration files that a user wrote or changed, by service.
 sites      The enabled sites of web servers, by service.
 units      The known services that are running or that start at boot. Each maps to whether it is running now.
 firewalls  The nftables tables that drop incoming connections.
-passwords  The users who can log in over SSH with a password and have no key.
 filtered   Whether the cluster's firewall is active.
 accepted   The services that a user agreed to replace in an earlier run.
 """
 
 import hashlib
 import json
-import pwd
 import re
 import subprocess
 from pathlib import Path
@@ -152,20 +150,6 @@ def other_firewall_tables() -> list[str]:
     return active
 
 
-def password_logins() -> list[str]:
-    """Return the users who can log in over SSH with a password and have no key."""
-    if "passwordauthentication yes" not in command_output("/usr/sbin/sshd", "-T"):
-        return []
-    hashes = dict(line.split(":")[:2] for line in read_text("/etc/shadow").splitlines() if ":" in line)
-    users = (user for user in pwd.getpwall() if user.pw_uid >= 1000 and user.pw_shell.endswith("sh"))
-    return [
-        user.pw_name
-        for user in users
-        if hashes.get(user.pw_name, "").startswith("$")
-        and not read_text(f"{user.pw_dir}/.ssh/authorized_keys").strip()
-    ]
-
-
 def report() -> dict[str, object]:
     """Return the JSON document that this program prints."""
     managed, packages = managed_paths(), Packages()
@@ -180,7 +164,6 @@ def report() -> dict[str, object]:
         "sites": {name: paths for name, paths in enabled.items() if paths},
         "units": units_in_use([*CONFIGS, "ntp", "openntpd"]),
         "firewalls": other_firewall_tables(),
-        "passwords": password_logins(),
         "filtered": "inet cluster" in tables,
         "accepted": json.loads(read_text(f"{STATE_DIR}/accepted.json") or "{}").get("keys", []),
     }

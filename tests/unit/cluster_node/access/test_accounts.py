@@ -45,7 +45,8 @@ def test_accounts_are_created_added_to_the_group_and_locked() -> None:
     steps = [
         description for description, _ in accounts.plan_changes(["alice", "dave"], accounts.managed_accounts())
     ]
-    assert steps == ["alice added to cluster-operators", "dave created", "bob locked"]
+    assert steps == ["alice added to cluster-operators", "dave created"]
+    assert [description for description, _ in accounts.plan_locks(["bob"])] == ["bob locked"]
 
 
 def test_a_locked_account_is_unlocked_if_it_is_configured(monkeypatch: pytest.MonkeyPatch) -> None:

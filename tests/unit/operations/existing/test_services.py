@@ -36,7 +36,6 @@ NO_SERVICES: dict[str, Any] = {
     "sites": {},
     "units": {},
     "firewalls": [],
-    "passwords": [],
     "filtered": False,
     "accepted": [],
 }

@@ -14,8 +14,7 @@ FOLDER = os.path.join(ledger.FOLDER, "network")  # not in /run, because it must 
 TOKEN, LOCK = os.path.join(FOLDER, "armed"), os.path.join(FOLDER, "lock")
 SCRIPT = os.path.join(FOLDER, "go-back")
 UNIT = "cluster-network-way-back"
-BOOT_UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
-BOOT_LINK = f"/etc/systemd/system/sysinit.target.wants/{UNIT}.service"
+BOOT_UNIT_PATH, BOOT_LINK = rollback_timer.boot_files(UNIT)
 BOOT_UNIT_TEXT = f"""# Written by cluster (role network). It is removed when the new interfaces are confirmed.
 [Unit]
 Description=Restore the previous network configuration, because the new one was not confirmed
@@ -67,10 +66,7 @@ def started_at():
 
 def start(module, token, seconds):
     """Start the rollback timer, and enable the unit that rolls back at the next boot."""
-    text_files.write(BOOT_UNIT_PATH, BOOT_UNIT_TEXT, 0o644)
-    if not os.path.lexists(BOOT_LINK):
-        os.makedirs(os.path.dirname(BOOT_LINK), exist_ok=True)
-        os.symlink(BOOT_UNIT_PATH, BOOT_LINK)
+    rollback_timer.enable_at_boot(UNIT, BOOT_UNIT_TEXT)
     rollback_timer.start(module, f"{UNIT}-{token}", seconds, SCRIPT, token)
     text_files.write(TOKEN, token)
 
@@ -78,9 +74,9 @@ def start(module, token, seconds):
 def cancel(module):
     """Cancel the timer and the rollback at the next boot, so that the new interfaces are kept."""
     token = active_token()
-    for path in (TOKEN, BOOT_LINK, BOOT_UNIT_PATH):
-        if os.path.lexists(path):
-            os.unlink(path)
+    if os.path.lexists(TOKEN):
+        os.unlink(TOKEN)
+    rollback_timer.disable_at_boot(UNIT)
     rollback_timer.stop(module, f"{UNIT}-{token}")
 
 

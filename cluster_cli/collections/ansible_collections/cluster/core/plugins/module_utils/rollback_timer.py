@@ -5,6 +5,10 @@ import fcntl
 import os
 import time
 
+from ansible_collections.cluster.core.plugins.module_utils import text_files
+
+UNITS = "/etc/systemd/system"
+
 
 @contextlib.contextmanager
 def locked(path):
@@ -40,3 +44,23 @@ def start(module, unit, seconds, script, *arguments):
 def stop(module, unit):
     """Stop a timer. If it has already expired, its script finds no token and does nothing."""
     module.run_command(["systemctl", "stop", f"{unit}.timer"])
+
+
+def boot_files(unit):
+    """Return the paths of a unit that rolls back at boot, and of the link that enables it."""
+    return f"{UNITS}/{unit}.service", f"{UNITS}/sysinit.target.wants/{unit}.service"
+
+
+def enable_at_boot(unit, text):
+    """Write and enable a unit that rolls back at the next boot. `systemctl enable` would run a daemon-reload."""
+    path, link = boot_files(unit)
+    text_files.write(path, text, 0o644)
+    if not os.path.lexists(link):
+        os.makedirs(os.path.dirname(link), exist_ok=True)
+        os.symlink(path, link)
+
+
+def disable_at_boot(unit):
+    """Remove a unit that rolls back at boot."""
+    for path in filter(os.path.lexists, boot_files(unit)):
+        os.unlink(path)

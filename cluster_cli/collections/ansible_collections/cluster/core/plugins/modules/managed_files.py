@@ -14,6 +14,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     file_digests,
     folders,
     ledger,
+    login_rollback,
     permissions,
     ports,
     previous_files,
@@ -68,6 +69,10 @@ options:
           - A part of C(content) that marks the file as a placeholder, which the user may replace.
           - An existing file without this text is left alone, and M(cluster.core.undo) keeps it too.
         type: str
+  look:
+    description: Only report the changes, if there are any. Set by M(cluster.core.login_files).
+    type: bool
+    default: false
 author: the cluster maintainers
 """
 
@@ -259,16 +264,8 @@ def record_comment_changes(module, versions):
         module.run_command(["systemctl", "daemon-reload"])
 
 
-def main():
-    umask.reset()
-    module = AnsibleModule(
-        argument_spec={"files": {"type": "list", "elements": "dict", "required": True, "options": FILE_OPTIONS}},
-        supports_check_mode=True,
-    )
-    # Mask the secrets, because Ansible reports the arguments of a task.
-    secrets = (item["content"] for item in module.params["files"] if item["secret"])
-    module.no_log_values.update(filter(None, secrets))
-    module.params["files"] = [*exclude_user_files(module), *find_unlisted(module.params["files"])]
+def apply(module):
+    """Bring the files into the wanted state, except in check mode. Return the result of the task."""
     changes = list(find_changes(module))
     changed = [item["path"] for item, before in changes]
     diff = [make_diff(item, before) for item, before in changes]
@@ -301,8 +298,35 @@ def main():
     for item in () if module.check_mode else module.params["files"]:
         if item["folder"] and item["validate"] == PYTHON_VALIDATOR and item["state"] == "present":
             bytecode.update(item["path"])
+    return {"changed": bool(changed), "paths": changed, "comments_only": list(comment_changes), "diff": diff}
+
+
+def look(module):
+    """Return the changes without making them. If there are none, record the files as usual."""
+    check_mode, module.check_mode = module.check_mode, True
+    result = apply(module)
+    module.check_mode = check_mode
+    return result if result["changed"] or check_mode else apply(module)
+
+
+def main():
+    umask.reset()
+    module = AnsibleModule(
+        argument_spec={
+            "files": {"type": "list", "elements": "dict", "required": True, "options": FILE_OPTIONS},
+            "look": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    # Mask the secrets, because Ansible reports the arguments of a task.
+    secrets = (item["content"] for item in module.params["files"] if item["secret"])
+    module.no_log_values.update(filter(None, secrets))
+    if module.params["look"] and not module.check_mode:
+        login_rollback.roll_back_pending(module)
+    module.params["files"] = [*exclude_user_files(module), *find_unlisted(module.params["files"])]
+    result = look(module) if module.params["look"] else apply(module)
     del module.params["files"]  # otherwise Ansible would send all files back with the result
-    module.exit_json(changed=bool(changed), paths=changed, comments_only=list(comment_changes), diff=diff)
+    module.exit_json(**result)
 
 
 if __name__ == "__main__":

@@ -25,7 +25,8 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
     After `load`, the node rolls the change back unless `confirm` arrives over a new connection in time.
     """
 
-    MODULE: ClassVar[str]  # name of the Ansible module, such as "firewall"; messages also use it as a noun
+    MODULE: ClassVar[str]  # name of the Ansible module, such as "firewall"
+    NOUN: ClassVar[str] = ""  # what is changed, for messages; by default, the name of the module
     NEW_STATE: ClassVar[str]  # phrase for the new state in messages
     HINT: ClassVar[str]  # what to check after a rollback
 
@@ -49,21 +50,32 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
 
     def _change_in_turn(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Change this node. The first node to get the lock goes alone; if it succeeds, the rest go in parallel."""
-        messages = NodeMessages(self.MODULE, task_vars or {})
+        messages = self._messages(task_vars)
         with messages.lock.open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if failed := messages.senders("failed"):
-                msg = f"the {self.MODULE} was not changed on this node, because the change failed on {failed[0]}"
-                return {"failed": True, "msg": msg}
+                reason = f"because the change failed on {failed[0]}"
+                return {
+                    "failed": True,
+                    "msg": f"the {self.NOUN or self.MODULE} was not changed on this node, {reason}",
+                }
             if messages.senders("succeeded"):
                 fcntl.flock(lock, fcntl.LOCK_UN)
             outcome = "failed"  # even if the connection is lost, which raises an exception
             try:
                 result = self._load_and_confirm(task_vars)
-                outcome = "failed" if result.get("failed") else "succeeded"
+                outcome = self._outcome(result)
             finally:
                 messages.publish(outcome)
             return result
+
+    def _messages(self, task_vars: dict[str, Any] | None) -> NodeMessages:
+        """Return the messages through which the nodes take turns."""
+        return NodeMessages(self.MODULE, task_vars or {})
+
+    def _outcome(self, result: dict[str, Any]) -> str:
+        """Return the message for the other nodes. "failed" stops them, and "succeeded" lets them all go."""
+        return "failed" if result.get("failed") else "succeeded"
 
     def _load_and_confirm(self, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Load the change, and confirm it over a new connection."""

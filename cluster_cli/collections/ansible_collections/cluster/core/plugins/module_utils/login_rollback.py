@@ -1,0 +1,118 @@
+"""Roll back a change of the files that logins and sudo depend on, unless the change is confirmed.
+
+The previous files are copied before the change. A systemd timer restores them, and so does a unit at the next
+boot, in case the node loses power first. A token file identifies the pending change, until that is confirmed.
+"""
+
+import os
+import shlex
+import shutil
+import stat
+
+from ansible_collections.cluster.core.plugins.module_utils import file_digests, ledger, rollback_timer, text_files
+
+FOLDER = os.path.join(ledger.FOLDER, "logins")  # not in /run, because it must survive a power failure
+TOKEN, LOCK, SCRIPT, COPIES = (os.path.join(FOLDER, name) for name in ("armed", "lock", "go-back", "before"))
+UNIT = "cluster-logins-way-back"
+BOOT_UNIT_TEXT = f"""# Written by cluster. It is removed when the new settings of SSH and sudo are confirmed.
+[Unit]
+Description=Restore the previous settings of SSH and sudo, because the new ones were not confirmed
+DefaultDependencies=no
+RequiresMountsFor={FOLDER}
+ConditionPathExists={TOKEN}
+After=local-fs.target
+Before=sysinit.target ssh.service ssh.socket shutdown.target
+Conflicts=shutdown.target
+
+[Service]
+Type=oneshot
+ExecStart=/bin/sh {SCRIPT} boot
+
+[Install]
+WantedBy=sysinit.target
+"""
+# A mount point, such as /etc/hosts in a container, cannot be replaced, so it is written in place.
+RESTORE_FUNCTION = """restore() {
+  cp -aT --remove-destination "$1" "$2.cluster-old" && mv -fT "$2.cluster-old" "$2" && return
+  rm -f "$2.cluster-old"; cat "$1" >"$2"
+}"""
+RELOAD_SSHD = "systemctl reload ssh || { systemctl reset-failed ssh; systemctl restart ssh; }"
+
+
+def rollback_script(commands, reload_sshd):
+    """Return the rollback script. It continues after errors, because a partial rollback could block logins."""
+    return f"""# usage: sh go-back TOKEN|now|boot
+exec 9>{LOCK}
+flock 9
+[ "$1" = now ] || [ "$1" = boot ] || [ "$(cat {TOKEN} 2>/dev/null)" = "$1" ] || exit 0
+{RESTORE_FUNCTION}
+{chr(10).join(commands)}
+[ "$1" = boot ] || {RELOAD_SSHD if reload_sshd else ":"}
+rm -f {TOKEN} {" ".join(rollback_timer.boot_files(UNIT))}
+echo 'The new settings of SSH and sudo were not confirmed. The previous ones are restored.'
+"""
+
+
+def save(path, copy):
+    """Save the state of a file or directory. Return the shell command that restores it."""
+    quoted = shlex.quote(path)
+    if not os.path.lexists(path):
+        return f"rm -f {quoted}"
+    if os.path.isdir(path):
+        info = os.stat(path)
+        return f"chown {info.st_uid}:{info.st_gid} {quoted}; chmod {stat.S_IMODE(info.st_mode):05o} {quoted}"
+    if os.path.islink(path):
+        os.symlink(os.readlink(path), copy)
+    else:
+        ledger.copy_with_owner(path, copy)
+        ledger.flush(copy)
+    return f"restore {copy} {quoted}"
+
+
+def active_token():
+    """Return the token of the active rollback timer, or an empty string if there is none."""
+    return text_files.read(TOKEN)
+
+
+def start(module, paths, seconds, *, commands=(), reload_sshd=False):
+    """Save these files, and start the timer that restores them. Return the timer's token.
+
+    `commands` are further shell commands for the rollback.
+    """
+    ledger.record_initial_state()
+    with rollback_timer.locked(LOCK):
+        shutil.rmtree(COPIES, ignore_errors=True)
+        os.mkdir(COPIES, 0o700)
+        saved = [save(path, f"{COPIES}/{number}") for number, path in enumerate([*paths, file_digests.DIGESTS])]
+        ledger.flush(COPIES)
+        text_files.write(SCRIPT, rollback_script([*saved, *commands], reload_sshd))
+        token = rollback_timer.new_token()
+        rollback_timer.start(module, f"{UNIT}-{token}", seconds, SCRIPT, token)
+        rollback_timer.enable_at_boot(UNIT, BOOT_UNIT_TEXT)
+        text_files.write(TOKEN, token)
+    return token
+
+
+def cancel(module, token):
+    """Cancel the rollback, so that the new files are kept. Return False if it is too late for that."""
+    with rollback_timer.locked(LOCK):
+        if active_token() != token:
+            return False
+        os.unlink(TOKEN)
+        rollback_timer.disable_at_boot(UNIT)
+        rollback_timer.stop(module, f"{UNIT}-{token}")
+        shutil.rmtree(COPIES)
+    return True
+
+
+def roll_back(module, token):
+    """Restore the previous files now, even if the timer has already done so. Return the errors of the script."""
+    rc, out, err = module.run_command(["/bin/sh", SCRIPT, "now"])
+    rollback_timer.stop(module, f"{UNIT}-{token}")
+    return err.strip()
+
+
+def roll_back_pending(module):
+    """Roll back the change of an interrupted run, whose timer would otherwise expire in the middle of this run."""
+    if token := active_token():
+        roll_back(module, token)

@@ -1,0 +1,134 @@
+#!/usr/bin/python
+"""Write files that logins and sudo depend on, and roll them back if they lock out the control machine."""
+
+import os
+import re
+import shlex
+import signal
+import time
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils import login_rollback, text_files, umask
+from ansible_collections.cluster.core.plugins.module_utils.ssh_connection import client_connection
+
+DOCUMENTATION = r"""
+module: login_files
+short_description: Write files that logins and sudo depend on, and roll them back if they lock anybody out
+description:
+  - Writes files with M(cluster.core.managed_files). A timer on the node restores the previous files, unless the
+    control machine can still log in, use sudo, and reach the nodes for which this node is a jump host.
+  - The action plugin of the same name opens these new connections. It changes one node first, and then the others.
+  - The timer runs for 60 seconds, or for C(firewall_rollback) seconds if that is longer.
+options:
+  files: {description: 'The files, as for M(cluster.core.managed_files).', type: list, elements: dict}
+  reload_sshd: {description: Whether the SSH server must be reloaded to use the files., type: bool, default: false}
+  new_sudo_member: {description: An account to add to the group C(sudo), too., type: str, default: ''}
+  step: {description: Set by the action plugin., type: str, choices: [arm, activate, confirm, undo]}
+  paths: {description: 'For C(step=arm), the files that will change.', type: list, elements: str, default: []}
+  rollback: {description: 'For C(step=arm), the seconds until the timer expires.', type: int, default: 60}
+  token: {description: The token that C(step=arm) returned., type: str, default: ''}
+author: the cluster maintainers
+"""
+
+EXAMPLES = r"""
+- name: Write the settings of the SSH server
+  cluster.core.login_files:
+    files:
+      - {path: /etc/ssh/sshd_config.d/00-cluster.conf, content: "PasswordAuthentication no\n"}
+    reload_sshd: true
+"""
+
+RETURN = r"""
+paths:
+  description: The files that were changed, or would be in check mode.
+  type: list
+  elements: str
+  returned: on success
+"""
+
+SIGNAL_SECONDS = 10
+
+
+def sshd_process(module):
+    """Return the process ID of the SSH server if it must be reloaded, and otherwise 0.
+
+    If systemd starts sshd only for connections, there may be no process.
+    """
+    if not module.params["reload_sshd"]:
+        return 0
+    return int(module.run_command(["systemctl", "show", "--value", "-p", "MainPID", "ssh"])[1].strip() or 0)
+
+
+def arm(module):
+    """Save the files, and start the timer. Return the token, and how the control machine reaches this node."""
+    member = module.params["new_sudo_member"]
+    token = login_rollback.start(
+        module,
+        module.params["paths"],
+        module.params["rollback"],
+        commands=[shlex.join(["gpasswd", "--delete", member, "sudo"])] if member else [],
+        reload_sshd=bool(sshd_process(module)),
+    )
+    addresses = module.run_command(["hostname", "--all-ip-addresses"])[1].split()
+    return {
+        "token": token,
+        "caller": client_connection(),
+        "sudo": "SUDO_USER" in os.environ,
+        "addresses": addresses,
+    }
+
+
+def activate(module):
+    """Add the new member to the group sudo, and make the SSH server use the new files."""
+    if member := module.params["new_sudo_member"]:
+        run(module, "usermod", "--append", "--groups", "sudo", "--shell", "/bin/bash", member)
+    if process := sshd_process(module):
+        run(module, "/usr/sbin/sshd", "-t")
+        run(module, "systemctl", "reload", "ssh")
+        deadline = time.monotonic() + SIGNAL_SECONDS
+        while is_reload_pending(process) and time.monotonic() < deadline:
+            time.sleep(0.02)
+
+
+def is_reload_pending(process):
+    """Return whether sshd has yet to receive the signal to reload. Until then, it uses the old settings."""
+    masks = re.findall(r"(?m)^(?:SigPnd|ShdPnd):\s*(\w+)", text_files.read(f"/proc/{process}/status"))
+    return any(int(mask, 16) >> (signal.SIGHUP - 1) & 1 for mask in masks)
+
+
+def run(module, *args):
+    """Run a program. Fail with its error if it fails."""
+    rc, out, err = module.run_command(list(args))
+    if rc != 0:
+        module.fail_json(msg=f"`{' '.join(args)}` failed: {(err or out).strip()}")
+
+
+def confirm(module):
+    """Keep the new files, unless the timer has expired."""
+    return {"confirmed": login_rollback.cancel(module, module.params["token"])}
+
+
+def undo(module):
+    """Restore the previous files."""
+    return {"errors": login_rollback.roll_back(module, module.params["token"])}
+
+
+def main():
+    umask.reset()
+    steps = {"arm": arm, "activate": activate, "confirm": confirm, "undo": undo}
+    module = AnsibleModule(
+        argument_spec={
+            "files": {"type": "list", "elements": "dict"},
+            "reload_sshd": {"type": "bool", "default": False},
+            "new_sudo_member": {"type": "str", "default": ""},
+            "step": {"type": "str", "choices": list(steps)},
+            "paths": {"type": "list", "elements": "str", "default": []},
+            "rollback": {"type": "int", "default": 60},
+            "token": {"type": "str", "default": ""},
+        }
+    )
+    module.exit_json(changed=True, **(steps[module.params["step"]](module) or {}))
+
+
+if __name__ == "__main__":
+    main()
