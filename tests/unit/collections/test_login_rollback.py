@@ -43,7 +43,7 @@ def test_an_unconfirmed_change_is_undone(module, tmp_path, trigger):
     if trigger == "next run":
         login_rollback.roll_back_pending(module)
     else:
-        module.run_command(["/bin/sh", login_rollback.SCRIPT, token if trigger == "timer" else "boot"])
+        module.run_command(["/bin/sh", login_rollback.SCRIPT, token if trigger == "timer" else "files"])
     assert (tmp_path / "it's").read_text() == "old"
     assert [(tmp_path / name).stat().st_mode & 0o777 for name in ("it's", "home")] == [0o440, 0o700]
     assert os.fspath((tmp_path / "link").readlink()) == "elsewhere"
@@ -59,3 +59,12 @@ def test_a_confirmed_change_stays(module, tmp_path):
     login_rollback.roll_back_pending(module)
     assert (tmp_path / "it's").read_text() == (tmp_path / "new").read_text() == "new"
     assert not list((tmp_path / "units").rglob("*.service"))
+
+
+def test_a_file_that_was_never_replaced_is_not_touched(module, tmp_path):
+    """Otherwise its service would be reloaded after a change that was rejected."""
+    path = tmp_path / "config"
+    path.write_text("old")
+    before = path.stat().st_ino
+    login_rollback.roll_back(module, login_rollback.start(module, [str(path)], 60))
+    assert path.stat().st_ino == before

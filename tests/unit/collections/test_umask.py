@@ -8,10 +8,11 @@ import pytest
 from cluster_cli.runs.ansible_settings import BUNDLED_COLLECTIONS
 
 MODULES = BUNDLED_COLLECTIONS / "ansible_collections/cluster/core/plugins/modules"
+PROGRAMS = {path.stem for path in MODULES.glob("*.py") if "def main(" in path.read_text()}
 READ_ONLY = {"node_facts"}
 
 
-@pytest.mark.parametrize("name", sorted({path.stem for path in MODULES.glob("*.py")} - READ_ONLY))
+@pytest.mark.parametrize("name", sorted(PROGRAMS - READ_ONLY))
 def test_a_module_starts_with_the_umask_022(name, monkeypatch):
     def stop(*_, **__):
         raise SystemExit

@@ -75,7 +75,7 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
             expiry = time.monotonic() + seconds
             written = self._write(task_vars)
             if written.get("failed"):
-                self._undo(task_vars, armed["token"], expiry)
+                self._step(task_vars, "undo", token=armed["token"], reload_sshd=False)
                 return written
             logins = self._logins(task_vars, armed, routes)
             problem = self._activate(task_vars) or test_logins(logins, environment, expiry - seconds / 2)

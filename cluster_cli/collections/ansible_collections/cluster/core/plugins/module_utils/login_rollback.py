@@ -26,13 +26,14 @@ Conflicts=shutdown.target
 
 [Service]
 Type=oneshot
-ExecStart=/bin/sh {SCRIPT} boot
+ExecStart=/bin/sh {SCRIPT} files
 
 [Install]
 WantedBy=sysinit.target
 """
 # A mount point, such as /etc/hosts in a container, cannot be replaced, so it is written in place.
 RESTORE_FUNCTION = """restore() {
+  cmp -s "$1" "$2" && [ "$(stat -c %f:%u:%g "$1")" = "$(stat -c %f:%u:%g "$2")" ] && return
   cp -aT --remove-destination "$1" "$2.cluster-old" && mv -fT "$2.cluster-old" "$2" && return
   rm -f "$2.cluster-old"; cat "$1" >"$2"
 }"""
@@ -41,13 +42,13 @@ RELOAD_SSHD = "systemctl reload ssh || { systemctl reset-failed ssh; systemctl r
 
 def rollback_script(commands, reload_sshd):
     """Return the rollback script. It continues after errors, because a partial rollback could block logins."""
-    return f"""# usage: sh go-back TOKEN|now|boot
+    return f"""# usage: sh go-back TOKEN|now|files    With `files`, sshd is not reloaded.
 exec 9>{LOCK}
 flock 9
-[ "$1" = now ] || [ "$1" = boot ] || [ "$(cat {TOKEN} 2>/dev/null)" = "$1" ] || exit 0
+[ "$1" = now ] || [ "$1" = files ] || [ "$(cat {TOKEN} 2>/dev/null)" = "$1" ] || exit 0
 {RESTORE_FUNCTION}
 {chr(10).join(commands)}
-[ "$1" = boot ] || {RELOAD_SSHD if reload_sshd else ":"}
+[ "$1" = files ] || {RELOAD_SSHD if reload_sshd else ":"}
 rm -f {TOKEN} {" ".join(rollback_timer.boot_files(UNIT))}
 echo 'The new settings of SSH and sudo were not confirmed. The previous ones are restored.'
 """
@@ -105,9 +106,9 @@ def cancel(module, token):
     return True
 
 
-def roll_back(module, token):
+def roll_back(module, token, *, reload_sshd=True):
     """Restore the previous files now, even if the timer has already done so. Return the errors of the script."""
-    rc, out, err = module.run_command(["/bin/sh", SCRIPT, "now"])
+    rc, out, err = module.run_command(["/bin/sh", SCRIPT, "now" if reload_sshd else "files"])
     rollback_timer.stop(module, f"{UNIT}-{token}")
     return err.strip()
 

@@ -110,7 +110,8 @@ def confirm(module):
 
 def undo(module):
     """Restore the previous files."""
-    return {"errors": login_rollback.roll_back(module, module.params["token"])}
+    params = module.params
+    return {"errors": login_rollback.roll_back(module, params["token"], reload_sshd=params["reload_sshd"])}
 
 
 def main():
