@@ -203,3 +203,18 @@ def test_a_failed_handover_is_reported_and_does_not_prevent_the_restart(node: No
     service.change("restart")
     assert node.calls[-1] == "restart"
     assert service.note == "web was restarted although no other node took over: refused"
+
+
+def test_a_failure_has_the_error_line_of_the_log(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    lines = ["open ca.pem: permission denied", *(f"reading {letter}" for letter in "abcdefghijklmnopqrstuvwxyz")]
+    run_command, failures = node.run_command, []
+
+    def with_journal(command: str | list[str], **_: Any) -> tuple[int, str, str]:
+        if command[0] != "journalctl":
+            return run_command(command)
+        return 0, "\n".join(lines[-int(command[command.index("-n") + 1]) :]), ""
+
+    monkeypatch.setattr(node, "run_command", with_journal)
+    monkeypatch.setattr(node, "fail_json", lambda **result: failures.append(result))
+    node.change("bad")
+    assert lines[0] in failures[0]["journal"]

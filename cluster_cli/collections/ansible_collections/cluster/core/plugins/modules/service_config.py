@@ -13,6 +13,7 @@ from ansible_collections.cluster.core.plugins.module_utils.systemctl import (
     WITHOUT_SYSV,
     start_time,
     systemctl,
+    unit_log,
     unit_state,
 )
 from ansible_collections.cluster.core.plugins.module_utils.unit_comments import UNIT_FOLDER
@@ -313,13 +314,6 @@ class Service:
         """Return whether the service has stopped, for example because its old configuration was invalid."""
         return self.module.run_command(["systemctl", "is-active", "--quiet", self.name])[0] != 0
 
-    def journal(self):
-        """Return the last journal lines of the unit."""
-        rc, out, err = self.module.run_command(
-            ["journalctl", "-u", self.name, "-n", "15", "--no-pager", "-o", "cat"]
-        )
-        return out.strip()
-
     def health_check(self, command):
         """Return a health check of the service that uses this command."""
         params = self.params
@@ -345,7 +339,7 @@ class Service:
         if not error and (problem := self.wait_until_healthy(working, old_process_passes)):
             error = f"{self.name} is not healthy {self.params['timeout']} s after `systemctl {action}`: {problem}"
         if error:
-            journal = self.journal()
+            journal = unit_log(self.module, self.name)
             undo_message = (
                 self.undo(action, old_health, problem_before, working) if action in DISRUPTIVE_ACTIONS else ""
             )
