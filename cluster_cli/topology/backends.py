@@ -89,8 +89,9 @@ class Backend(Model):
     config: ConfigLines | None = Field(
         default=None,
         description="Your own configuration lines for the backend. They are added to the backend's section of "
-        "haproxy.cfg, or to the `location` blocks of nginx.conf that forward to the backend. haproxy or nginx "
-        "checks the lines before they are used.",
+        "haproxy.cfg, or to the `location` blocks of nginx.conf that forward to the backend. With nginx, a "
+        "`proxy_set_header` replaces the cluster's header of the same name. haproxy or nginx checks the lines "
+        "before they are used.",
     )
 
     @property

@@ -62,6 +62,11 @@ class Route(Model):
         description="Path prefixes that the route matches. For example, `/api` matches `/api` and `/api/v1`, but "
         "not `/apis`. Default: all paths.",
     )
+    whole_segments: bool = Field(
+        default=True,
+        description="Whether `paths` match only whole segments. If false, `/api` also matches `/apis` and "
+        "`/api.php`, as a `location` of nginx does.",
+    )
     backend: Name = Field(description="Backend that receives the requests.")
 
 
@@ -103,6 +108,11 @@ class Frontend(Model):
         default=False,
         description="Whether clients are other proxies that begin each connection with the PROXY protocol. "
         "If true, connections without a PROXY header are refused.",
+    )
+    forwarded_headers: bool = Field(
+        default=True,
+        description="Whether the load balancer adds the client's address to `X-Forwarded-For`, and sets "
+        "`X-Forwarded-Proto`. If false, servers get these headers as the client sent them. Only in mode `http`.",
     )
     config: ConfigLines | None = Field(
         default=None,

@@ -25,6 +25,8 @@ def show_adopted(adopted: AdoptResult, path: Path) -> None:
     for (file, line, text, reason), nodes in group_by_line(adopted.notes).items():
         location = f"{file}:{line}" if line else file
         click.echo(f"{', '.join(nodes)}:{location}: {text}\n    {reason}")
+    for name, defaults in adopted.defaults.items():
+        click.echo("\n    ".join([f"load balancer {name} has other defaults than before:", *defaults]))
     click.echo(f"written: {path}")
     for problem in adopted.problems:
         click.echo(f"{path}:{problem.partition(':')[2]}", err=True)

@@ -1,12 +1,13 @@
 """Write a topology file for existing machines, without changing them."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import Any
 
 from cluster_cli.contract.connection import NO_PATHS
+from cluster_cli.operations.adopt.defaults import changed_defaults
 from cluster_cli.operations.adopt.machines import Machine, read_machines
 from cluster_cli.operations.adopt.source import ReviewNote
 from cluster_cli.operations.adopt.topology import Draft, draft_topology
@@ -31,11 +32,13 @@ class AdoptResult:
         text: The text of the topology file.
         notes: The configuration lines for the user to review, mostly because the topology does not express them.
         problems: The validation errors of the topology.
+        defaults: For each load balancer, the behavior that changes because the cluster has other defaults.
     """
 
     text: str
     notes: tuple[ReviewNote, ...]
     problems: tuple[str, ...] = ()
+    defaults: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
 
 def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None) -> AdoptResult:
@@ -48,7 +51,8 @@ def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None
         parse(topology_text(topology_draft))
     except TopologyError as error:
         problems = tuple(error.rows)
-    return AdoptResult(topology_text(topology_draft), notes, problems)
+    defaults = dict(changed_defaults(topology_draft.document))
+    return AdoptResult(topology_text(topology_draft), notes, problems, defaults)
 
 
 def adopt_from_inventory(name: str, inventory: Path, selection: Sequence[str]) -> AdoptResult:

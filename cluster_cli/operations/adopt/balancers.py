@@ -17,8 +17,8 @@ NEEDS_SECOND_NODE = "a virtual IP needs a second node; also pass that machine to
 NO_BALANCER = "a virtual IP must belong to a load balancer, but this machine has none"
 ONE_ENGINE = "a node can run only one load balancer, and this node already runs haproxy"
 HSTS_NOTE = (
-    "with `redirect`, port 443 sends an HSTS header, so browsers refuse plain HTTP for half a year; "
-    "to avoid that, redirect in `config`"
+    "with `redirect`, the status is 308, and port 443 sends an HSTS header, so browsers refuse plain HTTP for "
+    "half a year; to avoid that, redirect in `config`"
 )
 ONLY_IPV4 = "the frontends listen only on IPv4; for clients that use IPv6, see docs/how-to/networks.md"
 
@@ -33,7 +33,7 @@ def find_balancer(machine: Machine, nodes: Mapping[str, str], shared_ips: Sequen
     files, units = machine.configuration["files"], machine.services["units"]
     haproxy, nginx, addresses = None, None, Addresses(machine.name, nodes, shared_ips)
     if units.get("haproxy"):
-        haproxy = haproxy_balancer(files["haproxy"], addresses, machine.configuration["statuses"])
+        haproxy = haproxy_balancer(files["haproxy"], addresses, machine.configuration["edited"])
     if units.get("nginx"):
         nginx = nginx_balancer(files["nginx"], addresses)
     if haproxy and nginx:

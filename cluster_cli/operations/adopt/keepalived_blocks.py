@@ -1,11 +1,13 @@
 """Parse keepalived's configuration files into blocks (keepalived.conf(5))."""
 
-import shlex
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from cluster_cli.operations.adopt.keepalived_parameters import expand_parameters
 from cluster_cli.operations.adopt.source import SourceLine
+
+WORD = re.compile(r'"([^"]*)"|(\S+)')  # only double quotes join words
 
 
 @dataclass
@@ -18,10 +20,9 @@ class Block:
     children: list["Block"] = field(default_factory=list)
 
     def value(self, name: str, default: str = "") -> str:
-        """Return the value of the setting `name` within the braces."""
-        return next(
-            (child.words[1] for child in self.children if child.words[0] == name and child.words[1:]), default
-        )
+        """Return the value of the setting `name` within the braces. The last of several lines applies."""
+        values = [child.words[1] for child in self.children if child.words[0] == name and child.words[1:]]
+        return values[-1] if values else default
 
     def has(self, name: str) -> bool:
         """Return whether the setting `name` occurs within the braces."""
@@ -40,7 +41,7 @@ def parse_blocks(node: str, files: Mapping[str, str]) -> list[Block]:
                 elif part == "}":
                     stack = stack[:-1] or [root]
                 else:
-                    words = tuple(shlex.split(part)) if part.count('"') % 2 == 0 else tuple(part.split())
+                    words = tuple(quoted or plain for quoted, plain in WORD.findall(part))
                     stack[-1].children.append(Block(words, part, SourceLine(node, path, number)))
     return root.children
 

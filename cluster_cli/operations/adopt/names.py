@@ -27,9 +27,9 @@ def unique_names(texts: Iterable[str], fallback: str = "main") -> dict[str, str]
 
 
 def replace_names(text: str, names: Mapping[str, str], before: str) -> str:
-    """Return a line in which section names are replaced by their topology names.
+    """Return lines in which section names are replaced by their topology names.
 
     `before` is a regular expression that matches the text in front of a name.
     """
-    pattern = re.compile(rf"(?P<before>{before})(?P<name>[^\s;/:)]+)")
+    pattern = re.compile(rf"(?P<before>{before})(?P<name>[^\s;/:)]+)", re.MULTILINE)
     return pattern.sub(lambda match: match["before"] + names.get(match["name"], match["name"]), text)

@@ -30,7 +30,9 @@ def frontend_vars(
         "accept_proxy": frontend.accept_proxy,
         "config": frontend.config,
     }
-    return {key: value for key, value in variables.items() if value} | tls_vars(owner, balancer, name, frontend)
+    variables = {key: value for key, value in variables.items() if value}
+    headers = {} if frontend.forwarded_headers else {"forwarded_headers": False}
+    return variables | headers | tls_vars(owner, balancer, name, frontend)
 
 
 def rate_limit(frontend: Frontend) -> dict[str, int]:

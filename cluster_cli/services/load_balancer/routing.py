@@ -8,12 +8,21 @@ all paths for its host names, including the paths of less specific hosts.
 """
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from cluster_cli.topology.frontends import Frontend
 
 ANY_HOST = ""  # stands for the host of a route without `hosts`
-Paths = tuple[tuple[str, str], ...]  # (path, backend), the longest path first
+
+
+class Target(NamedTuple):
+    """Where a path leads, and whether it matches only whole segments."""
+
+    backend: str
+    whole_segments: bool
+
+
+Paths = tuple[tuple[str, Target], ...]  # the longest path comes first
 
 
 def host_entries(frontend: Frontend, certificates: Mapping[str, str]) -> list[dict[str, Any]]:
@@ -30,7 +39,7 @@ def host_entries(frontend: Frontend, certificates: Mapping[str, str]) -> list[di
     return [
         {
             "names": sorted(filter(None, names)),
-            "paths": [{"path": path, "backend": backend} for path, backend in host_paths],
+            "paths": [path_entry(path, target) for path, target in host_paths],
             **({"certificate": certificate} if certificate else {}),
         }
         for (_, host_paths, certificate), names in groups.items()
@@ -38,12 +47,22 @@ def host_entries(frontend: Frontend, certificates: Mapping[str, str]) -> list[di
     ]
 
 
-def routes_by_host(frontend: Frontend) -> dict[str, dict[str, str]]:
-    """Return the backends of a frontend's routes by host, then by path."""
-    by_host: dict[str, dict[str, str]] = {}
+def path_entry(path: str, target: Target) -> dict[str, Any]:
+    """Return the role variables of a path."""
+    return {
+        "path": path,
+        "backend": target.backend,
+        **({} if target.whole_segments else {"whole_segments": False}),
+    }
+
+
+def routes_by_host(frontend: Frontend) -> dict[str, dict[str, Target]]:
+    """Return the targets of a frontend's routes by host, then by path."""
+    by_host: dict[str, dict[str, Target]] = {}
     for route in frontend.routes:
+        target = Target(route.backend, route.whole_segments)
         for host in route.hosts or (ANY_HOST,):
-            by_host.setdefault(host.lower(), {}).update(dict.fromkeys(route.paths or ("/",), route.backend))
+            by_host.setdefault(host.lower(), {}).update(dict.fromkeys(route.paths or ("/",), target))
     return by_host
 
 
@@ -60,23 +79,23 @@ def matching_hosts(name: str, candidates: Iterable[str]) -> list[str]:
     return sorted(matches, key=specificity, reverse=True)
 
 
-def paths_for_host(name: str, host_routes: Mapping[str, Mapping[str, str]]) -> Paths:
+def paths_for_host(name: str, host_routes: Mapping[str, Mapping[str, Target]]) -> Paths:
     """Return the paths for a host.
 
     The host also inherits the paths of less specific hosts. A path is not inherited if it equals or lies below a
     path that the host already has.
     """
-    backend_of: dict[str, str] = {}
+    targets: dict[str, Target] = {}
     for host in matching_hosts(name, host_routes):
         inherited = {
-            path: backend
-            for path, backend in host_routes[host].items()
-            if not any(is_below(path, prefix) for prefix in backend_of)
+            path: target
+            for path, target in host_routes[host].items()
+            if not any(is_below(path, prefix, own.whole_segments) for prefix, own in targets.items())
         }
-        backend_of |= inherited
-    return tuple(sorted(backend_of.items(), key=lambda row: (-len(row[0]), row[0])))
+        targets |= inherited
+    return tuple(sorted(targets.items(), key=lambda row: (-len(row[0]), row[0])))
 
 
-def is_below(path: str, other: str) -> bool:
-    """Return whether `path` equals `other` or lies below it. Only whole path segments are compared."""
-    return path == other or path.startswith(other if other.endswith("/") else f"{other}/")
+def is_below(path: str, other: str, whole_segments: bool) -> bool:
+    """Return whether `path` equals `other` or lies below it."""
+    return path == other or path.startswith(f"{other}/" if whole_segments and other[-1] != "/" else other)

@@ -127,6 +127,8 @@ load_balancers:
         # routes: # the route with the most specific host and path applies
         #   - {hosts: [api.example.com, "*.api.example.com"], backend: api}
         #   - {paths: [/api], backend: api}
+        #   - {paths: [/v2], whole_segments: false, backend: api} # also matches /v2.php
+        # forwarded_headers: false # do not set X-Forwarded-For and X-Forwarded-Proto
         # limit: 100/10s # the rate limit for each client; further requests get status 429
         # config: | # your own lines for this frontend
         #   http-request deny if { path_beg /internal }

@@ -50,6 +50,9 @@ argument_specs:
                     type: str
                     required: true
                     description: Path prefix. It matches this path and all paths below it.
+                  whole_segments:
+                    type: bool
+                    description: If false, the prefix also matches longer names, as /api does /apis. True if omitted.
                   backend:
                     type: str
                     required: true
@@ -66,6 +69,9 @@ argument_specs:
                 type: int
                 required: true
                 description: Length of the period in milliseconds.
+          forwarded_headers:
+            type: bool
+            description: Whether X-Forwarded-For and X-Forwarded-Proto are set. True if omitted.
           accept_proxy:
             type: bool
             description: Whether each connection must begin with a PROXY protocol header.

@@ -20,6 +20,7 @@ from cluster_cli.commands.show.drill import drill_results
 from cluster_cli.commands.show.forecast import forecast_text
 from cluster_cli.contract.connection import Access
 from cluster_cli.operations.adopt.adopt import AdoptResult
+from cluster_cli.operations.adopt.defaults import changed_defaults
 from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 from cluster_cli.operations.bench.load import Load
 from cluster_cli.operations.bench.result import DRAIN, NORMAL, RELOAD, Measurement
@@ -163,7 +164,8 @@ def test_the_sample_of_adopt_is_current(capsys: pytest.CaptureFixture[str]) -> N
     reason = documented.splitlines()[1].strip()
     lines = (SourceLine(node, "/etc/keepalived/keepalived.conf", 12) for node in ("edge1", "edge2"))
     skipped = tuple(ReviewNote(line, "authentication", reason) for line in lines)
-    show_adopted(AdoptResult("", skipped), Path("office/topology.yml"))
+    defaults = dict(changed_defaults({"load_balancers": {"edge": {"frontends": {}}}}))
+    show_adopted(AdoptResult("", skipped, (), defaults), Path("office/topology.yml"))
     assert capsys.readouterr().out == documented
     assert reason in (ROOT / "cluster_cli/operations/adopt/keepalived.py").read_text(encoding="utf-8")
 

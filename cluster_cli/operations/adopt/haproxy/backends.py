@@ -1,13 +1,17 @@
 """Convert haproxy backends to topology backends."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from cluster_cli.operations.adopt.haproxy.covered import lines_to_copy
+from cluster_cli.operations.adopt.haproxy.covered import lines_to_copy, secret_warnings
 from cluster_cli.operations.adopt.haproxy.lines import (
+    BEFORE_BACKEND_NAME,
+    TWO_SIDED_SETTINGS,
     config_field,
     inherited_lines,
     is_backend_setting,
+    mentioned_words,
     sources_of,
 )
 from cluster_cli.operations.adopt.haproxy.sections import Line, Section
@@ -16,10 +20,10 @@ from cluster_cli.operations.adopt.haproxy.servers import (
     check_timing,
     convert_duration,
     is_host,
-    parse_server,
+    parse_servers,
     server_entries,
 )
-from cluster_cli.operations.adopt.names import unique_names
+from cluster_cli.operations.adopt.names import replace_names, unique_names
 from cluster_cli.operations.adopt.source import CopyError, ReviewNote, Sourced
 
 BALANCE_ALGORITHMS = ("roundrobin", "leastconn", "source")
@@ -27,27 +31,33 @@ MAX_RETRIES = 10
 
 
 def convert_backends(
-    proxies: Sequence[Section], nodes: Mapping[str, str], statuses: Mapping[str, int], notes: list[ReviewNote]
+    proxies: Sequence[Section], copied: Sequence[Section], nodes: Mapping[str, str], notes: list[ReviewNote]
 ) -> tuple[dict[str, str], dict[str, Any]]:
-    """Convert all backends that a topology can express.
+    """Convert all backends that a topology can express, except those in `copied`.
 
     Returns:
         The topology name for each original backend name, and the converted backends by their topology names.
     """
     sections = [section for section in proxies if section.kind != "frontend"]
+    inherited = [set(inherited_lines(item, for_backend=False)) for item in proxies if item.kind != "backend"]
+    in_all_frontends = set.intersection(*inherited)
     names, backends = unique_names((section.name for section in sections), "backend"), {}
     referenced, has_dynamic_names = referenced_backends(proxies)
-    for section in sections:
+    for section in (section for section in sections if section not in copied):
         try:
             if has_dynamic_names and (section.name not in referenced or names[section.name] != section.name):
                 raise CopyError("a rule computes backend names from the request")
-            backends[names[section.name]] = convert_backend(section, nodes, statuses.get(section.name), notes)
+            backends[names[section.name]] = convert_backend(backend_part(section, in_all_frontends), nodes, notes)
         except CopyError as error:
             if section.kind == "backend":
                 notes.append(
                     ReviewNote(section.source, f"backend {section.name}", f"it is copied as it is: {error}")
                 )
-    return {old: new for old, new in names.items() if new in backends}, backends
+    names = {old: new for old, new in names.items() if new in backends}
+    for fields in (fields for fields in backends.values() if "config" in fields):
+        text = replace_names(fields["config"].value, names, BEFORE_BACKEND_NAME)
+        fields["config"] = replace(fields["config"], value=text)
+    return names, backends
 
 
 def referenced_backends(proxies: Sequence[Section]) -> tuple[set[str], bool]:
@@ -60,19 +70,16 @@ def referenced_backends(proxies: Sequence[Section]) -> tuple[set[str], bool]:
     return names, any("%[" in name for name in names)
 
 
-def convert_backend(
-    section: Section, nodes: Mapping[str, str], status: int | None, all_notes: list[ReviewNote]
-) -> dict[str, Any]:
-    """Convert a section to a backend of the topology. Raises CopyError if a topology cannot express it.
+def convert_backend(section: Section, nodes: Mapping[str, str], all_notes: list[ReviewNote]) -> dict[str, Any]:
+    """Convert a result of `backend_part` to a backend. Raises CopyError if a topology cannot express it.
 
     Args:
         nodes: The node name for each IP address.
-        status: The HTTP status of the backend's last health check.
         all_notes: Receives the configuration lines that the user must review.
     """
-    section, notes = backend_part(section), list[ReviewNote]()
+    servers = list(parse_servers(section.lines))
     defaults = section.pop_all("default-server")
-    servers = [parse_server(line, defaults) for line in section.pop_all("server")]
+    notes = secret_warnings([*defaults, *section.pop_all("server")])
     if not servers or not all(is_host(item.address) for item in servers):
         raise CopyError("a server's address is not an IP address or host name" if servers else "it has no servers")
     port = servers[0].port
@@ -97,24 +104,41 @@ def convert_backend(
         ),
         **timeout_fields(section, "tcp" if is_tcp else "http"),
     }
-    balance_lines = [balance] if balance and not is_supported_balance(balance) else []
-    fields["check"], check_lines = health_check(section, servers, status)
-    lines = [*balance_lines, *check_lines, *lines_to_copy(section.lines, notes)]
+    # haproxy sends a request again after `timeout server` only if `retry-on` says so.
+    fields |= {"retry_timeouts": False} if "server_timeout" in fields else {}
+    fields["check"] = health_check(section, servers)
+    lines = [
+        *([balance] if balance and not is_supported_balance(balance) else []),
+        *lines_to_copy(section.lines, notes),
+    ]
+    if balance and balance.words[1:] == ("source",) and not section.has("hash-type"):
+        # The cluster's consistent hashing would move the clients to other servers.
+        lines.append(replace(balance, text="hash-type map-based"))
     all_notes += notes
     return fields | config_field(lines, [line.text for line in lines])
 
 
-def backend_part(section: Section) -> Section:
+def backend_part(section: Section, in_all_frontends: Collection[Line]) -> Section:
     """Return a copy of a section with only its backend settings, including those inherited from `defaults`.
 
-    A `listen` section also has frontend settings, which are dropped.
+    A `listen` section also has frontend settings, which are dropped. An inherited setting that works on both sides
+    is left to the frontends if they all inherit it too.
     """
     copy, is_listen = section.copy(), section.kind == "listen"
-    backend_lines = [
-        line for line in section.lines if not is_listen or is_backend_setting(line) or line.starts_with("mode")
+    own = [line for line in section.lines if not is_listen or is_backend_setting(line) or line.starts_with("mode")]
+    acls = [
+        line
+        for line in section.lines
+        if is_listen and line.starts_with("acl") and line.words[1] in mentioned_words(own)
     ]
     mode = [line for line in section.inherited if line.starts_with("mode") and not section.has("mode")]
-    copy.lines, copy.inherited = [*mode, *inherited_lines(section, for_backend=True), *backend_lines], []
+    two_sided = [
+        line
+        for line in inherited_lines(section, for_backend=False)
+        if not is_listen and " ".join(line.words).startswith(TWO_SIDED_SETTINGS)
+        if line not in in_all_frontends
+    ]
+    copy.lines, copy.inherited = [*mode, *two_sided, *inherited_lines(section, for_backend=True), *acls, *own], []
     return copy
 
 
@@ -143,36 +167,13 @@ def timeout_fields(section: Section, mode: str) -> dict[str, Any]:
     return {field: Sourced(convert_duration(line.words[2]), line.source) for field, line in lines.items() if line}
 
 
-def health_check(section: Section, servers: list[Server], status: int | None) -> tuple[dict[str, Any], list[Line]]:
-    """Return the topology's health check, and the haproxy lines to copy if the topology cannot express the check.
+def health_check(section: Section, servers: list[Server]) -> dict[str, Any]:
+    """Return the type and the timing of a backend's health check.
 
-    Without `http-check expect`, haproxy accepts all statuses from 200 to 399, but a topology expects exactly one.
-    In that case, the topology gets `status`: the HTTP status that the backend returned in its last health check.
+    The lines of an HTTP check are copied to `config`, and the type is `tcp`. The topology's HTTP check would send
+    another method, version or Host header, and would accept only one status.
     """
-    request, rules = section.pop_last("option", "httpchk"), section.pop_all("http-check")
     timeout_line = section.pop_last("timeout", "check")
     if not any(item.settings.get("check") for item in servers):
-        return {"type": "none"}, []
-    timing_fields = check_timing(servers, timeout_line)
-    if request is None:
-        return {"type": "tcp", **timing_fields}, rules
-    expected = [rule for rule in rules if rule.words[1:3] == ("expect", "status") and len(rule.words) == 4]
-    code = expected[-1].words[3] if expected else str(status or "")
-    if len(rules) > len(expected) or not code.isdigit() or not is_simple_request(request):
-        return {"type": "tcp", **timing_fields}, [request, *rules]
-    path = next((word for word in request.words[2:] if word.startswith("/")), "/")
-    expect_field = {"expect": int(code)} if code != "200" else {}
-    return {
-        "type": "http",
-        "path": Sourced(path, request.source, sources_of(expected)),
-        **expect_field,
-        **timing_fields,
-    }, []
-
-
-def is_simple_request(request: Line) -> bool:
-    """Return whether a health check only requests a page, without headers such as `Host`."""
-    words = request.words[2:]
-    return words[2:] in ((), ("HTTP/1.0",), ("HTTP/1.1",)) and (
-        len(words) < 2 or words[0] in ("GET", "HEAD", "OPTIONS")
-    )
+        return {"type": "none"}
+    return {"type": "tcp", **check_timing(servers, timeout_line)}

@@ -16,6 +16,7 @@ from cluster_cli.operations.adopt.haproxy.general import (
     convert_statistics,
     is_statistics,
 )
+from cluster_cli.operations.adopt.haproxy.obstacles import sections_to_copy
 from cluster_cli.operations.adopt.haproxy.sections import PROXY_KINDS, Section, parse_sections
 from cluster_cli.operations.adopt.listening import Addresses, is_local
 from cluster_cli.operations.adopt.names import unique_names
@@ -31,26 +32,30 @@ from cluster_cli.operations.adopt.source import (
 )
 
 NOT_CONVERTED = "it is not in the topology: there is no field for it, or it has no effect"
+COPIED = "it is copied as it is: "
 PORTS_NOT_OPENED = "the firewall does not open these ports; add them to `firewall.open`"
 
 
 def haproxy_balancer(
-    files: Mapping[str, str], addresses: Addresses, statuses: Mapping[str, int]
+    files: Mapping[str, str], addresses: Addresses, edited_files: Collection[str] = ()
 ) -> Balancer | None:
     """Convert haproxy's configuration to a load balancer. Return None if it has no frontend.
 
-    `statuses` has the HTTP status of the last health check of each backend.
+    `edited_files` has the paths of the files of the haproxy package that somebody has edited.
     """
-    sections, notes = parse_sections(addresses.node, files)
+    sections, notes = parse_sections(addresses.node, files, edited_files)
     statistics_pages = [section for section in sections if section.kind in PROXY_KINDS and is_statistics(section)]
     proxies = [section for section in sections if section.kind in PROXY_KINDS and section not in statistics_pages]
     if all(section.kind == "backend" for section in proxies):
         return None
     timeout_fields = client_timeout(sections)
-    names, backends = convert_backends(proxies, addresses.nodes, statuses, notes)
-    context = frontend_context(proxies, names, addresses, strip_sources(timeout_fields.get("client_timeout", "")))
-    frontend_fields, copied, omitted = convert_all_frontends(proxies, context, notes)
-    copied += [section for section in proxies if section.kind == "backend" and section.name not in names]
+    copied = []
+    for section, reason in sections_to_copy(sections):
+        if section not in statistics_pages:
+            copied.append(section)
+            notes.append(ReviewNote(section.source, f"{section.kind} {section.name}", f"{COPIED}{reason}"))
+    timeout = strip_sources(timeout_fields.get("client_timeout", ""))
+    names, backends, frontend_fields, copied, omitted = convert_proxies(proxies, copied, addresses, timeout, notes)
     settings = {
         "frontends": frontend_fields,
         "backends": backends,
@@ -67,13 +72,36 @@ def haproxy_balancer(
     return Balancer(addresses.node, settings, notes, ports_to_open(copied, frontend_fields, notes))
 
 
-def frontend_context(
-    proxies: Sequence[Section], names: Mapping[str, str], addresses: Addresses, client_timeout: str
-) -> FrontendContext:
-    """Return the context for converting frontends. `names` maps original backend names to topology names."""
+def convert_proxies(
+    proxies: Sequence[Section],
+    copied: Sequence[Section],
+    addresses: Addresses,
+    timeout: str,
+    all_notes: list[ReviewNote],
+) -> tuple[dict[str, str], dict[str, Any], dict[str, Any], list[Section], list[Section]]:
+    """Convert the sections that are not in `copied`. `timeout` is the client timeout of the load balancer.
+
+    Returns:
+        The topology name for each original backend name, the backends, the frontends, all sections that must be
+        copied to `config`, and the sections that are omitted.
+    """
+    notes: list[ReviewNote] = []
+    names, backends = convert_backends(proxies, copied, addresses.nodes, notes)
+    frontends = [section for section in proxies if section.kind != "backend" and section not in copied]
+    http_backends = [name for name, fields in backends.items() if "mode" not in fields]
     frontend_names = unique_names((section.name for section in proxies if section.kind != "backend"), "web")
-    context = FrontendContext(names, frontend_names, addresses, "", client_timeout)
-    return replace(context, https_frontend=find_https_frontend(convert_all_frontends(proxies, context, [])[0]))
+    context = FrontendContext(names, http_backends, frontend_names, addresses, "", timeout)
+    context = replace(
+        context, https_frontend=find_https_frontend(convert_all_frontends(frontends, context, [])[0])
+    )
+    frontend_fields, refused, omitted = convert_all_frontends(frontends, context, notes)
+    # A copied `listen` section is a backend too, so its converted backend must go.
+    if listens := [section for section in refused if section.kind == "listen" and section.name in names]:
+        all_notes += [note for note in notes if note.source in [section.source for section in listens]]
+        return convert_proxies(proxies, [*copied, *listens], addresses, timeout, all_notes)
+    all_notes += notes
+    refused += [section for section in proxies if section.kind == "backend" and section.name not in names]
+    return names, backends, frontend_fields, [item for item in proxies if item in (*copied, *refused)], omitted
 
 
 def global_fields(
@@ -101,18 +129,18 @@ def global_fields(
 
 
 def convert_all_frontends(
-    proxies: Sequence[Section], context: FrontendContext, notes: list[ReviewNote]
+    sections: Sequence[Section], context: FrontendContext, notes: list[ReviewNote]
 ) -> tuple[dict[str, Any], list[Section], list[Section]]:
     """Return the frontends, the sections that must be copied to `config`, and the sections that are omitted."""
     converted: dict[str, Any] = {}
     copied, omitted = list[Section](), list[Section]()
-    for section in (proxy for proxy in proxies if proxy.kind != "backend"):
+    for section in sections:
         title = f"{section.kind} {section.name}"
         try:
             converted |= convert_frontends(section, context, notes)
         except CopyError as error:
             copied.append(section)
-            notes.append(ReviewNote(section.source, title, f"it is copied as it is: {error}"))
+            notes.append(ReviewNote(section.source, title, f"{COPIED}{error}"))
         except OmitError as error:
             omitted.append(section)
             notes.append(ReviewNote(section.source, title, f"it is left out: {error}"))

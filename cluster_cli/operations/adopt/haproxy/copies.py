@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
+from cluster_cli.operations.adopt.haproxy.conditions import Conditions, with_directives
 from cluster_cli.operations.adopt.haproxy.covered import (
     PASSWORD_NOT_COPIED,
     STATISTICS_ADVICE,
@@ -25,26 +26,26 @@ def copy_sections(
         names: The topology name for each original backend name.
         used: The lines that other parts of the topology already express.
     """
-    last_defaults = None
+    last_defaults, count = None, 0
     for section in sections:
         if any(has_password(line) for line in without_statistics(section, section.lines)):
             notes += [ReviewNote(line.source, line.words[0], PASSWORD_NOT_COPIED) for line in section.lines]
             continue
         defaults = without_statistics(section, section.inherited)
-        if section.kind in PROXY_KINDS and defaults and (section.template, defaults) != last_defaults:
-            last_defaults = section.template, defaults
+        if section.kind in PROXY_KINDS and defaults != last_defaults:
+            last_defaults, count = defaults, count + 1
             new_sources = () if {*sources_of(defaults)} & {*used} else sources_of(defaults)
-            yield Sourced(
-                section_text(f"defaults {section.template}", defaults, names), section.source, new_sources
-            )
+            notes += secret_warnings(defaults)
+            # Rules are allowed only in a `defaults` section with a name, and the names must differ.
+            header = f"defaults {section.template}-{count}" if section.template else "defaults"
+            yield Sourced(section_text(header, (), defaults, names), section.source, new_sources)
         lines = without_statistics(section, section.lines)
         notes += [
             ReviewNote(line.source, "stats", STATISTICS_ADVICE) for line in section.lines if line not in lines
         ]
         notes += secret_warnings(lines)
-        template = f" from {section.template}" if section.template else ""
-        header = f"{section.kind} {section.name}".strip() + template
-        yield Sourced(section_text(header, lines, names), section.source, sources_of(lines))
+        header = f"{section.kind} {section.name}".strip()
+        yield Sourced(section_text(header, section.conditions, lines, names), section.source, sources_of(lines))
 
 
 def without_statistics(section: Section, lines: Iterable[Line]) -> list[Line]:
@@ -52,6 +53,7 @@ def without_statistics(section: Section, lines: Iterable[Line]) -> list[Line]:
     return [line for line in lines if section.kind not in PROXY_KINDS or line.words[0] != "stats"]
 
 
-def section_text(header: str, lines: Iterable[Line], names: Mapping[str, str]) -> str:
-    """Return the text of a section, with the backends renamed to their topology names."""
-    return "\n  ".join([header.strip(), *(replace_names(line.text, names, BEFORE_BACKEND_NAME) for line in lines)])
+def section_text(header: str, conditions: Conditions, lines: Iterable[Line], names: Mapping[str, str]) -> str:
+    """Return the text of a section, with the backends renamed. `conditions` are those of the header."""
+    body = ((replace_names(line.text, names, BEFORE_BACKEND_NAME), line.conditions) for line in lines)
+    return "\n  ".join(with_directives([(header, conditions), *body]))

@@ -1,11 +1,13 @@
 """Find the lines of haproxy's configuration that need not be copied, and those that the user must review.
 
 A line need not be copied if `cluster` applies the same setting anyway. Such a line is called "covered". The whole
-line must match: `option forwardfor` is covered, but `option forwardfor except 10.0.0.9` is not.
+line must match: `retries 3` is covered, but `retries 5` is not.
 """
 
+import re
 from collections.abc import Iterable
 
+from cluster_cli.operations.adopt.haproxy.lines import setting_name
 from cluster_cli.operations.adopt.haproxy.sections import Line
 from cluster_cli.operations.adopt.source import ReviewNote
 
@@ -22,11 +24,13 @@ COVERED_GLOBAL_LINES = {
 }
 COVERED_PROXY_LINES = {
     *("log global", "mode http", "mode tcp", "option httplog", "option tcplog", "option dontlognull"),
-    *("option dontlog-normal", "option forwardfor", "option http-no-delay", "option http-keep-alive"),
+    *("option dontlog-normal", "option http-no-delay", "option http-keep-alive"),
     *("option redispatch", "option redispatch 1", "option tcpka", "option clitcpka", "option srvtcpka"),
     *("timeout http-request 10s", "timeout http-keep-alive 10s", "timeout queue 10s", "retries 3"),
 }
-PACKAGED_ERROR_PAGES = "/etc/haproxy/errors/"
+PACKAGED_ERROR_PAGES = {
+    f"errorfile {code} /etc/haproxy/errors/{code}.http" for code in (400, 403, 408, 500, 502, 503, 504)
+}
 STATISTICS_ADVICE = (
     "the cluster has its own statistics page; see `stats`. For its password, run `cluster secrets show`"
 )
@@ -41,7 +45,19 @@ ADVICE = {
     "id": "the cluster assigns the IDs of frontends and backends",
 } | dict.fromkeys(("chroot", "user", "group", "uid", "gid", "pidfile", "nbproc", "localpeer"), PROCESS_ADVICE)
 PASSWORD_KEYWORDS = ("insecure-password", "stats auth", "auth_pass")
-SECRET_KEYWORDS = ("authorization", "api-key", "apikey", "token", "secret", "passw", "credential")
+SECRET_KEYWORDS = (
+    "authorization",
+    "api-key",
+    "apikey",
+    "token",
+    "secret",
+    "passw",
+    "credential",
+    "bearer",
+    "cookie-key",
+)
+# Matches a login that a health check sends, and a password in a URL.
+LOGIN = re.compile(r"\b(send|send-lf|agent-send)\s.*\b(auth|login|pass)\b|\bsend-binary|://[^/\s]+:[^/\s]+@")
 PASSWORD_NOT_COPIED = (
     "passwords are not copied. Add the section to `config` with hashes: `user NAME password HASH`, see mkpasswd(1)"
 )
@@ -51,8 +67,10 @@ MAY_HAVE_SECRET = "the line is copied to the topology; remove any secret from it
 def is_covered(line: Line) -> bool:
     """Return whether `cluster` applies the same setting anyway."""
     text = " ".join(line.words)
+    if line.conditions:
+        return False
     if line.words[0] == "errorfile":
-        return line.words[-1].startswith(PACKAGED_ERROR_PAGES)
+        return text in PACKAGED_ERROR_PAGES and not line.names_edited_file
     # A cipher list is covered if it includes all ciphers in CIPHERS. It may have more, as the default list of the
     # haproxy package does.
     if line.words[0] in CIPHERS:
@@ -78,7 +96,13 @@ def has_password(line: Line) -> bool:
 
 def lines_to_copy(lines: Iterable[Line], notes: list[ReviewNote]) -> list[Line]:
     """Return the lines that must be copied to `config`. Add a review note for each line that cannot be copied."""
-    uncovered = [line for line in lines if not is_covered(line)]
+    uncovered, settings = list[Line](), set[tuple[str, ...]]()
+    for line in lines:
+        # A covered line is needed if it overrides an earlier line that is copied.
+        overrides = line.words[0] != "log" and setting_name(line) in settings
+        if overrides or not is_covered(line):
+            uncovered.append(line)
+            settings.add(setting_name(line))
     notes += [
         ReviewNote(line.source, display_text(line), reason) for line in uncovered if (reason := advice_for(line))
     ]
@@ -89,7 +113,8 @@ def lines_to_copy(lines: Iterable[Line], notes: list[ReviewNote]) -> list[Line]:
 
 def may_have_secret(line: Line) -> bool:
     """Return whether a line is likely to contain a secret."""
-    return has_password(line) or any(word in line.text.lower() for word in SECRET_KEYWORDS)
+    text = re.sub(r"\\[rn]", " ", line.text.lower())
+    return has_password(line) or any(word in text for word in SECRET_KEYWORDS) or bool(LOGIN.search(text))
 
 
 def display_text(line: Line) -> str:

@@ -1,6 +1,6 @@
 """Convert haproxy frontends to topology frontends."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -20,7 +20,8 @@ from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.names import replace_names
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, Sourced
 
-HTTPS_PORT = 443
+HTTP_PORT, HTTPS_PORT = 80, 443
+WIDER_ROUTE = "its route also matches the host name with a port, with a final dot, and in upper case"
 # These rules can act on a request before it is redirected to HTTPS. If a section has such a rule, its redirect is
 # therefore copied to `config` with the other lines, instead of becoming the topology field `redirect`.
 EARLY_RULES = ("http-request", "redirect", "tcp-request", "use_backend")
@@ -34,6 +35,7 @@ class FrontendContext:
 
     Attributes:
         backends: The topology name for each original backend name.
+        http_backends: The topology names of the backends in mode http.
         frontends: The topology name for each original frontend name.
         addresses: The addresses of the machine.
         https_frontend: The name of the HTTPS frontend that redirects can point to, or "" if there is none.
@@ -41,6 +43,7 @@ class FrontendContext:
     """
 
     backends: Mapping[str, str]
+    http_backends: Collection[str]
     frontends: Mapping[str, str]
     addresses: Addresses
     https_frontend: str
@@ -59,9 +62,15 @@ def convert_frontends(
         raise CopyError("a frontend needs a single port in each `bind` line")
     if section.kind == "listen" and section.has("stick-table") and tracks_clients(section):
         raise CopyError("its `stick-table` is used by rules that track clients")
+    if section.kind == "frontend" and section.has("stick-table") and len(section_binds) > 1:
+        raise CopyError("its ports share a `stick-table`")
     notes: list[ReviewNote] = []
     listeners = list(bind_fields(section_binds, context, notes))
     base, redirect = routing_fields(section, context, notes)
+    if "mode" in base and base["backend"].value in context.http_backends:
+        raise CopyError("it has mode tcp, but its backend has mode http")
+    if "mode" in base and any("alpn" in bind.options for bind in section_binds):
+        raise CopyError("a frontend in mode tcp has no field for `alpn`")
     names = frontend_names(context.frontends[section.name], section_binds)
     by_name = {
         names[bind]: listener | (redirect if redirect and not bind.is_secure else base)
@@ -103,6 +112,7 @@ def routing_fields(
 
     The second dictionary is empty if the section does not redirect plain HTTP requests.
     """
+    has_default_ports = all(bind.port in (HTTP_PORT, HTTPS_PORT) for bind in parse_binds(section))
     section, names = frontend_part(section), context.backends
     mode, default = section.pop_last("mode"), section.pop_last("default_backend")
     is_tcp = mode is None or mode.words[1] == "tcp"
@@ -111,7 +121,9 @@ def routing_fields(
         line for line in timeouts if is_tcp or convert_duration(line.words[2]) == context.client_timeout
     ]
     section.lines = [line for line in section.lines if line not in covered_timeouts]
-    host_routes = extract_routes(section, names)
+    # A route ignores the port in the Host header, but haproxy's `hdr(host)` does not.
+    host_routes = extract_routes(section, names) if has_default_ports and not is_tcp else []
+    notes += [ReviewNote(route["backend"].source, "use_backend", WIDER_ROUTE) for route in host_routes]
     lines = lines_to_copy(section.lines, notes)
     redirects = [line for line in lines if context.https_frontend and not is_tcp and is_redirect(line)]
     base: dict[str, Any] = {
@@ -119,7 +131,7 @@ def routing_fields(
         **(
             {"mode": Sourced("tcp", mode.source if mode else section.source, sources_of(covered_timeouts))}
             if is_tcp
-            else {}
+            else {"forwarded_headers": False}  # the section's own lines for these headers are copied
         ),
         "backend": default_backend(section, default, names),
         **({"routes": host_routes} if host_routes else {}),

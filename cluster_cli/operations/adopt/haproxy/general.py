@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from cluster_cli.operations.adopt.haproxy.binds import parse_binds
+from cluster_cli.operations.adopt.haproxy.conditions import with_directives
 from cluster_cli.operations.adopt.haproxy.covered import STATISTICS_ADVICE, lines_to_copy
 from cluster_cli.operations.adopt.haproxy.lines import sources_of
 from cluster_cli.operations.adopt.haproxy.sections import Section
@@ -11,6 +12,7 @@ from cluster_cli.operations.adopt.haproxy.servers import convert_duration
 from cluster_cli.operations.adopt.source import ReviewNote, Sourced
 from cluster_cli.topology.fields import milliseconds
 
+VARIABLE_LIMIT = "it depends on a variable or a condition; set `max_connections` of the load balancer"
 LOGGING_ADVICE = (
     "the cluster logs only errors; to log all requests, add `no option dontlog-normal` to the frontends' `config`"
 )
@@ -33,7 +35,7 @@ def client_timeout(sections: Iterable[Section]) -> dict[str, Sourced]:
         for section in sections
         if is_http(section)
         for line in section.lines
-        if line.starts_with("timeout", "client")
+        if line.starts_with("timeout", "client") and not line.conditions and not line.has_variable
     ]
     if not timeouts:
         return {}
@@ -62,12 +64,15 @@ def convert_global(
     """
     fields, blocks = {}, []
     for section in (original.copy() for original in sections if original.kind == "global"):
-        if limit := section.pop_last("maxconn"):
-            fields["max_connections"] = Sourced(int(limit.words[1]), limit.source)
+        for limit in section.pop_all("maxconn"):
+            if limit.words[1].isdigit() and not limit.conditions:
+                fields["max_connections"] = Sourced(int(limit.words[1]), limit.source)
+            else:
+                notes.append(ReviewNote(limit.source, limit.text, VARIABLE_LIMIT))
         tls = [line for line in section.lines if copy_tls_defaults and line.words[0].startswith("ssl-default-")]
         lines = [*lines_to_copy([line for line in section.lines if line not in tls], notes), *tls]
         notes += [ReviewNote(line.source, line.text, LOGGING_ADVICE) for line in lines if line.starts_with("log")]
-        text = "\n  ".join(["global", *(line.text for line in lines)])
+        text = "\n  ".join(["global", *with_directives((line.text, line.conditions) for line in lines)])
         blocks += [Sourced(text, lines[0].source, sources_of(lines))] if lines else []
     return fields, blocks
 

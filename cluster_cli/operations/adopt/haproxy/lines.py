@@ -14,7 +14,8 @@ BACKEND_KEYWORDS = frozenset(
         *("hash-type", "http-check", "http-reuse", "http-send-name-header", "load-server-state-from-file"),
         *("max-keep-alive-queue", "retries", "retry-on", "server", "server-state-file-name", "server-template"),
         *("source", "srvtcpka-cnt", "srvtcpka-idle", "srvtcpka-intvl", "stick", "stick-table", "tcp-check"),
-        *("use-fcgi-app", "use-server"),
+        *("use-fcgi-app", "use-server", "tcp-response", "persist", "force-persist", "ignore-persist"),
+        *("dynamic-cookie-key", "hash-preserve-affinity", "transparent"),
     ]
 )
 BACKEND_OPTIONS = frozenset(
@@ -28,12 +29,24 @@ BACKEND_OPTIONS = frozenset(
             "persist",
             "prefer-last-server",
         ),
-        *("redispatch", "srvtcpka", "transparent"),
+        *("redispatch", "srvtcpka", "transparent", "http-pretend-keepalive", "tcp-smart-connect"),
+        *("accept-invalid-http-response", "accept-unsafe-violations-in-http-response"),
+        "h1-case-adjust-bogus-server",
     ]
 )
 CUMULATIVE_KEYWORDS = (  # in a section, these keywords add to the lines of `defaults` instead of replacing them
     *("http-request", "http-response", "http-after-response", "tcp-request", "tcp-response", "acl", "log"),
-    "default-server",
+    *("default-server", "compression", "filter"),
+)
+# These settings of a frontend also have an effect in a backend, whichever frontend sends the request.
+TWO_SIDED_SETTINGS = (
+    *("option forwardfor", "option originalto", "option http-server-close", "option httpclose", "compression"),
+    *("option http-buffer-request", "errorfile", "errorloc", "http-error", "http-request", "http-response"),
+    *("http-after-response", "acl", "tcp-request content", "tcp-request inspect-delay"),
+)
+ALTERNATIVES = (  # the last line of a group overrides the others
+    ("option http-keep-alive", "option http-server-close", "option httpclose"),
+    ("option httplog", "option tcplog", "log-format "),
 )
 # Matches the text that precedes a backend name in rules and in sample fetches.
 BEFORE_BACKEND_NAME = (
@@ -67,7 +80,16 @@ def inherited_lines(section: Section, for_backend: bool) -> list[Line]:
 def setting_name(line: Line) -> tuple[str, ...]:
     """Return the words that name a setting, without its value."""
     words = line.words[1:] if line.words[0] == "no" else line.words
-    return words[:2] if words[0] in ("option", "timeout", "errorfile") else words[:1]
+    if group := next((group for group in ALTERNATIVES if " ".join(line.words).startswith(group)), None):
+        return group
+    if words[0] == "http-error":
+        return words[:3]
+    return words[:2] if words[0].startswith(("option", "timeout", "errorfile", "errorloc")) else words[:1]
+
+
+def mentioned_words(lines: Iterable[Line]) -> set[str]:
+    """Return the words of lines, without the `!` that negates an ACL."""
+    return {word.lstrip("!") for line in lines for word in line.words}
 
 
 def sources_of(lines: Iterable[Line]) -> tuple[SourceLine, ...]:

@@ -1,9 +1,11 @@
 """Parse haproxy's configuration files into sections (haproxy's configuration manual, section 2)."""
 
+import re
 import shlex
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 
+from cluster_cli.operations.adopt.haproxy.conditions import DIRECTIVES, Conditions, after_directive
 from cluster_cli.operations.adopt.source import ReviewNote, SourceLine
 
 SECTION_KINDS = frozenset(
@@ -30,15 +32,38 @@ SECTION_KINDS = frozenset(
     ]
 )
 PROXY_KINDS = frozenset({"frontend", "backend", "listen"})
+QUOTED = r"""\\.|"(?:\\.|[^"\\])*"|'[^']*'"""  # an escaped character, or text in quotation marks
+WORD = re.compile(rf"""(?:{QUOTED}|[^\s"'#\\])+""")
+BEFORE_COMMENT = re.compile(rf"\s*((?:\s*(?>{WORD.pattern}))*)\s*(?:#.*)?")
 
 
 @dataclass(frozen=True)
 class Line:
-    """A configuration line, split into words. `text` is the line as written, without a trailing comment."""
+    """A configuration line, split into words.
+
+    Attributes:
+        words: The words without their quotation marks.
+        text: The line as written, without a trailing comment.
+        conditions: The conditional blocks that enclose the line.
+        names_edited_file: Whether the line names a file of the haproxy package that somebody has edited.
+    """
 
     words: tuple[str, ...]
     text: str
     source: SourceLine
+    conditions: Conditions = ()
+    names_edited_file: bool = False
+
+    @property
+    def written_words(self) -> list[str]:
+        """The words as written, with their quotation marks and backslashes."""
+        return WORD.findall(self.text)
+
+    @property
+    def has_variable(self) -> bool:
+        """Whether the line has an environment variable. haproxy expands those within double quotes."""
+        parts = (part for part in re.findall(QUOTED, self.text) if part[0] == '"')
+        return any("$" in re.sub(r"\\.", "", part) for part in parts)
 
     def starts_with(self, *words: str) -> bool:
         """Return whether the line begins with these words."""
@@ -51,7 +76,8 @@ class Section:
 
     Attributes:
         inherited: The lines of the `defaults` section that applies to this section.
-        template: The name of that `defaults` section, if the header selects it with `from`.
+        template: The name of that `defaults` section, if it has one.
+        conditions: The conditional blocks that enclose the header.
     """
 
     kind: str
@@ -60,10 +86,11 @@ class Section:
     lines: list[Line] = field(default_factory=list)
     inherited: list[Line] = field(default_factory=list)
     template: str = ""
+    conditions: Conditions = ()
 
     def copy(self) -> "Section":
         """Return a copy from which lines can be removed without changing this section."""
-        return Section(self.kind, self.name, self.source, list(self.lines), self.inherited, self.template)
+        return replace(self, lines=list(self.lines))
 
     def has(self, *words: str) -> bool:
         """Return whether the section itself has a line that begins with these words."""
@@ -81,7 +108,9 @@ class Section:
         return matches[-1] if matches else None
 
 
-def parse_sections(node: str, files: Mapping[str, str]) -> tuple[list[Section], list[ReviewNote]]:
+def parse_sections(
+    node: str, files: Mapping[str, str], edited_files: Collection[str] = ()
+) -> tuple[list[Section], list[ReviewNote]]:
     """Return the sections of all files, and the lines that cannot be read."""
     sections: list[Section] = []
     unreadable: list[ReviewNote] = []
@@ -90,16 +119,18 @@ def parse_sections(node: str, files: Mapping[str, str]) -> tuple[list[Section], 
     for line in parse_lines(node, files, unreadable):
         if line.words[0] in SECTION_KINDS:
             name = line.words[1] if len(line.words) > 1 else ""
-            section = Section(line.words[0], name, line.source)
+            section = Section(line.words[0], name, line.source, conditions=line.conditions)
             template = line.words[line.words.index("from") + 1] if "from" in line.words[1:-1] else ""
             parent = defaults.get(template, last_defaults)
-            if parent and (section.kind in PROXY_KINDS or template):
-                section.inherited, section.template = [*parent.inherited, *parent.lines], template
+            # Conditional `defaults` sections are usually alternatives, so their lines are collected.
+            is_alternative = section.kind == "defaults" and parent and section.conditions and parent.conditions
+            if parent and (section.kind in PROXY_KINDS or template or is_alternative):
+                section.inherited, section.template = [*parent.inherited, *parent.lines], parent.name
             if section.kind == "defaults":
                 last_defaults = defaults[name] = section
             sections.append(section)
         elif sections:
-            sections[-1].lines.append(line)
+            sections[-1].lines.append(replace(line, names_edited_file=line.words[-1] in edited_files))
         else:
             unreadable.append(ReviewNote(line.source, line.text, "it is outside any section"))
     return sections, unreadable
@@ -107,24 +138,14 @@ def parse_sections(node: str, files: Mapping[str, str]) -> tuple[list[Section], 
 
 def parse_lines(node: str, files: Mapping[str, str], unreadable: list[ReviewNote]) -> Iterator[Line]:
     """Yield the lines that are not empty. Add those with an unclosed quotation mark to `unreadable`."""
-    for path, text in files.items():
-        for number, raw in enumerate(text.splitlines(), 1):
-            source = SourceLine(node, path, number)
-            try:
-                words = tuple(shlex.split(raw, comments=True))
-            except ValueError:
-                unreadable.append(ReviewNote(source, raw.strip(), "a quotation mark is not closed"))
-                continue
-            if words:
-                yield Line(words, without_comment(raw).strip(), source)
-
-
-def without_comment(raw: str) -> str:
-    """Return a line without the comment at its end."""
-    quote = ""
-    for position, char in enumerate(raw):
-        if char in "\"'" and quote in ("", char) and raw[position - 1 : position] != "\\":
-            quote = "" if quote else char
-        elif char == "#" and not quote and raw[position - 1 : position] != "\\":
-            return raw[:position]
-    return raw
+    for path, content in files.items():
+        conditions: Conditions = ()
+        for number, raw in enumerate(content.split("\n"), 1):
+            source, match = SourceLine(node, path, number), BEFORE_COMMENT.fullmatch(raw)
+            if match is None:
+                unreadable.append(ReviewNote(source, raw.split()[0], "a quotation mark is not closed"))
+            elif words := tuple("".join(shlex.split(word)) for word in WORD.findall(match[1])):
+                if words[0] in DIRECTIVES:
+                    conditions = after_directive(conditions, match[1])
+                else:
+                    yield Line(words, match[1], source, conditions)

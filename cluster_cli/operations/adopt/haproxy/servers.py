@@ -7,14 +7,19 @@ from typing import Any
 from cluster_cli.base.addresses import is_address
 from cluster_cli.operations.adopt.haproxy.sections import Line
 from cluster_cli.operations.adopt.names import unique_names
-from cluster_cli.operations.adopt.source import Sourced
+from cluster_cli.operations.adopt.source import CopyError, Sourced
 from cluster_cli.topology.fields import duration_text, milliseconds
 
 # These parameters of a `server` line are followed by a value, and have a topology field.
 SETTINGS = ("inter", "fall", "rise", "weight", "port")
-FLAGS = ("check", "no-check", "backup")
+FLAGS = ("check", "no-check", "backup", "no-backup")
 # These parameters are also followed by a value, but have no topology field.
-OTHER_SETTINGS = frozenset({"cookie", "id", "track", "sni", "alpn", "source", "maxconn", "minconn"})
+OTHER_SETTINGS = frozenset(
+    [
+        *("cookie", "id", "track", "sni", "alpn", "source", "maxconn", "minconn", "agent-send", "check-sni"),
+        *("verifyhost", "resolvers", "namespace", "redir"),
+    ]
+)
 DEFAULT_INTERVAL, DEFAULT_FALL = "2000", "3"  # haproxy's defaults for `inter` (in milliseconds) and `fall`
 MAX_DURATION = "1d"  # the longest duration that a topology accepts
 
@@ -36,11 +41,22 @@ class Server:
     line: Line
 
 
-def parse_server(line: Line, defaults: Iterable[Line]) -> Server:
-    """Parse a `server` line, and apply the parameters of the `default-server` lines to it."""
+def parse_servers(lines: Iterable[Line]) -> Iterator[Server]:
+    """Yield the servers of a backend. A `default-server` line applies only to the servers that follow it."""
+    defaults: list[str] = []
+    for line in lines:
+        if line.starts_with("default-server"):
+            defaults += line.written_words[1:]
+        elif line.starts_with("server"):
+            yield parse_server(line, defaults)
+
+
+def parse_server(line: Line, defaults: Iterable[str]) -> Server:
+    """Parse a `server` line. `defaults` has the parameters of the earlier `default-server` lines."""
     address, _, port = line.words[2].rpartition(":") if ":" in line.words[2] else (line.words[2], "", "")
-    words = [word for default in defaults for word in default.words[1:]] + list(line.words[3:])
-    settings, options = split_parameters(words)
+    settings, options = split_parameters([*defaults, *line.written_words[3:]])
+    if set(options) & set("#;{}"):
+        raise CopyError("the `options` of a server cannot contain the characters #;{}")
     host = address.strip("[]").removeprefix("ipv4@").removeprefix("ipv6@")
     return Server(line.words[1], host, int(port) if port.isdigit() else None, settings, options, line)
 
@@ -50,13 +66,14 @@ def split_parameters(words: list[str]) -> tuple[dict[str, str], str]:
     settings: dict[str, str] = {}
     others: list[str] = []
     remaining = iter(words)
-    for word in remaining:
+    for written in remaining:
+        word = written.strip("\"'")
         if word in SETTINGS:
-            settings[word] = next(remaining, "")
+            settings[word] = next(remaining, "").strip("\"'")
         elif word in FLAGS:
-            settings["check" if word == "no-check" else word] = "" if word == "no-check" else "yes"
+            settings[word.removeprefix("no-")] = "" if word.startswith("no-") else "yes"
         else:
-            others += [word, *([next(remaining, "")] if word in OTHER_SETTINGS else [])]
+            others += [written, *([next(remaining, "")] if word in OTHER_SETTINGS else [])]
     return settings, " ".join(others)
 
 
@@ -128,7 +145,7 @@ def convert_duration(text: str) -> str:
     if milliseconds(text):
         return text
     number = text.rstrip("usmhd")
-    if not number.isdigit():  # for example a variable; it is kept so that validation reports it
+    if not number.isdigit():  # it is kept so that validation reports it
         return text
     if int(number) == 0:
         return MAX_DURATION

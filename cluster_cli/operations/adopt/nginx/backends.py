@@ -17,6 +17,7 @@ BALANCE_METHODS = {
     **dict.fromkeys(("hash $remote_addr", "hash $remote_addr consistent"), "source"),
 }
 UPSTREAM_DIRECTIVES = ("server", "zone", "keepalive", "keepalive_requests", "keepalive_timeout")
+OTHER_HASH = "the cluster uses `hash $remote_addr consistent`, so clients can move to another server once"
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
@@ -74,7 +75,7 @@ class Backends:
             "port": Sourced(hosts[0][1], rows[0].source, (line.source,)),
             **self.entries(hosts, rows),
             **({"mode": "tcp"} if mode == "tcp" else {}),
-            **balance_field(upstream),
+            **balance_field(upstream, self.notes),
             **({"tls": {"verify": False}} if target["scheme"] == "https" else {}),
         }
 
@@ -91,12 +92,14 @@ class Backends:
         return {"servers": servers, **({"backup": backup} if backup else {})}
 
 
-def balance_field(upstream: Directive | None) -> dict[str, Sourced]:
+def balance_field(upstream: Directive | None, notes: list[ReviewNote]) -> dict[str, Sourced]:
     """Return the field `balance` of an upstream. Raises CopyError for a directive that has no topology field."""
     fields: dict[str, Sourced] = {}
     for line in (upstream.block or ()) if upstream else ():
         if line.words in BALANCE_METHODS:
             fields["balance"] = Sourced(BALANCE_METHODS[line.words], line.source)
+            if fields["balance"].value == "source" and "consistent" not in line.args:
+                notes.append(ReviewNote(line.source, line.words, OTHER_HASH))
         elif line.name not in UPSTREAM_DIRECTIVES:
             raise CopyError(f"a backend has no field for `{line.name}`")
     return fields
@@ -105,6 +108,6 @@ def balance_field(upstream: Directive | None) -> dict[str, Sourced]:
 def server_fields(args: tuple[str, ...]) -> dict[str, Any]:
     """Return a server's fields `weight` and `options`. `options` holds the parameters that have no field."""
     weight = next((word.partition("=")[2] for word in args if word.startswith("weight=")), "1")
-    covered = ("weight=", "max_fails=", "fail_timeout=", "backup")
+    covered = ("weight=", "backup")
     options = " ".join(word for word in args if not word.startswith(covered))
     return {**({"weight": int(weight)} if weight != "1" else {}), **({"options": options} if options else {})}

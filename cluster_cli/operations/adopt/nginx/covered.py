@@ -14,7 +14,7 @@ CONTAINERS = ("http", "server", "location", "upstream", "events", "stream")
 SET_BY_CLUSTER = frozenset(
     [
         *("pid", "worker_processes", "worker_rlimit_nofile", "multi_accept", "use", "server_tokens", "sendfile"),
-        *("tcp_nopush", "tcp_nodelay", "types", "types_hash_max_size", "server_names_hash_bucket_size"),
+        *("tcp_nopush", "tcp_nodelay", "types_hash_max_size", "server_names_hash_bucket_size"),
         *("ssl_prefer_server_ciphers", "ssl_session_cache", "ssl_session_timeout", "ssl_session_tickets"),
         *("ssl_dhparam", "ssl_ecdh_curve", "http2", "zone", "keepalive", "keepalive_requests"),
     ]
@@ -22,9 +22,8 @@ SET_BY_CLUSTER = frozenset(
 COVERED_LINES = frozenset(
     [
         *("user www-data", "user nginx", "proxy_http_version 1.1", "proxy_buffering off"),
-        *("proxy_request_buffering off", "proxy_redirect default", "client_max_body_size 0"),
         *(
-            "proxy_set_header Host $host",
+            "proxy_request_buffering off",
             "proxy_set_header Host $http_host",
             "proxy_set_header Connection upgrade",
         ),
@@ -44,7 +43,7 @@ LOGGING_ADVICE = (
     "by default, only errors are logged; to log more, add this line to the frontends' `config`; "
     "the log file must be in /var/log/nginx"
 )
-SECRET_KEYWORDS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential")
+SECRET_KEYWORDS = ("authorization", "key ", "api-key", "token", "secret", "passw", "credential", "bearer ")
 MAY_HAVE_SECRET = "the line is copied to the topology; remove any secret from it before you share that file"
 
 
@@ -56,6 +55,8 @@ def is_covered(line: Directive) -> bool:
         return any(word in line.args[0] for word in ("HIGH", "DEFAULT", "ECDHE-RSA-AES256-GCM-SHA384"))
     if line.name == "ssl_protocols":
         return "TLSv1.2" in line.args
+    if line.name == "types":
+        return line.source.file == "/etc/nginx/mime.types"
     if line.name == "worker_connections":
         return int(line.args[0]) <= MAX_COVERED_CONNECTIONS
     return line.name in SET_BY_CLUSTER or line.words in COVERED_LINES or line.source.file.startswith(MODULES_DIR)

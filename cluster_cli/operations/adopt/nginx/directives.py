@@ -3,7 +3,9 @@
 import fnmatch
 import itertools
 import posixpath
+import re
 import tempfile
+import textwrap
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -43,19 +45,29 @@ class Directive:
 
     def text(self) -> str:
         """Return the directive in nginx's syntax, including its block."""
-        from crossplane.builder import build
+        if self.name.endswith("_by_lua_block"):
+            return f"{' '.join([self.name, *map(quoted, self.args[:-1])])} {{{self.args[-1]}}}"
+        arguments = " ".join(map(quoted, self.args))
+        head = f"if ({arguments})" if self.name == "if" else f"{quoted(self.name)} {arguments}".rstrip()
+        if self.block is None:
+            return f"{head};"
+        return "\n".join([f"{head} {{", *(textwrap.indent(child.text(), "  ") for child in self.block), "}"])
 
-        return str(build([self.payload()], indent=2)).strip()
 
-    def payload(self) -> dict[str, Any]:
-        """Return the directive in the format of the crossplane library."""
-        result: dict[str, Any] = {"directive": self.name, "line": 1, "args": list(self.args)}
-        return result if self.block is None else result | {"block": [child.payload() for child in self.block]}
+def quoted(word: str) -> str:
+    """Return a word in nginx's syntax. The parser keeps backslashes, except before a quotation mark."""
+    if re.fullmatch(r"""[^\s"'#;{}]+""", word):
+        return word
+    escapes = {'"': '\\"', "\n": "\\n"}
+    return '"' + re.sub(r'\\.|["\n]', lambda match: escapes.get(match[0], match[0]), word) + '"'
 
 
 def parse_config(node: str, files: Mapping[str, str], notes: list[ReviewNote]) -> list[Directive]:
     """Return the directives of nginx.conf. Add a review note for each line that cannot be parsed."""
     parsed = {path: parse_directives(node, path, text, notes) for path, text in files.items()}
+    notes += [
+        note for path, directives in parsed.items() for note in missing_includes(node, parsed, path, directives)
+    ]
     return list(expand_includes(node, parsed, MAIN_FILE, parsed.get(MAIN_FILE, ()), MAX_DEPTH, itertools.count(1)))
 
 
@@ -73,6 +85,18 @@ def parse_directives(node: str, path: str, text: str, notes: list[ReviewNote]) -
         notes.append(ReviewNote(SourceLine(node, path, error["line"] or 1), "", f"nginx cannot read it: {reason}"))
     directives: list[dict[str, Any]] = result["config"][0]["parsed"]
     return directives
+
+
+def missing_includes(
+    node: str, parsed: Mapping[str, Any], path: str, directives: Iterable[Mapping[str, Any]]
+) -> Iterator[ReviewNote]:
+    """Yield a review note for each `include` of a single file that was not read."""
+    for item in directives:
+        yield from missing_includes(node, parsed, path, item.get("block", ()))
+        name = item["args"][0] if item["directive"] == "include" else "*"
+        if not set(name) & set("*?[") and not matching_paths(parsed, name):
+            reason = "it is not in the topology: the file is missing, or larger than 1 MiB"
+            yield ReviewNote(SourceLine(node, path, item["line"]), f"include {name}", reason)
 
 
 def expand_includes(

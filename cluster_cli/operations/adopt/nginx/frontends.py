@@ -17,8 +17,9 @@ from cluster_cli.operations.adopt.nginx.covered import (
     secret_warnings,
 )
 from cluster_cli.operations.adopt.nginx.directives import Directive
-from cluster_cli.operations.adopt.nginx.locations import config_field, moves_to_backend
+from cluster_cli.operations.adopt.nginx.locations import MOVED_TO_BACKEND, config_field, moves_to_backend
 from cluster_cli.operations.adopt.nginx.names import CERTIFICATE_DIRECTIVES, host_names, tls_settings
+from cluster_cli.operations.adopt.nginx.routes import route, slash_redirects
 from cluster_cli.operations.adopt.nginx.servers import Listen
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote, Sourced
 
@@ -33,6 +34,7 @@ HANDLED_DIRECTIVES = (
     *CERTIFICATE_DIRECTIVES,
 )
 TO_HTTPS = re.compile(r"return 30[1278] https://\$(host|http_host)\$request_uri")
+NEEDS_OWN_SERVER = re.compile(r"\$\{?(server_name|request_filename|document_root|realpath_root)\b|proxy_store ")
 REQUEST_LIMITS = (  # these directives have no effect on a redirect
     *("client_max_body_size", "client_body_timeout", "client_header_timeout", "keepalive_timeout"),
     "send_timeout",
@@ -53,24 +55,39 @@ def convert_frontend(
         addresses: The addresses of the machine.
         https_frontend: The name of the HTTPS frontend to which this frontend can redirect, or "" if there is none.
     """
-    rows = sorted(rows, key=lambda row: not any("default_server" in item.line.args for item in row[1]))
+    rows = sorted(
+        rows, key=lambda row: not any({"default_server", "default"} & {*item.line.args} for item in row[1])
+    )
     sites = [server for server, _ in rows]
     fields = listen_fields(rows, addresses, backends.notes)
     if "tls" not in fields and https_frontend and all(is_redirect(site) for site in sites):
         returns = [line.source for site in sites for line in return_directives(site)]
         return fields | {"redirect": Sourced(https_frontend, returns[0], tuple(returns))}
-    extra_config = frontend_config(sites, backends.notes)
+    check_sites(sites, is_secure="tls" in fields)
     paths = [location_backends(site, backends) for site in sites]
+    extra_config = frontend_config(sites, backends.notes)
     if fields.pop("tls", None):
         fields["tls"] = tls_settings(sites, backends.notes)
-    routes = [{"paths": [path], "backend": target} for path, target in paths[0].items() if path != "/"]
+    routes = [route(path, target) for path, target in paths[0].items() if path != "/"]
     for site, item in zip(sites[1:], paths[1:], strict=True):
-        names = {"hosts": host_names(site, sites[0])}
-        routes += [
-            {**names, **({"paths": [path]} if path != "/" else {}), "backend": target}
-            for path, target in item.items()
-        ]
+        routes += [{"hosts": host_names(site, sites[0]), **route(path, target)} for path, target in item.items()]
     return fields | {"backend": paths[0]["/"], **({"routes": routes} if routes else {}), **extra_config}
+
+
+def check_sites(sites: Sequence[Directive], *, is_secure: bool) -> None:
+    """Raise CopyError if a `server` block would behave differently as a frontend."""
+    for site in sites:
+        if return_directives(site):
+            raise CopyError("it answers requests itself with `return`")
+        if used := NEEDS_OWN_SERVER.search(site.text()):
+            raise CopyError(f"`{used[0].strip()}` depends on the name or the `root` of its `server` block")
+        if (site.all("if") or site.all("rewrite")) and any(map(site.all, MOVED_TO_BACKEND)):
+            raise CopyError("its `add_header` or `error_page` also applies to the responses of `if` and `rewrite`")
+        lines = [*site.all("listen"), *site.all("http2")]
+        if not is_secure and any(
+            line.words == "http2 on" or {"http2"} == {"http2", "ssl"} & {*line.args} for line in lines
+        ):
+            raise CopyError("it accepts HTTP/2 without TLS")
 
 
 def listen_fields(rows: Sequence[SiteOnPort], addresses: Addresses, notes: list[ReviewNote]) -> dict[str, Any]:
@@ -97,17 +114,15 @@ def listen_fields(rows: Sequence[SiteOnPort], addresses: Addresses, notes: list[
 def frontend_config(sites: Sequence[Directive], notes: list[ReviewNote]) -> dict[str, Sourced]:
     """Return the frontend's `config` field, with the directives for which the topology has no dedicated field.
 
-    Raises CopyError if these directives differ between the `server` blocks, or if a block responds with `return`.
+    Raises CopyError if these directives differ between the `server` blocks.
     """
     to_copy = [[line for line in site.block or () if must_be_copied(line)] for site in sites]
     if any([line.text() for line in lines] != [line.text() for line in to_copy[0]] for lines in to_copy):
         raise CopyError("its `server` blocks have different settings")
-    if any(return_directives(site) for site in sites):
-        raise CopyError("it answers requests itself with `return`")
     logs = [line for site in sites for line in site.block or () if line.name in LOGS and not is_covered(line)]
     notes += [ReviewNote(line.source, line.words, LOGGING_ADVICE) for line in logs]
     notes += secret_warnings(to_copy[0])
-    fields = config_field(to_copy[0])
+    fields = config_field([*to_copy[0], *slash_redirects(sites, notes)])
     sources = tuple(source for lines in to_copy for line in lines for source in line.sources)
     return {name: Sourced(entry.value, entry.source, sources) for name, entry in fields.items()}
 
@@ -124,25 +139,10 @@ def location_backends(server: Directive, backends: Backends) -> dict[str, Source
     for location in server.all("location"):
         if len(location.args) != 1 or not location.args[0].startswith("/"):
             raise CopyError(f"a route cannot express `{location.words}`")
-        if not location.args[0].endswith("/") and any(is_rule(line) for line in location.block or ()):
-            raise CopyError(
-                f"the rules in `{location.words}` also apply to paths such as {location.args[0]}.php, "
-                "which a route would not match"
-            )
         by_path[location.args[0]] = Sourced(backends.add(location, inherited), location.source)
     if "/" not in by_path:
         raise CopyError("it has no `location /`")
     return by_path
-
-
-def is_rule(line: Directive) -> bool:
-    """Return whether a directive can refuse or change requests.
-
-    A `location` that has such a directive can become a route only if its path ends with a slash. The reason:
-    `location /app` also matches /app.php, but a route for /app does not. Requests for /app.php would bypass the
-    directive.
-    """
-    return not (line.name.startswith("proxy_") or line.name in ("add_header", *LOGS, *STATIC_FILE_DIRECTIVES))
 
 
 def return_directives(server: Directive) -> list[Directive]:

@@ -12,6 +12,7 @@ from cluster_cli.operations.adopt.nginx.covered import (
     leaf_directives,
     secret_warnings,
 )
+from cluster_cli.operations.adopt.nginx.defaults import with_target_defaults
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import CopyError, ReviewNote, Sourced
 from cluster_cli.topology.fields import duration_text, milliseconds
@@ -23,8 +24,6 @@ UNITS = {  # see nginx's documentation, "Configuration file measurement units"
     **{"ms": 1, "": 1000, "s": 1000, "m": 60_000, "h": 3_600_000},
     **{"d": DAY_MS, "w": 7 * DAY_MS, "M": 30 * DAY_MS, "y": 365 * DAY_MS},
 }
-# `cluster` sets these headers itself, so a backend cannot set them to other values.
-RESERVED_HEADERS = ("host", "x-forwarded-for", "x-forwarded-proto", "upgrade", "connection")
 SET_PER_BACKEND = frozenset(  # not copied: `cluster` sets them for each backend, and nginx rejects duplicates
     [
         *("proxy_send_timeout", "proxy_socket_keepalive", "proxy_next_upstream", "proxy_next_upstream_tries"),
@@ -48,6 +47,10 @@ def location_settings(
     """Return a location's timeout fields, and a `config` field with the directives that fit no other field."""
     fields = STREAM_TIMEOUTS if mode == "tcp" else TIMEOUTS
     lines = list(effective_directives(location, inherited))
+    if location.all("try_files"):
+        raise CopyError("it looks for files with `try_files` before it forwards a request")
+    if mode == "http":
+        lines = list(with_target_defaults(lines, location.all("proxy_pass")[0]))
     timeouts = {
         fields[line.name]: Sourced(convert_duration(line.args[0]), line.source)
         for line in lines
@@ -83,8 +86,6 @@ def effective_directives(location: Directive, inherited: Sequence[Directive]) ->
 
 def check_copyable(line: Directive) -> None:
     """Raise CopyError if a directive cannot be copied to a backend."""
-    if line.name == "proxy_set_header" and line.args[0].lower() in RESERVED_HEADERS:
-        raise CopyError(f"the cluster sends a different value in the header `{line.args[0]}`")
     names = [line.name, *(child.name for child in leaf_directives(line.block or ()))]
     if line.name == "location" or any(name.endswith("_pass") for name in names):
         raise CopyError(f"a backend cannot contain `{line.words}`")

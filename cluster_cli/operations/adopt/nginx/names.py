@@ -20,7 +20,7 @@ def host_names(site: Directive, default: Directive) -> list[str]:
     default_names = [name for line in default.all("server_name") for name in line.args if name not in ("_", "")]
     if not names or not all(HOST_NAME.fullmatch(name) for name in names):
         raise CopyError("a `server` block has no `server_name`, or uses a pattern as its name")
-    if default_names and any(name.startswith("*") for name in names):
+    if default_names and any(name.startswith("*") or name in default_names for name in names):
         raise CopyError("the host names of its `server` blocks overlap")
     return names
 

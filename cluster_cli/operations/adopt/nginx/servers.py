@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from cluster_cli.operations.adopt.listening import Addresses
+from cluster_cli.operations.adopt.nginx.defaults import with_defaults
 from cluster_cli.operations.adopt.nginx.directives import Directive
 from cluster_cli.operations.adopt.source import CopyError, OmitError, ReviewNote
 
@@ -15,7 +16,7 @@ INHERITED = frozenset(
         *("client_max_body_size", "client_body_timeout", "client_header_timeout", "send_timeout", "add_header"),
         *("keepalive_timeout", "default_type", "ssl_certificate", "ssl_certificate_key", "ssl_protocols", "allow"),
         *("deny", "satisfy", "auth_basic", "auth_basic_user_file", "auth_request", "error_page", "root", "index"),
-        *("limit_req", "limit_conn", "limit_rate", "ssl_client_certificate", "ssl_verify_client"),
+        *("limit_req", "limit_conn", "limit_rate", "ssl_client_certificate", "ssl_verify_client", "http2"),
     ]
 )
 HTTP_BLOCK_ONLY = ("proxy_cache_path", "proxy_headers_hash_max_size", "proxy_headers_hash_bucket_size")
@@ -53,7 +54,8 @@ def http_servers(http: Sequence[Directive], addresses: Addresses, notes: list[Re
             continue
         notes += omitted
         lines = [line for line in server.block or () if line.source not in [item.source for item in omitted]]
-        yield replace(server, block=(*(line for line in common if line.name not in overridden), *lines))
+        inherited = (line for line in common if line.name not in overridden)
+        yield with_defaults(replace(server, block=(*inherited, *lines)))
 
 
 def node_specific_listens(server: Directive, addresses: Addresses) -> Iterator[ReviewNote]:

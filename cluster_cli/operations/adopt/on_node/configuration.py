@@ -7,10 +7,9 @@ addresses                 A pair [interface, address with prefix] for every addr
 host_key                  The public SSH host key.
 files                     For each program, the text of its configuration files by path. Included files follow
                           the file that includes them.
-statuses                  For each haproxy backend, the HTTP status of its last health check.
+edited                    The files of the haproxy package that somebody has edited.
 """
 
-import csv
 import json
 import os
 import re
@@ -25,7 +24,7 @@ MAIN_FILES = {
     "mysql": ("/etc/my.cnf", "/etc/mysql/my.cnf"),
 }
 INCLUDES = {
-    "nginx": r"^[^#\n]*?\binclude\s+([^;\s]+)\s*;",
+    "nginx": r"(?:^|(?<=[\s;{}]))(?:#.*|include\s+([^;\s]+)\s*;)",
     "keepalived": r"^\s*include\s+(\S+)",
     "mysql": r"^\s*!include(?:dir)?\s+(\S+)",
 }
@@ -54,7 +53,7 @@ def read_with_includes(program: str, path: Path, texts: "dict[str, str]") -> Non
     if str(path) in texts or not path.is_file() or path.stat().st_size > MAX_BYTES:
         return
     texts[str(path)] = path.read_text(encoding="utf-8", errors="replace")
-    for pattern in re.findall(INCLUDES[program], texts[str(path)], re.MULTILINE):
+    for pattern in filter(None, re.findall(INCLUDES[program], texts[str(path)], re.MULTILINE)):
         for included in included_files(program, path.parent, pattern):
             read_with_includes(program, included, texts)
 
@@ -71,22 +70,9 @@ def haproxy_files() -> "dict[str, str]":
     return {str(path): path.read_text(encoding="utf-8", errors="replace") for path in paths if path.is_file()}
 
 
-def health_check_statuses(configuration: "dict[str, str]") -> "dict[str, int]":
-    """Return the HTTP status of each backend's last health check. Only healthy servers are considered.
-
-    See haproxy's management guide, "show stat".
-    """
-    path = re.search(r"^\s*stats\s+socket\s+(/\S+)", "\n".join(configuration.values()), re.MULTILINE)
-    try:
-        with socket.socket(socket.AF_UNIX) as connection:
-            connection.settimeout(5)
-            connection.connect(path[1] if path else "/run/haproxy/admin.sock")
-            connection.sendall(b"show stat\n")
-            text = connection.makefile(encoding="utf-8", errors="replace").read()
-    except OSError:
-        return {}
-    rows = csv.DictReader(text.removeprefix("# ").splitlines())
-    return {row["pxname"]: int(row["check_code"]) for row in rows if row.get("check_status") == "L7OK"}
+def edited_files() -> "list[str]":
+    """Return the configuration files of the haproxy package whose content has changed, such as error pages."""
+    return re.findall(r"^..5\S* c (/.*)$", command_output("dpkg", "--verify", "haproxy"), re.MULTILINE)
 
 
 def config_files() -> "dict[str, dict[str, str]]":
@@ -122,8 +108,8 @@ def report() -> "dict[str, object]":
         "locale": lang[1].strip("\"'") if lang else "",
         "addresses": addresses(),
         "host_key": " ".join(key.read_text().split()[:2]) if key.exists() else "",
-        "files": (by_program := config_files()),
-        "statuses": health_check_statuses(by_program["haproxy"]),
+        "files": config_files(),
+        "edited": edited_files(),
     }
 
 

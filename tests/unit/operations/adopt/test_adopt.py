@@ -40,7 +40,7 @@ def machine(number: int, haproxy: str = HAPROXY, keepalived: str = KEEPALIVED, n
     files["keepalived"] = {"/etc/keepalived/keepalived.conf": keepalived}
     configuration: dict[str, Any] = {
         **{"name": f"LB{number}", "time_zone": "Europe/Athens", "locale": "C.UTF-8", "host_key": ""},
-        **{"addresses": [["eth0", f"{address}/24"], ["eth0", "10.0.0.100/24"]], "files": files, "statuses": {}},
+        **{"addresses": [["eth0", f"{address}/24"], ["eth0", "10.0.0.100/24"]], "files": files, "edited": []},
     }
     ssh = {"user": "ops", "port": "22", "hostname": address, "identityfile": "~/.ssh/id_ed25519"}
     services = {
@@ -181,3 +181,9 @@ def test_a_virtual_ip_with_and_without_a_prefix_is_merged(monkeypatch: pytest.Mo
     (balancer,) = parse(result.text).load_balancers.values()
     assert [(str(vip.address), vip.prefix) for vip in balancer.virtual_ips] == [("10.0.0.100", 24)]
     assert [row.source.node for row in result.notes if "prefix length will be 24" in row.why] == ["lb11"]
+
+
+def test_the_defaults_that_change_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
+    listed = adopt_machines(monkeypatch, machine(11), machine(12)).defaults["edge"]
+    assert any("retried on another server" in text for text in listed)
+    assert not any("TLS" in text for text in listed)

@@ -188,3 +188,57 @@ def test_conditions_use_the_new_name_of_a_backend(monkeypatch: pytest.MonkeyPatc
     lines = " monitor-uri /up\n monitor fail if { nbsrv(api_servers) lt 1 }\n default_backend api_servers\n"
     more = f"frontend api\n bind {bind}\n{lines}backend api_servers\n server api1 10.0.0.22:80\n"
     assert "{ nbsrv(api-servers) lt 1 }" in adopt_lines(monkeypatch, extra=more)[0]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        r"tcp-check send AUTH\ geheim\r\n",
+        r'tcp-check send "PING\r\nAUTH geheim\r\n"',
+        'http-check send meth GET uri / hdr Authorization "Basic geheim"',
+        r"option httpchk GET / HTTP/1.1\r\nX-Token:\ geheim",
+        'default-server agent-send "login geheim"',
+    ],
+)
+def test_a_health_check_with_a_secret_is_listed(monkeypatch: pytest.MonkeyPatch, line: str) -> None:
+    _, listed = adopt_lines(monkeypatch, app=f"  {line}\n")
+    assert ["remove any secret" in row for row in listed] == [True]
+    assert "geheim" not in str(listed)
+
+
+@pytest.mark.parametrize("lines", ['maxconn "${LIMIT}"', ".if defined(BIG)\nmaxconn 9000\n.endif"])
+def test_a_variable_limit_is_listed(monkeypatch: pytest.MonkeyPatch, lines: str) -> None:
+    text, listed = adopt_lines(monkeypatch, extra=f"global\n{lines}\n")
+    assert "max_connections" not in text
+    assert ["set `max_connections`" in row for row in listed] == [True]
+
+
+@pytest.mark.parametrize(
+    ("lines", "setting", "reason"),
+    [
+        (".if defined(A)\nserver a 10.0.0.22:80\n.else\nserver b 10.0.0.23:80\n.endif", "", "condition"),
+        ('retries "$TRIES"', "", "variable"),
+        ("server-template web 2 app.example.net:80", "", "server-template"),
+        ("server Web_1 10.0.0.22:80\nuse-server Web_1 if TRUE", "", "names of its servers"),
+        ("server a 10.0.0.22:443 ssl ca-file ca.pem", "ca-base /etc/ssl/certs", "ca-base"),
+        ("server a 10.0.0.22:443 ssl", "ssl-default-server-options no-tlsv12", "ssl-default-server-options"),
+        ("http-request lua.check", "lua-load /etc/haproxy/check.lua", "lua-load"),
+    ],
+)
+def test_a_backend_whose_meaning_would_change_is_copied(
+    monkeypatch: pytest.MonkeyPatch, lines: str, setting: str, reason: str
+) -> None:
+    text, listed = adopt_lines(monkeypatch, app=f"{lines}\n", extra=f"global\n{setting}\n")
+    config = parse(text).load_balancers["edge"].config or ""
+    assert f"backend app\n{lines}\n" in config.replace("\n  ", "\n")
+    assert any(row.startswith("backend app: it is copied as it is") and reason in row for row in listed)
+
+
+@pytest.mark.parametrize(
+    ("first", "last"),
+    [("timeout http-request 1s", "timeout http-request 10s"), ("option httpclose", "option http-keep-alive")],
+)
+def test_an_overridden_line_stays_overridden(monkeypatch: pytest.MonkeyPatch, first: str, last: str) -> None:
+    assert last in adopt_lines(monkeypatch, f"  bind *:80\n  {first}\n  {last}")[0]
+    text, _ = adopt_lines(monkeypatch, f"  bind *:80\n  {last}", f"  {first}")
+    assert not parse(text).load_balancers["edge"].frontends["web"].config

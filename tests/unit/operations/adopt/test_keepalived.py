@@ -80,3 +80,10 @@ def test_values_that_cannot_be_read_are_listed() -> None:
         ("10.0.0.100/24", 100, 1, 0)
     ]
     assert {"priority $P", "advert_int $LOOP", "$VIP"} <= {row.text for row in listed}
+
+
+def test_an_apostrophe_is_an_ordinary_character() -> None:
+    text = "vrrp_instance a {\n authentication { auth_pass it's4me }\n virtual_ipaddress { 10.0.0.100 }\n}\n"
+    instances, notes = parse_instances("lb1", {"/etc/keepalived/keepalived.conf": text})
+    assert [instance.ip for instance in instances] == ["10.0.0.100"]
+    assert "4me" not in str(notes)

@@ -34,14 +34,14 @@ def adopt_servers(
 
 @pytest.mark.parametrize(
     "line",
-    ["auth_basic intern;", "deny 10.0.0.9;", "client_max_body_size 1m;", "new_directive of_the_next release;"],
+    ["auth_basic intern;", "deny 10.0.0.9;", "client_max_body_size 2m;", "new_directive of_the_next release;"],
 )
 def test_lines_of_one_of_several_sites_are_kept(monkeypatch: pytest.MonkeyPatch, line: str) -> None:
     text, listed = adopt_servers(monkeypatch, site(), site("two.example.com", line))
     assert line in text
     assert any(COPIED in row for row in listed)
     text, listed = adopt_servers(monkeypatch, site(lines=line))
-    assert (f'config: "{line}"' in text, listed) == (True, [])
+    assert (line in text, listed) == (True, [])
     text, listed = adopt_servers(monkeypatch, site(), http=line)
     assert line in text
 
@@ -100,8 +100,37 @@ def test_location_lines_are_kept(monkeypatch: pytest.MonkeyPatch, inner: str, ex
 def test_rules_of_a_location_still_apply_to_the_same_paths(monkeypatch: pytest.MonkeyPatch) -> None:
     admin = "location /admin { deny all; proxy_pass http://app; }"
     text, listed = adopt_servers(monkeypatch, site(lines=admin))
-    assert "location /admin {" in text
-    assert any("/admin.php" in row for row in listed)
+    assert ("whole_segments: false" in text, listed) == (True, [])
+
+
+@pytest.mark.parametrize(
+    ("lines", "http", "expected"),
+    [
+        ("location /app/ { proxy_pass http://app; }", "", "/app will no longer be redirected"),
+        ("", "include /etc/nginx/missing.conf;", "include /etc/nginx/missing.conf: it is not in the topology"),
+        ("listen 81 http2;", "", "HTTP/2 without TLS"),
+        (
+            "location /a { if (-f $document_root/down) { return 503; } proxy_pass http://app; }",
+            "",
+            "`$document_root`",
+        ),
+        ("if ($arg_a) { return 503; }", "error_page 503 /down.html;", "`error_page` also applies"),
+        (
+            "location /a { proxy_pass http://b; }",
+            "upstream b { ip_hash; server 10.0.0.22; }",
+            "another server once",
+        ),
+    ],
+)
+def test_differences_are_listed(monkeypatch: pytest.MonkeyPatch, lines: str, http: str, expected: str) -> None:
+    _, listed = adopt_servers(monkeypatch, site(), site("two.example.com", lines), http=http)
+    assert expected in str(listed)
+
+
+def test_the_failure_limits_of_a_server_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
+    upstream = "upstream other { server 10.0.0.22:80 max_fails=0 fail_timeout=30s; }"
+    text, _ = adopt_servers(monkeypatch, site().replace("//app", "//other"), http=upstream)
+    assert "max_fails=0 fail_timeout=30s" in text
 
 
 def test_lines_outside_of_http_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:

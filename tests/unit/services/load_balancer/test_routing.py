@@ -1,9 +1,12 @@
 """Routes are converted to a table of hosts, from which haproxy and nginx choose the backend of a request."""
 
+from pathlib import Path
+
 import pytest
 
 from cluster_cli.services.load_balancer.routing import host_entries
 from cluster_cli.topology.frontends import Frontend
+from tests.unit.services.load_balancer.role_files import render_files
 
 ROUTES = [
     {"hosts": ["www.example.com"], "paths": ["/news"], "backend": "news"},
@@ -57,3 +60,28 @@ def test_each_host_name_gets_its_certificate() -> None:
         for name in row["names"]
     }
     assert certificates == {"www.example.com": "wild", "*.example.com": "wild"}
+
+
+@pytest.mark.parametrize(("engine", "rule"), [("haproxy", "-m beg '/v2'\n"), ("nginx", 'location ~ "^/v2" {')])
+def test_partial_paths_without_forwarded_headers(tmp_path: Path, engine: str, rule: str) -> None:
+    (tmp_path / "topology.yml").write_text(f"""
+name: shop
+provider: podman
+network: {{subnet: 10.0.0.0/24}}
+nodes: {{lb: {{}}, app: {{}}}}
+load_balancers:
+  edge:
+    engine: {engine}
+    nodes: [lb]
+    backends: {{app: {{nodes: [app], port: 8000}}}}
+    frontends:
+      web:
+        bind: 80
+        backend: app
+        forwarded_headers: false
+        routes: [{{paths: [/v2], whole_segments: false, backend: app}}]
+""")
+    (text,) = render_files(tmp_path / "topology.yml").values()
+    assert rule in text
+    assert "X-Forwarded" not in text
+    assert "forwardfor" not in text
