@@ -18,6 +18,7 @@ def application_listeners(topology: Topology, managed: set[tuple[str, int]]) -> 
     yield from backend_listeners(topology, managed)
     yield from upstream_listeners(topology, managed)
     yield from open_port_listeners(topology)
+    yield from scraped_listeners(topology)
 
 
 def backend_listeners(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:
@@ -49,3 +50,14 @@ def open_port_listeners(topology: Topology) -> Iterator[Listener]:
         for node in opening.nodes or topology.nodes:
             sources = opening.sources or any_address(topology)
             yield Listener(path, node, first, "your own", "", sources, protocol=opening.protocol, last_port=last)
+
+
+def scraped_listeners(topology: Topology) -> Iterator[Listener]:
+    """Yield the ports on which the user's programs serve metrics to the monitoring nodes."""
+    if monitoring := topology.monitoring:
+        sources = node_sources(topology, monitoring.nodes, "management")
+        for name, target in monitoring.targets.items():
+            path = ("monitoring", "targets", name, "port")
+            yield from (
+                Listener(path, node, target.port, f"metrics of {name}", "", sources) for node in target.nodes
+            )

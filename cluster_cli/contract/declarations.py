@@ -61,10 +61,13 @@ class Listener:
         """Return whether this listener and `other` conflict, because they share a port and an address.
 
         Two load balancers on one node do not count here, because a separate validation rule reports that case.
+        A scrape target conflicts with nothing, because it may be a page of another program, such as a web server.
         """
         if (self.node, self.protocol) != (other.node, other.protocol) or not common_ports(self.ports, other.ports):
             return False
         if self.path[0] == other.path[0] == "load_balancers" and self.path[1] != other.path[1]:
+            return False
+        if ("monitoring", "targets") in (self.path[:2], other.path[:2]):
             return False
         if not self.is_managed and not other.is_managed:
             return False

@@ -78,6 +78,7 @@ def render_page(topology: Topology, monitoring: Monitoring, inventory: Inventory
             backends=list(backend_rows(topology)),
             databases=list(database_rows(topology)),
             alerts=sorted(alert_rows(topology, node), key=lambda row: bool(row["tone"] != "bad")),
+            own_alerts=own_alerts_query(topology, node) if monitoring.rules else "",
             asked=request_rate_query(topology, bar_seconds),
             backups=list(backup_rows(topology)),
             runs=RUNS_QUERY,
@@ -207,6 +208,12 @@ def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
             "says": placeholders_to_actions(rule["annotations"]["summary"]),
             "runbook": rule["annotations"]["runbook"],
         }
+
+
+def own_alerts_query(topology: Topology, node: str) -> str:
+    """Return the query for the start times of the firing alerts that come from the user's rules."""
+    names = "|".join(dict.fromkeys(rule["alert"] for rule in alerts.alerting_rules(cluster_of(topology), node)))
+    return f'ALERTS_FOR_STATE{{alertname!~"{names}"}} and ignoring (alertstate) ALERTS{{alertstate="firing"}}'
 
 
 def request_rate_query(topology: Topology, bar_seconds: int) -> str:

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from cluster_cli.topology.model import Ssh, Topology
 from cluster_cli.topology.problems import FieldPath, Problem
+from cluster_cli.topology.rule_files import check_rule_file
 from cluster_cli.topology.site_pairs import all_pairs
 from cluster_cli.topology.walks import backends, endpoints, server_certificates, stores
 
@@ -34,6 +35,7 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
     yield from site_hook_problems(topology, path)
     yield from repository_key_problems(topology, path)
     yield from error_page_problems(topology, path)
+    yield from rule_file_problems(topology, path)
     for field_path, name in certificate_files(topology):
         if not exists(resolve_path(path, name), folder=False):
             yield Problem(field_path, f"there is no file {name}", "specify an existing file")
@@ -81,6 +83,28 @@ def error_page_problems(topology: Topology, path: Path) -> Iterator[Problem]:
             yield Problem((*field_path, "error_page"), message, "load images and stylesheets from another server")
 
 
+def rule_file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
+    """Report files with Prometheus rules that do not exist, are listed twice, or have another format."""
+    files = rule_files(topology, path)
+    for index, name in enumerate(topology.monitoring.rules if topology.monitoring else ()):
+        field_path, file = ("monitoring", "rules", index), files[index]
+        if not exists(file, folder=False):
+            yield Problem(field_path, f"there is no file {name}", "list each existing file by its name")
+        elif any(exists(other, folder=False) and file.samefile(other) for other in files[:index]):
+            yield Problem(field_path, f"{name} is listed twice", "remove the duplicate")
+        else:
+            try:
+                check_rule_file(file)
+            except ValueError as error:
+                hint = 'see "Alerting rules" in the documentation of Prometheus'
+                yield Problem(field_path, f"{name} is not a file with rules: {error}", hint)
+
+
+def rule_files(topology: Topology, path: Path) -> list[Path]:
+    """Return the user's files with Prometheus rules. `path` is the topology file."""
+    return [resolve_path(path, name) for name in (topology.monitoring.rules if topology.monitoring else ())]
+
+
 def certificate_files(topology: Topology) -> Iterator[tuple[FieldPath, str]]:
     """Yield the field path and the file name of each certificate and private key in the topology."""
     for field_path, _, _, certificate in server_certificates(topology):
@@ -93,6 +117,9 @@ def certificate_files(topology: Topology) -> Iterator[tuple[FieldPath, str]]:
     for field_path, _, backend in backends(topology):
         if backend.tls and backend.tls.authority:
             yield (*field_path, "tls", "authority"), backend.tls.authority
+    for job, target in topology.monitoring.targets.items() if topology.monitoring else ():
+        if target.tls and target.tls.authority:
+            yield ("monitoring", "targets", job, "tls", "authority"), target.tls.authority
     acme = topology.certificates.acme
     if acme and acme.authority:
         yield ("certificates", "acme", "authority"), acme.authority

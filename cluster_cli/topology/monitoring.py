@@ -1,8 +1,8 @@
-"""Define the topology's `monitoring` section, which sets the nodes, alert thresholds and alert receivers."""
+"""Define the topology's `monitoring` section, which sets the nodes, targets, alerts and alert receivers."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
-from pydantic import Field, PlainSerializer
+from pydantic import BeforeValidator, Field, PlainSerializer, WithJsonSchema
 
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
@@ -10,12 +10,14 @@ from cluster_cli.topology.fields import (
     HOUR,
     SECOND,
     DurationRange,
+    FilePath,
     HostName,
     Name,
     Port,
     SecretName,
     TextFormat,
     Url,
+    UrlPath,
     duration_text,
 )
 
@@ -39,6 +41,27 @@ MailAddress = Annotated[
     TextFormat(r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "a mail address", "such as ops@example.com", 254),
     Field(json_schema_extra={"examples": ["ops@example.com"]}),
 ]
+LabelName = Annotated[
+    str, TextFormat(r"[A-Za-z][A-Za-z0-9_]*", "the name of a label", 'letters, digits and "_", such as team')
+]
+Integration = Annotated[
+    str, TextFormat(r"[a-z0-9]+_configs", "a kind of receiver of Alertmanager", "such as pagerduty_configs")
+]
+Settings = Annotated[dict[str, Any], WithJsonSchema({"type": "object"})]
+
+
+def as_list(value: object) -> object:
+    """Return a single text as a list with one entry, and any other value unchanged."""
+    return [value] if isinstance(value, str) else value
+
+
+MailAddresses = Annotated[
+    tuple[MailAddress, ...],
+    Field(min_length=1),
+    BeforeValidator(
+        as_list, json_schema_input_type=MailAddress | Annotated[list[MailAddress], Field(min_length=1)]
+    ),
+]
 
 
 class Webhook(Model):
@@ -54,9 +77,9 @@ class Webhook(Model):
 
 
 class Email(Model):
-    """A mailbox that receives alerts."""
+    """Mailboxes that receive alerts."""
 
-    to: MailAddress = Field(description="Address of the recipient.")
+    to: MailAddresses = Field(description="Address of the recipient, or a list of addresses.")
     sender: MailAddress = Field(description="Address of the sender.")
     server: HostName = Field(description="Mail server.")
     port: Port = Field(default=587, description="Submission port of the mail server (RFC 6409).")
@@ -65,16 +88,60 @@ class Email(Model):
     tls: bool = Field(default=True, description="Whether TLS is required.")
 
 
+class Slack(Model):
+    """A channel in Slack, or in a service that accepts Slack's incoming webhooks."""
+
+    url_secret: SecretName = Field(description="Name of the secret with the URL of the incoming webhook.")
+    channel: str | None = Field(
+        default=None, description='Channel or user, such as "#ops". Default: the channel of the webhook.'
+    )
+
+
 class Receiver(Model):
-    """A webhook or a mailbox that is notified when an alert fires, and when it resolves."""
+    """A destination that is notified when an alert fires, and when it resolves."""
 
     webhook: Webhook | None = Field(default=None, description="A URL that receives alerts.")
-    email: Email | None = Field(default=None, description="A mailbox that receives alerts.")
+    email: Email | None = Field(default=None, description="Mailboxes that receive alerts.")
+    slack: Slack | None = Field(default=None, description="A channel in Slack that receives alerts.")
+    config: (
+        Annotated[dict[Integration, Annotated[tuple[Settings, ...], Field(min_length=1)]], Field(min_length=1)]
+        | None
+    ) = Field(
+        default=None,
+        description="Any other receiver, in Alertmanager's own format, such as `pagerduty_configs`. Write "
+        "`{secret: NAME}` in place of each key, token or password.",
+    )
     severities: Annotated[tuple[Severity, ...], Field(min_length=1)] = Field(
-        default=("critical", "warning"), description="Severities of the alerts that are sent to this receiver."
+        default=("critical", "warning"),
+        description="Severities of the alerts that are sent to this receiver. Your own alerts count as `warning` "
+        "unless their label `severity` is `critical`.",
     )
     repeat: Annotated[int, DurationRange("1m", "7d"), PlainSerializer(duration_text)] = Field(
         default=4 * HOUR, description="Interval at which notifications are repeated while an alert fires."
+    )
+
+
+class TargetTls(Model):
+    """How Prometheus checks the certificate of a target."""
+
+    authority: FilePath | None = Field(
+        default=None, description="File with the certificate of the target's CA. Default: the system's CAs."
+    )
+    name: HostName | None = Field(
+        default=None, description="Name that the certificate must have. Default: the node's address."
+    )
+
+
+class ScrapeTarget(Model):
+    """A program of your own that serves metrics. The firewall lets the monitoring nodes connect to it."""
+
+    nodes: NodeList = Field(description="Nodes on which the program runs.")
+    port: Port = Field(description="Port of the metrics, at the node's management address.")
+    path: UrlPath = Field(default="/metrics", description="Path of the metrics, with or without a query.")
+    labels: dict[LabelName, str] = Field(default={}, description="Labels that are added to all its metrics.")
+    tls: TargetTls | None = Field(default=None, description="Use HTTPS. Default: HTTP.")
+    token: SecretName | None = Field(
+        default=None, description="Name of the secret with a bearer token (RFC 6750). It needs `tls`."
     )
 
 
@@ -146,6 +213,12 @@ class Monitoring(Model):
     retention_gigabytes: Annotated[int, Field(ge=1, le=100_000, strict=True)] | None = Field(
         default=None,
         description="Maximum disk space for metrics. The oldest metrics are removed first. Default: no limit.",
+    )
+    targets: dict[Name, ScrapeTarget] = Field(
+        default={}, description="Your own programs whose metrics are collected, by the name of their job."
+    )
+    rules: tuple[FilePath, ...] = Field(
+        default=(), description="Files with your own alerting and recording rules, in Prometheus's format."
     )
     receivers: dict[Name, Receiver] = Field(
         default={},

@@ -10,6 +10,7 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import NODE_KEY_MARK, NODE_MARK, SECRET
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
+from cluster_cli.topology.receiver_config import SECRET_KEY, config_values, is_reference
 
 References = Iterator[tuple[FieldPath, str]]
 
@@ -21,8 +22,9 @@ def node_references(topology: Topology) -> tuple[tuple[FieldPath, str], ...]:
 
 
 def secret_references(topology: Topology) -> References:
-    """Yield every value of type `SecretName`, with its path."""
-    return marked_values(topology, Topology, SECRET, ())
+    """Yield every value of type `SecretName`, and every `{secret: NAME}` of a receiver, with its path."""
+    yield from marked_values(topology, Topology, SECRET, ())
+    yield from ((path, row[SECRET_KEY]) for path, row in config_values(topology.monitoring) if is_reference(row))
 
 
 def marked_values(value: Any, annotation: Any, mark: object, path: FieldPath) -> References:

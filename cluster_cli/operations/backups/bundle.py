@@ -22,10 +22,11 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import VaultKey
 from cluster_cli.security.secrets.vault_format import HEADER
-from cluster_cli.topology.files import certificate_files, resolve_path
+from cluster_cli.topology.files import certificate_files, resolve_path, rule_files
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.playbook_files import is_large, playbook_files
 from cluster_cli.topology.site_pairs import all_pairs
+from cluster_cli.topology.walks import backends
 
 FORMAT = 1
 MAX_BYTES = 16 << 20
@@ -166,6 +167,10 @@ def referenced_files(topology: Topology, path: Path) -> Iterator[Path]:
     yield from (resolve_path(path, repository.signed_by) for repository in topology.system.repositories.values())
     yield from (resolve_path(path, name) for _, name in certificate_files(topology))
     yield from (resolve_path(path, pair.settings.hook) for pair in all_pairs(topology) if pair.settings.hook)
+    yield from rule_files(topology, path)
+    yield from (
+        resolve_path(path, backend.error_page) for _, _, backend in backends(topology) if backend.error_page
+    )
     yield from (file for file in playbook_files(topology, path) if not is_large(file))
 
 

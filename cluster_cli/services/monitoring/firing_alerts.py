@@ -45,8 +45,8 @@ def alert_row(alert: Mapping[str, Any]) -> Row:
         "severity": labels.pop("severity", ""),
         "state": alert_state(alert["status"]),
         "since": alert["startsAt"].split(".")[0].removesuffix("Z") + "+00:00",
-        "summary": annotations.get("summary", ""),
-        "runbook": annotations.get("runbook", ""),
+        "summary": annotations.get("summary") or annotations.get("description", ""),
+        "runbook": annotations.get("runbook") or annotations.get("runbook_url", ""),
         "labels": labels,
         "told_by": [],
     }

@@ -1,11 +1,26 @@
-"""Validate the topology's `monitoring` section: the alert receivers, the timing and Grafana's repository."""
+"""Validate the topology's `monitoring` section: targets, alert receivers, the timing and Grafana's repository."""
 
+import re
 from collections.abc import Iterator
 from typing import get_args
 
+from cluster_cli.contract.service import Cluster
+from cluster_cli.services.monitoring.alerts import PROBE_JOB
+from cluster_cli.topology.fields import SECRET
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Receiver, Severity
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+from cluster_cli.topology.receiver_config import SECRET_KEY, config_values, is_reference
+
+KINDS = ("webhook", "email", "slack", "config")
+FIXED_JOBS = ("prometheus", "alertmanager", "haproxy", "blackbox", PROBE_JOB)
+# The paths of the fields that have the type <secret> in Alertmanager's documentation, and of headers with secrets.
+SECRET_FIELD = re.compile(
+    r"[._-](password|secret|token|credentials|authorization|webhook_url|secrets\.\d+"
+    r"|(api|routing|service|user|secret)[_-]key|tls_config\.key)$|^slack_configs\.\d+\.api_url$",
+    re.IGNORECASE,
+)
+URL_PASSWORD = re.compile(r"\w+://[^/@\s]*:[^/@\s]+@")
 
 
 def receivers(topology: Topology) -> Iterator[tuple[FieldPath, Receiver]]:
@@ -15,11 +30,44 @@ def receivers(topology: Topology) -> Iterator[tuple[FieldPath, Receiver]]:
 
 
 def receivers_have_one_kind(topology: Topology) -> Iterator[Problem]:
-    """Report receivers that do not set exactly one of `webhook` and `email`."""
+    """Report receivers that do not set exactly one kind of destination."""
     for path, receiver in receivers(topology):
-        if (receiver.webhook is None) == (receiver.email is None):
-            message = "has both a webhook and email" if receiver.webhook else "has neither a webhook nor email"
-            yield Problem(path, message, "set either `webhook` or `email`")
+        kinds = [f"`{kind}`" for kind in KINDS if getattr(receiver, kind)]
+        if len(kinds) != 1:
+            message = f"has {' and '.join(kinds)}" if kinds else "has no destination"
+            yield Problem(path, message, "set one of `webhook`, `email`, `slack` and `config`")
+
+
+def configs_have_no_secrets(topology: Topology) -> Iterator[Problem]:
+    """Report secrets that are written out in a receiver's `config`, and invalid names of secrets."""
+    for path, value in config_values(topology.monitoring):
+        if is_reference(value):
+            name = value[SECRET_KEY]
+            if not isinstance(name, str) or not re.fullmatch(SECRET.regex, name):
+                yield Problem((*path, SECRET_KEY), f"this value is not {SECRET.noun}", SECRET.hint)
+        elif value and (SECRET_FIELD.search(".".join(map(str, path[4:]))) or URL_PASSWORD.match(str(value))):
+            hint = "write `{secret: NAME}` here, and add NAME to the cluster's secrets"
+            yield Problem(path, "a secret must not be written in the topology", hint)
+
+
+def targets_are_valid(topology: Topology) -> Iterator[Problem]:
+    """Report scrape targets that would send a token without TLS, or that replace a label of the cluster."""
+    for name, target in topology.monitoring.targets.items() if topology.monitoring else ():
+        path = ("monitoring", "targets", name)
+        if target.token and not target.tls:
+            yield Problem((*path, "token"), "the token would be sent in plain text", "add `tls: {}`")
+        for label in sorted({"job", "instance"} & target.labels.keys()):
+            yield Problem((*path, "labels", label), "the cluster sets this label itself", "choose another name")
+
+
+def job_names_are_free(cluster: Cluster) -> Iterator[Problem]:
+    """Report scrape targets that have the name of one of the cluster's own jobs."""
+    topology = cluster.topology
+    for name in topology.monitoring.targets if topology.monitoring else ():
+        jobs = (target.job for service in cluster.services for target in service.metrics(topology))
+        if name in FIXED_JOBS or name in jobs:
+            message = f'the cluster already has a job "{name}"'
+            yield Problem(("monitoring", "targets", name), message, "choose another name")
 
 
 def webhooks_have_one_url(topology: Topology) -> Iterator[Problem]:
@@ -79,6 +127,8 @@ def grafana_repository_exists(topology: Topology) -> Iterator[Problem]:
 
 RULES = (
     receivers_have_one_kind,
+    configs_have_no_secrets,
+    targets_are_valid,
     webhooks_have_one_url,
     email_credentials_are_safe,
     every_severity_has_a_receiver,

@@ -13,7 +13,7 @@ from cluster_cli.services.monitoring import last_runs
 from cluster_cli.services.monitoring.certificates import certificates
 from cluster_cli.services.monitoring.firing_alerts import Row, alerts_command, firing_alerts, problems
 from cluster_cli.services.monitoring.listeners import listeners
-from cluster_cli.services.monitoring.rules import RULES
+from cluster_cli.services.monitoring.rules import RULES, job_names_are_free
 from cluster_cli.services.monitoring.variables import (
     alertmanager_vars,
     blackbox_exporter_vars,
@@ -87,6 +87,7 @@ MONITORING = Service(
     on_node=on_node,
     on_node_last=on_node_last,
     rules=RULES,
+    cluster_rules=(job_names_are_free,),
     listeners=listeners,
     certificates=certificates,
     members=members,

@@ -1,7 +1,9 @@
 """Build the role variables for the exporters, Prometheus and Alertmanager."""
 
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
+from urllib.parse import parse_qs
 
 from cluster_cli.contract import probes
 from cluster_cli.contract.certificate_files import CA_FILE, FOLDER, MONITORING, folder
@@ -9,10 +11,12 @@ from cluster_cli.contract.service import Cluster, Role
 from cluster_cli.contract.units import units
 from cluster_cli.services.monitoring import alerts, health
 from cluster_cli.services.monitoring.last_runs import RUNS_FILE
+from cluster_cli.services.monitoring.receivers import receiver_for_role
 from cluster_cli.topology.addresses import cluster_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of, database_of
 from cluster_cli.topology.databases import DOORBELL_PORT
 from cluster_cli.topology.fields import SECOND
+from cluster_cli.topology.files import resolve_path, rule_files
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import (
     ALERTMANAGER_PORT,
@@ -22,7 +26,7 @@ from cluster_cli.topology.monitoring import (
     NODE_PORT,
     PROBER_PORT,
     PROMETHEUS_PORT,
-    Receiver,
+    ScrapeTarget,
 )
 
 Vars = dict[str, Any]
@@ -99,11 +103,51 @@ def prometheus_vars(cluster: Cluster, node: str) -> Vars:
         "prometheus_interval_seconds": monitoring.interval_seconds,
         "prometheus_retention_seconds": monitoring.retention // SECOND,
         "prometheus_retention_gigabytes": monitoring.retention_gigabytes or 0,
-        "prometheus_jobs": [*scrape_jobs(cluster), *probe_jobs(topology, node)],
+        "prometheus_jobs": [*scrape_jobs(cluster), *probe_jobs(topology, node), *own_jobs(cluster)],
         "prometheus_alertmanagers": [
             target["address"] for target in scrape_targets(topology, monitoring.nodes, ALERTMANAGER_PORT)
         ],
         "prometheus_groups": [*alerts.rule_groups(cluster, node), *health.rule_groups(cluster)],
+        "prometheus_rule_files": own_rule_files(cluster),
+    }
+
+
+def own_rule_files(cluster: Cluster) -> list[Vars]:
+    """Return the user's files with rules, each with its path on the control machine and its name on the nodes."""
+    files = rule_files(cluster.topology, Path(cluster.access.topology))
+    names: list[str] = []
+    for file in files:
+        name = file.name
+        while name in names:  # files in different directories can have the same name
+            name = f"{len(names) + 1}-{name}"
+        names.append(name)
+    return [{"name": name, "source": str(file)} for name, file in zip(names, files, strict=True)]
+
+
+def own_jobs(cluster: Cluster) -> list[Vars]:
+    """Return a scrape job for each of the user's targets."""
+    targets = cluster.topology.monitoring.targets if cluster.topology.monitoring else {}
+    return [own_job(cluster, name, target) for name, target in targets.items()]
+
+
+def own_job(cluster: Cluster, name: str, target: ScrapeTarget) -> Vars:
+    """Return the scrape job for one of the user's targets."""
+    path, _, query = target.path.partition("?")
+    rows, tls = scrape_targets(cluster.topology, target.nodes, target.port), target.tls
+    authority = resolve_path(Path(cluster.access.topology), tls.authority) if tls and tls.authority else ""
+    optional = {
+        "query": parse_qs(query, keep_blank_values=True),
+        "authority": str(authority),
+        "server_name": tls and tls.name,
+        "token": target.token,
+    }
+    return {
+        "name": name,
+        "own": True,
+        "scheme": "https" if tls else "http",
+        "path": path,
+        "targets": [row | {"labels": row["labels"] | target.labels} for row in rows],
+        **{key: value for key, value in optional.items() if value},
     }
 
 
@@ -160,31 +204,6 @@ def alertmanager_vars(topology: Topology, node: str) -> Vars:
         "alertmanager_receivers": [
             receiver_for_role(name, receiver) for name, receiver in monitoring.receivers.items()
         ],
-    }
-
-
-def receiver_for_role(name: str, receiver: Receiver) -> Vars:
-    """Return a receiver in the form that the role expects, with the names of secrets but not their values."""
-    row: Vars = {
-        "name": name,
-        "severities": list(receiver.severities),
-        "repeat_seconds": receiver.repeat // SECOND,
-    }
-    if receiver.webhook:
-        hook = {"url": receiver.webhook.url or "", "url_secret": receiver.webhook.url_secret or ""}
-        return row | {"webhook": {**hook, "token": receiver.webhook.token or ""}}
-    email = receiver.email
-    return row | {
-        "email": {
-            "to": email.to,
-            "sender": email.sender,
-            "server": f"{email.server}:{email.port}",
-            "user": email.user or "",
-            "password": email.password or "",
-            "tls": email.tls,
-        }
-        if email
-        else {}
     }
 
 

@@ -41,7 +41,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Severities of the alerts that are sent to this receiver.
+            description: Severities of the alerts that are sent to this receiver. "warning" includes all but "critical".
           repeat_seconds:
             type: int
             required: true
@@ -69,7 +69,7 @@ argument_specs:
               to:
                 type: str
                 required: true
-                description: Address of the recipient.
+                description: Addresses of the recipients, separated by commas.
               sender:
                 type: str
                 required: true
@@ -90,3 +90,18 @@ argument_specs:
                 type: bool
                 required: true
                 description: Whether TLS is required.
+          slack:
+            type: dict
+            description: Settings for notifications in Slack.
+            options:
+              url_secret:
+                type: str
+                required: true
+                description: Name of the secret that holds the URL of the incoming webhook.
+              channel:
+                type: str
+                description: Channel or user. Empty for the channel of the webhook.
+          config:
+            type: dict
+            description: >-
+              Settings in Alertmanager's own format, such as pagerduty_configs. {secret: NAME} stands for the value of a secret.

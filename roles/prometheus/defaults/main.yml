@@ -17,5 +17,7 @@ prometheus_alertmanagers: []
 # Groups of rules in Prometheus's format. In annotations, a name in angle brackets, such as <instance>, stands for that label.
 # <value> stands for the alert's value, and <duration> shows a value in seconds as a duration.
 prometheus_groups: []
+# Files with further rules, which are copied unchanged. Each has its `source` on the control machine and its `name` on the node.
+prometheus_rule_files: []
 # A status page as a console template, with [[ ... ]] as template delimiters. Empty for none.
 prometheus_page: ''

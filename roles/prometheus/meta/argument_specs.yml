@@ -43,6 +43,21 @@ argument_specs:
           path:
             type: str
             description: Path of the metrics. The default is /metrics.
+          query:
+            type: dict
+            description: URL parameters of all scrape requests, each with a list of values.
+          own:
+            type: bool
+            description: Whether the targets are the user's programs. With https, they get no client certificate.
+          authority:
+            type: path
+            description: For an own job, the CA certificate on the control machine. The default is the system's CAs.
+          server_name:
+            type: str
+            description: For an own job, the name that the certificates must have. The default is the target's address.
+          token:
+            type: str
+            description: Name of the secret that holds a bearer token.
           targets:
             type: list
             elements: dict
@@ -68,6 +83,19 @@ argument_specs:
         type: list
         elements: dict
         description: Groups of rules in Prometheus's format.
+      prometheus_rule_files:
+        type: list
+        elements: dict
+        description: Files with further rules, which are copied unchanged.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the file on the node.
+          source:
+            type: path
+            required: true
+            description: Path of the file on the control machine.
       prometheus_page:
         type: str
         description: A status page as a console template, with [[ ... ]] as template delimiters. Empty for none.

@@ -1,4 +1,9 @@
 ---
+# These files come first, because promtool refuses a configuration that names a missing file.
+- name: Write the user's rules, and the credentials for the user's targets
+  cluster.core.managed_files:
+    files: "{{ __prometheus_own_rule_files + __prometheus_credentials }}"
+
 - name: Write the configuration and the rules of Prometheus
   cluster.core.managed_files:
     files:

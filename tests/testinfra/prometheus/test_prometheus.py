@@ -4,24 +4,29 @@ import json
 import re
 import ssl
 import urllib.request
+from pathlib import Path
 
 import metrics_client
 import pytest
 import sandbox
 import units
+import yaml
 
 from cluster_cli.nodes.collect import Program
 
 PATHS = ("/api/v1/targets?state=active", "/api/v1/rules", "/api/v1/alertmanagers")
+OWN_RULES = "/etc/prometheus/own-rules/"
 PAGE = "/consoles/index.html"
 # Repeats the requests until all targets have responded, for up to 20 seconds. Prometheus needs five seconds after
 # its start to load its targets.
 POLL_API = f"""{metrics_client.CLIENT}
-import re, time
-YET = r'"health":"(down|unknown)"|"activeTargets":\\[\\]|"activeAlertmanagers":\\[\\]'
+import json, re, time
+YET = r'"activeTargets":\\[\\]|"activeAlertmanagers":\\[\\]'
 for _ in range(20):
     found = [get(path, True) for path in sys.argv[3:]]
-    if not re.search(YET, "".join(found)):
+    targets = json.loads(found[0])["data"]["activeTargets"] if found[0].startswith("{{") else []
+    states = [row["health"] for row in targets if row["scrapePool"] not in OWN or row["health"] != "down"]
+    if set(states) <= {{"up"}} and not re.search(YET, "".join(found)):
         break
     time.sleep(1)
 print(*found, sep="\\n")
@@ -30,12 +35,19 @@ COLLECT = {
     "sandbox": sandbox.question("prometheus"),
     "service": units.state("prometheus"),
     "config": "promtool check config /etc/prometheus/prometheus.yml",
-    "answers": lambda node: Program(POLL_API, metrics_client.arguments(node, "prometheus", *PATHS)),
+    "answers": lambda node: Program(
+        f"OWN = {own_jobs(node)!r}\n{POLL_API}", metrics_client.arguments(node, "prometheus", *PATHS)
+    ),
     "page": metrics_client.question("prometheus", PAGE),
     "memory": "grep VmRSS /proc/$(systemctl show -P MainPID prometheus)/status",
 }
 MAX_MEGABYTES = 300
 LONGEST_AWAITED_INTERVAL = 15  # seconds; with a longer scrape interval, POLL_API can end before the first scrape
+
+
+def own_jobs(node):
+    """Return the names of the jobs that scrape the user's programs."""
+    return [str(job["name"]) for job in node.vars["prometheus_jobs"] if job.get("own")]
 
 
 def request_without_certificate(node):
@@ -82,6 +94,7 @@ def test_all_targets_answer(node, observed):
         for target in job["targets"]
     }
     assert set(by_labels) == expected
+    by_labels = {key: row for key, row in by_labels.items() if row["scrapePool"] not in own_jobs(node)}
     down = {key: row["lastError"] for key, row in by_labels.items() if row["health"] == "down"}
     assert not down
     pending = [key for key, row in by_labels.items() if row["health"] != "up"]
@@ -90,8 +103,34 @@ def test_all_targets_answer(node, observed):
     assert not pending
 
 
+def test_own_targets_answer(node, observed):
+    """Skip if one of the user's programs does not answer, because it may be installed after the cluster."""
+    silent = [
+        f"{row['scrapePool']} on {row['labels']['instance']} ({row['lastError'] or 'not scraped yet'})"
+        for row in api_results(observed)[0]["activeTargets"]
+        if row["scrapePool"] in own_jobs(node) and row["health"] != "up"
+    ]
+    if silent:
+        pytest.skip(f"Prometheus gets no metrics from {'; '.join(silent)}")
+
+
+def loaded_rules(observed, *, own):
+    """Return the rules from the user's files, or those of the cluster."""
+    groups = api_results(observed)[1]["groups"]
+    return [rule for group in groups if group["file"].startswith(OWN_RULES) == own for rule in group["rules"]]
+
+
+def test_own_rules_are_loaded(node, observed):
+    texts = (Path(file["source"]).read_text("utf-8-sig") for file in node.vars.get("prometheus_rule_files", ()))
+    documents = (document or {} for text in texts for document in yaml.safe_load_all(text))
+    groups = (group for document in documents for group in document.get("groups") or ())
+    rules = loaded_rules(observed, own=True)
+    assert len(rules) == sum(len(group.get("rules") or ()) for group in groups)
+    assert {rule["name"]: rule.get("lastError") for rule in rules if rule["health"] == "err"} == {}
+
+
 def test_all_rules_are_loaded(node, observed):
-    rules = [rule for group in api_results(observed)[1]["groups"] for rule in group["rules"]]
+    rules = loaded_rules(observed, own=False)
     assert sorted(rule["name"] for rule in rules) == sorted(
         rule.get("alert") or rule["record"] for group in node.vars["prometheus_groups"] for rule in group["rules"]
     )
@@ -99,7 +138,7 @@ def test_all_rules_are_loaded(node, observed):
 
 
 def test_alert_summaries_have_their_labels(observed):
-    rules = [rule for group in api_results(observed)[1]["groups"] for rule in group["rules"]]
+    rules = loaded_rules(observed, own=False)
     summaries = [rule["annotations"]["summary"] for rule in rules if rule["type"] == "alerting"]
     assert any("{{ $labels.instance }}" in text for text in summaries)
     assert [text for text in summaries if "<" in text] == []
