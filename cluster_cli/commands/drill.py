@@ -60,7 +60,7 @@ DEFAULT_SECONDS, MAX_SECONDS = 15, 45
     "--force",
     is_flag=True,
     help="Run the named drills even if they interrupt clients or harm data. This option also lets drills start "
-    "when the cluster already has problems.",
+    "when the cluster already has problems. These problems then do not count against a drill.",
 )
 @yes_option
 @plain_option
@@ -153,7 +153,7 @@ def command(
     description = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
     arguments = {"drill": description, "seed": seed, "seconds": duration}
     with record_run(workspace, "drill", stages, arguments=arguments, plain=plain) as run:
-        document = run_all(run, selected, settings, seed=seed)
+        document = run_all(run, selected, settings, seed=seed, force=force)
     if output == "json":
         click.echo(json.dumps(document, indent=1))
     else:

@@ -36,8 +36,8 @@ FIGURES = (
     ("%.2f", "node_load1{%}"),
     ("%.0f %%", "100 - 100 * node_memory_MemAvailable_bytes{%} / node_memory_MemTotal_bytes{%}"),
     ("%.0f %%", f"""ceil(100 * {used_fraction('{%,mountpoint="/"}')})"""),
-    ("%+.2f ms", "1000 * cluster_clock_offset_seconds{%}"),
 )
+CLOCK_FIGURE = ("%+.2f ms", "1000 * cluster_clock_offset_seconds{%}")
 RUN_STARTS = "max by (run, verb, about, who, result) (cluster_run_started_timestamp_seconds)"
 RUNS_QUERY = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
 # Maps each kind of backup job to its column in the backup table. The column "copy" is for the backups themselves,
@@ -75,6 +75,8 @@ def render_page(topology: Topology, monitoring: Monitoring, inventory: Inventory
             holders=possible_holders(topology),
             drawing=drawing,
             virtual_ips=virtual_ips,
+            server_states=health.ONE_SERVER_STATES,
+            has_clock=bool(inventory.group("ntp")),
             backends=list(backend_rows(topology)),
             databases=list(database_rows(topology)),
             alerts=sorted(alert_rows(topology, node), key=lambda row: bool(row["tone"] != "bad")),
@@ -115,6 +117,7 @@ def environment() -> Environment:
 
 def node_rows(inventory: Inventory) -> Iterator[Row]:
     """Yield each node with the queries for its row."""
+    figures = (*FIGURES, CLOCK_FIGURE) if inventory.group("ntp") else FIGURES
     for number, host in enumerate(inventory.hosts):
         selector = f'instance="{host.name}"'
         yield {
@@ -122,15 +125,16 @@ def node_rows(inventory: Inventory) -> Iterator[Row]:
             "address": host.address,
             "variable": f"node{number}",
             "state": f"{health.NODE_STATE_METRIC}{{{selector}}}",
-            "figures": [(format_string, expr.replace("%", selector)) for format_string, expr in FIGURES],
+            "figures": [(format_string, expr.replace("%", selector)) for format_string, expr in figures],
         }
 
 
 def virtual_ip_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each virtual IP. Its state is bad unless exactly one node holds it."""
+    """Yield each virtual IP. Its state is bad unless exactly one node holds it, or a silent node may hold it."""
     for name, balancer in topology.load_balancers.items():
         for vip in balancer.virtual_ips:
             held = f'cluster_virtual_ip_held{{address="{vip.address}"}}'
+            nobody = f"count({held} == 0) == {len(balancer.nodes)}"
             yield {
                 "name": str(vip.address),
                 "address": str(vip.address),
@@ -138,7 +142,8 @@ def virtual_ip_rows(topology: Topology) -> Iterator[Row]:
                 "prefer": vip.prefer or "",
                 "variable": f"vip{str(vip.address).replace('.', '_').replace(':', '_')}",
                 "held": f"{held} == 1",
-                "state": f"2 * (count({held} == 1) != bool 1) or vector(2)",
+                "state": f"2 * (count({held} == 1) != bool 1) or 0 * ({nobody}) + 2",
+                "nobody": nobody,
             }
 
 
@@ -164,6 +169,7 @@ def database_rows(topology: Topology) -> Iterator[Row]:
             "delayed": {node: format_delay(database.delay(node)) for node in database.delayed},
             "one_writer": database.mode != "galera",
             "writers": writers_query(name, database),
+            "nobody": no_writer_query(name, database),
         }
 
 
@@ -177,6 +183,12 @@ def writers_query(name: str, database: Database) -> str:
         return writable
     chosen_server = f'max by (server) (cluster_backend_chosen_server{{proxy="{name}-{WRITE}"}})'
     return f'label_replace({chosen_server}, "instance", "$1", "server", "(.*)") and on (instance) {writable}'
+
+
+def no_writer_query(name: str, database: Database) -> str:
+    """Return a query that has a result if all nodes, or the load balancers, report that no node accepts writes."""
+    by_nodes = f'count(cluster_database_writable{{database="{name}"}} == 0) == {len(database.nodes)}'
+    return f'{by_nodes} or max(haproxy_server_status{{proxy="{name}-{WRITE}",state=~"UP|DRAIN"}}) == 0'
 
 
 def backup_rows(topology: Topology) -> Iterator[Row]:

@@ -46,6 +46,8 @@ def parse_assertion(message: str) -> ast.expr | None:
 
 def format_plain_value(value: object) -> str:
     """Return a value as plain text, without Python syntax."""
+    if value is ...:  # pytest abbreviates long values
+        return "other values"
     if isinstance(value, Mapping):
         return (
             ", ".join(f"{format_plain_value(key)}: {format_plain_value(item)}" for key, item in value.items())

@@ -1,6 +1,7 @@
 """Run the testinfra tests against a cluster, and report each result as an event. pytest runs in this process."""
 
 import os
+import re
 import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -26,6 +27,10 @@ UNUSED_PLUGINS = (
     *("terminal", "threadexception", "tmpdir", "unittest", "unraisableexception"),
 )
 NOTE_PROPERTY = "note"  # the pytest user property in which a passed test can leave a remark
+# an exception that is not a failed assertion, such as "KeyError: 'db2'"
+UNEXPECTED_ERROR = re.compile(
+    r"(?!AssertionError)(?P<kind>[\w.]+Error|StopIteration)(?:: (?P<text>.*)|$)", re.DOTALL
+)
 hook = HookimplMarker("pytest")  # replaces pytest.hookimpl, because importing pytest takes half a second
 
 
@@ -177,6 +182,9 @@ def report_message(report: Any) -> str:
         return str(report.longrepr[2]) if isinstance(report.longrepr, tuple) else str(report.longrepr)
     crash = getattr(report.longrepr, "reprcrash", None)
     message = str(crash.message if crash else report.longrepr)
+    if error := UNEXPECTED_ERROR.match(message):
+        detail = f"the nodes' answers lack {error['text']}" if error["kind"] == "KeyError" else error["text"]
+        return f"it could not be completed: {detail or 'an answer was not as expected'}"[:2000]
     first, *others = message.removeprefix("AssertionError: ").removeprefix("Failed: ").splitlines() or [""]
     lines = [first, *(line.removeprefix("  ") for line in others)]  # pytest indents all but the first line
     lines = [line for line in lines if not line.lstrip().startswith(("+ ", "Use -v"))]

@@ -8,7 +8,8 @@ from cluster_cli.base.addresses import is_address
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.declarations import RestartableUnit
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.status import QueryResults, Status
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
+from cluster_cli.contract.unknown import unknown_nodes, unknown_problem
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.load_balancers import LoadBalancer, VirtualIp
@@ -164,16 +165,19 @@ def describe_virtual_ips(answers: QueryResults) -> dict[str, Any]:
             "load_balancer": name,
             "prefer": vip.prefer,
             "holders": [node for node in balancer.nodes if str(vip.address) in addresses_by_node.get(node, ())],
+            "unknown": unknown_nodes(answers.for_query("addresses"), balancer.nodes),
         }
         for name, balancer in answers.topology.load_balancers.items()
         for vip in balancer.virtual_ips
     }
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[str]:
+def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
     """Yield a message for each virtual IP that is not held by exactly one node."""
     for address, row in document["virtual_ips"].items():
-        if not row["holders"]:
+        if not row["holders"] and row["unknown"]:
+            yield unknown_problem(f"virtual IP {address}: unknown whether a node holds it", row["unknown"])
+        elif not row["holders"]:
             yield f"virtual IP {address} is held by no node"
         elif len(row["holders"]) > 1:
             yield f"virtual IP {address} is held by {' and '.join(row['holders'])} at once (split brain)"

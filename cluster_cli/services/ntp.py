@@ -103,7 +103,7 @@ def describe_clocks(answers: QueryResults) -> dict[str, Any]:
 def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
     """Yield a problem for each reachable node whose clock is not synchronised or has too large an offset."""
     for name, row in document["time"].items():
-        if not document["nodes"][name]["reachable"]:
+        if not document["nodes"][name]["reachable"] or "time" in document["nodes"][name]["unanswered"]:
             continue
         command = f"cluster exec -n {name} 'chronyc sources'"
         if not row["synchronised"]:

@@ -184,6 +184,10 @@ def status_lines(rows: Mapping[str, Any]) -> Iterator[Text]:
     """Yield the lines of `cluster status` that show how old the latest backups are."""
     for database, nodes in rows.items():
         for node, states in nodes.items():
+            if states.get("unknown"):
+                subject = "topology and secrets" if "own" in states else f"backups of {database}"
+                yield Text(f"{subject} on {node}: unknown")
+                continue
             if "own" in states:
                 age = states["own"]["age_seconds"]
                 summary = (

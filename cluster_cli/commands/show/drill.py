@@ -41,6 +41,9 @@ def drill_result(row: Mapping[str, Any]) -> Iterator[RenderableType]:
     """Yield a drill's verdict, the times of its events, and a table of its effect on each client."""
     yield Text.assemble((row["drill"], "bold"), " ", (row["verdict"], STYLES[row["verdict"]]))
     yield Columns([("", Text(reason, style="red")) for reason in row["reasons"]])
+    yield Columns(
+        [("", f"ignored, because it is older than the fault: {text}") for text in row.get("older_problems", ())]
+    )
     if row["impossible"]:
         yield Columns([("", f"not possible here: {row['impossible']}")])
         return

@@ -11,12 +11,14 @@ from rich.text import Text
 from cluster_cli.commands.show import alerts
 from cluster_cli.commands.show.backups import status_lines
 from cluster_cli.commands.show.columns import Cell, Columns
-from cluster_cli.operations.status.gather import gather
+from cluster_cli.contract.unknown import UNKNOWN, state_text
+from cluster_cli.operations.status.gather import applied_units, gather, pending_note
 from cluster_cli.render.drawing import Health
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
 from cluster_cli.services.database.replication_node import format_delay
 from cluster_cli.services.database.restore_note import FINISHED_PHASES
+from cluster_cli.services.load_balancer.status import is_reported
 from cluster_cli.services.logs import status as shipping
 
 Document = Mapping[str, Any]
@@ -33,6 +35,8 @@ def summary(document: Document) -> Iterator[RenderableType]:
     verdict = Text("healthy", style="bold green") if document["healthy"] else Text("not healthy", style="bold red")
     yield Text.assemble((str(document["cluster"]), "bold"), " is ", verdict, f"  {document['at'][11:19]} UTC")
     yield from problem_rows(document)
+    if note := pending_note(document):
+        yield Columns([("", Text(note, style="yellow"))])
     if names := document.get("removed_nodes"):
         text = f"nodes that are no longer in the topology: {', '.join(names)} (`cluster up` removes them)"
         yield Columns([("", Text(text, style="yellow"))])
@@ -78,30 +82,34 @@ def drill_lines(drills: Sequence[Mapping[str, str]]) -> Iterator[Text]:
 
 
 def node_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
-    """Yield a row for each node. The row omits the node's problems, because the summary lists them."""
-    yield tuple(Text(name, style="bold") for name in ("node", "address", "state", "services", "disk", "clock"))
+    """Yield a row for each node. The row omits the node's problems, because the summary lists them.
+
+    The column `clock` exists only if the cluster manages the time.
+    """
+    titles = ("node", "address", "state", "services", "disk", *(["clock"] if document["time"] else []))
+    yield tuple(Text(title, style="bold") for title in titles)
     for name, row in document["nodes"].items():
         label, style = NODE_LABELS[node_health(name, row, document)]
         label += ", drained" if row.get("drained") else ""
         if not row["reachable"]:
             yield name, row["address"], Text(label, style=style)
             continue
-        running = sum(state == "active" for state in row["units"].values())
+        states = list(applied_units(row).values())
         disk = row.get("disk_percent")
         yield (
             name,
             row["address"],
             Text(label, style=style),
-            f"{running}/{len(row['units'])}",
+            UNKNOWN if UNKNOWN in states else f"{states.count('active')}/{len(states)}",
             "" if disk is None else f"{disk} %",
-            clock_offset(document["time"].get(name)),
+            *([clock_offset(document["time"].get(name))] if document["time"] else []),
         )
 
 
 def clock_offset(row: Mapping[str, Any] | None) -> str:
-    """Return a node's clock offset as text, or "" if the offset is unknown."""
+    """Return a node's clock offset as text."""
     if not row or row["stratum"] is None:
-        return ""
+        return UNKNOWN
     return f"{row['offset_seconds'] * 1000:+.2f} ms" if row["synchronised"] else "not synchronised"
 
 
@@ -110,39 +118,62 @@ def vip_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     for address, row in document["virtual_ips"].items():
         holders, style = row["holders"], "green" if len(row["holders"]) == 1 else "bold red"
         note = f" (prefers {row['prefer']})" if row["prefer"] and holders and row["prefer"] not in holders else ""
-        yield f"virtual IP {address}", Text((" and ".join(holders) or "no node") + note, style=style)
+        nobody = UNKNOWN if row.get("unknown") else "no node"
+        yield f"virtual IP {address}", Text((" and ".join(holders) or nobody) + note, style=style)
 
 
 def backend_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     """Yield a row for each backend, with its servers."""
     for name, balancer in document["load_balancers"].items():
         for key, backend in balancer["backends"].items():
-            yield f"backend {name}/{key}", format_servers(backend, unavailable_nodes(document))
+            yield f"backend {name}/{key}", format_servers(backend, *unusable_reserves(document))
 
 
-def format_servers(backend: Mapping[str, Any], unavailable: Collection[str]) -> Text:
+def format_servers(backend: Mapping[str, Any], unavailable: Collection[str], silent: Collection[str]) -> Text:
     """Return a backend's servers, grouped by state.
 
     If the backend sends all connections to one server, its other servers are shown as "in reserve".
 
     Args:
-        unavailable: The nodes that do not respond. Their servers are shown as "DOWN", never as "in reserve".
+        unavailable: The nodes whose servers are shown as "DOWN" if they fail the check, never as "in reserve".
+        silent: The nodes whose servers may be in reserve or down if they fail the check.
     """
+    if not is_reported(backend):
+        return Text(f"{UNKNOWN}: {' '.join(backend['servers'])}", style="yellow")
     up = [server for server, row in backend["servers"].items() if row["up"]]
     others = [server for server in backend["servers"] if server not in up]
-    reserve = [server for server in others if backend["one_at_a_time"] and up and server not in unavailable]
-    down = [server for server in others if server not in reserve]
-    parts = [Text(" ".join(up), style="green")] if up else []
-    parts += [Text(f"in reserve: {' '.join(reserve)}")] if reserve else []
-    parts += [Text(f"DOWN: {' '.join(down)}", style="bold red")] if down else []
-    return Text(", ").join(parts)
+    if not (backend["one_at_a_time"] and up):
+        return join_groups(("", up, "green"), ("DOWN: ", others, "bold red"))
+    used = [server for server in up if server in backend.get("chosen", ())] or up
+    down = [server for server in others if server in unavailable]
+    unknown = [server for server in others if server in silent]
+    reserve = [server for server in backend["servers"] if server not in (*used, *down, *unknown)]
+    return join_groups(
+        ("one of: " if len(used) > 1 else "", used, "green"),
+        ("in reserve: ", reserve, ""),
+        (f"{UNKNOWN}: ", unknown, "yellow"),
+        ("DOWN: ", down, "bold red"),
+    )
 
 
-def unavailable_nodes(document: Document) -> set[str]:
-    """Return the nodes that are unreachable, or whose database server does not respond."""
+def join_groups(*groups: tuple[str, Sequence[str], str]) -> Text:
+    """Return the groups of servers that are not empty. Each is given as (label, servers, style)."""
+    return Text(", ").join(
+        Text(label + " ".join(servers), style=style) for label, servers, style in groups if servers
+    )
+
+
+def unusable_reserves(document: Document) -> tuple[set[str], set[str]]:
+    """Return the nodes that are down if they fail a check for writes, and those of which that is unknown.
+
+    Every working Galera node passes the check. Replicas never pass it, so they must be asked.
+    """
     databases = document["databases"].values()
-    unresponsive = {node for row in databases for node, state in row["nodes"].items() if state["state"] is None}
-    return unresponsive | {node for node, row in document["nodes"].items() if not row["reachable"]}
+    galera = {node for row in databases if row["mode"] == "galera" for node in row["nodes"]}
+    stopped = {node for row in databases for node, state in row["nodes"].items() if state["state"] is None}
+    silent = {node for node, row in document["nodes"].items() if not row["reachable"]}
+    silent |= {node for row in databases for node in row.get("unknown", ())}
+    return (stopped - silent) | (silent & galera), silent - galera
 
 
 def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
@@ -154,14 +185,15 @@ def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
         yield "  over TLS", addresses or "clients connect directly to the nodes"
         yield "", ", ".join(describe_database_node(row, node) for node in row["nodes"])
         if row["standby"]:
-            yield (
-                "",
-                "standby: "
-                + ", ".join(describe_standby_node(node, other) for node, other in row["standby"].items()),
+            standbys = (
+                describe_standby_node(node, state, row.get("unknown", ()))
+                for node, state in row["standby"].items()
             )
+            yield "", "standby: " + ", ".join(standbys)
         if row["spares"]:
             spares = (
-                other if document["nodes"][other]["reachable"] else f"{other} (DOWN)" for other in row["spares"]
+                other if document["nodes"][other]["reachable"] else f"{other} ({UNKNOWN})"
+                for other in row["spares"]
             )
             yield "", f"spares: {', '.join(spares)}"
         if row["restore"] and row["restore"]["phase"] in FINISHED_PHASES:
@@ -176,7 +208,7 @@ def service_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 
 def describe_database_node(row: Mapping[str, Any], name: str) -> str:
     """Return a database node's name and state as text."""
-    parts = [name, row["nodes"][name]["state"] or "DOWN"]
+    parts = [name, state_text(row["nodes"][name]["state"], name, row.get("unknown", ()))]
     replica = row["replicas"].get(name) or {}
     lag, delay = replica.get("lag_seconds"), replica.get("delay_seconds")
     primary_note = "(fenced)" if row["fenced"] else "(accepts writes)"
@@ -185,10 +217,10 @@ def describe_database_node(row: Mapping[str, Any], name: str) -> str:
     return " ".join(parts)
 
 
-def describe_standby_node(name: str, row: Mapping[str, Any]) -> str:
-    """Return a standby node's name and state as text."""
+def describe_standby_node(name: str, row: Mapping[str, Any], unknown: Collection[str] = ()) -> str:
+    """Return a standby node's name and state as text. `unknown` has the nodes that could not be asked."""
     delay_note = f" (delayed by {format_delay(row['delay_seconds'])})" if row["delay_seconds"] else ""
-    return f"{name} {row['state'] or 'DOWN'}{delay_note}"
+    return f"{name} {state_text(row['state'], name, unknown)}{delay_note}"
 
 
 def gather_health(workspace: Workspace) -> dict[str, Health]:
@@ -219,6 +251,7 @@ def down_servers(document: Document) -> set[str]:
     return {
         server
         for backend in backends
+        if is_reported(backend)
         if not (backend["one_at_a_time"] and any(row["up"] for row in backend["servers"].values()))
         for server, row in backend["servers"].items()
         if not row["up"]

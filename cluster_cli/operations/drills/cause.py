@@ -7,13 +7,14 @@ from random import Random
 
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
+from cluster_cli.contract.members import Document, Members
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills import lost_primary
 from cluster_cli.operations.drills.breakage import ActiveFaults
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.fault import PRIMARY_LOST, UNTIL_BEGUN, Victim
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
+from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 
@@ -118,17 +119,36 @@ def next_node(run: Run, drill: Drill, broken: Sequence[str], settings: Settings)
 
     This is the node that the user chose, or else the service's active node, or else a random node. Nodes in
     `broken` already have the fault, and are skipped. Raises ImpossibleFaultError if the test clients run on the
-    selected node.
+    selected node, and FaultError if the first fault is for an active node that cannot be determined.
     """
     others = [node for node in drill.target.nodes if node not in broken]
     workspace, group = run.workspace, drill.target.members[0]
     has_active = group.state or group.addresses
     preferred = None if broken else settings.node
     if has_active and not preferred:
-        preferred = drill.target.active_node(gather(workspace.topology, workspace.inventory))
+        document = gather(workspace.topology, workspace.inventory)
+        preferred = drill.target.active_node(document)
+        if not preferred and not broken:
+            refuse_unknown_active_node(group, document)
     node = preferred if preferred in others else settings.rng.choice(others)
+    if has_active and node != preferred:
+        run.emit(
+            Step(drill.name, f"{group.title} has no single active node, so {node} is chosen at random", keep=True)
+        )
     refuse_client_node(node, settings)
     return node
+
+
+def refuse_unknown_active_node(group: Members, document: Document) -> None:
+    """Raise FaultError if a node that could not be asked may be the service's active node."""
+    entries = (group.status_entry(document), *(document["virtual_ips"][address] for address in group.addresses))
+    if silent := [node for node in group.nodes if any(node in entry.get("unknown", ()) for entry in entries)]:
+        raise FaultError(
+            "no fault was injected, because the active node is unknown",
+            where=group.title,
+            why=f"{', '.join(silent)} could not be asked",
+            hint="choose a node with --node NODE",
+        )
 
 
 def refuse_client_node(node: str, settings: Settings) -> None:

@@ -7,6 +7,7 @@ from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.operations.drills import deleted_rows
+from cluster_cli.operations.drills.baseline import HEALTHY, Baseline
 from cluster_cli.operations.drills.cache_clients import cache_clients
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import InjectedFault, Settings, inject_fault
@@ -38,30 +39,38 @@ STABLE_SECONDS = 4.0  # how long the cluster must stay healthy to count as recov
 STATUS_SECONDS = 1.0  # pause between status queries, because the queries slow down the recovery of the nodes
 
 
-def run_drill(run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last: bool = True) -> DrillResult:
+def run_drill(
+    run: Run, drill: Drill, guard: Guard, settings: Settings, *, is_last: bool = True, baseline: Baseline = HEALTHY
+) -> DrillResult:
     """Run a drill, and return its result, even if the fault could not be injected.
 
     The last drill of a series verifies the whole cluster. Earlier drills verify only the affected nodes.
+    The problems in `baseline` do not count.
     """
     with guard.expecting(recovery_leftovers(run.workspace.topology, drill)):
         try:
-            return judge_drill(run, drill, observe(run, drill, guard, settings), verify_all=is_last)
+            observed = observe(run, drill, guard, settings, baseline)
+            return judge_drill(run, drill, observed, verify_all=is_last, baseline=baseline)
         except FaultError as error:
-            return not_injected_result(run, drill, guard, error, is_last=is_last)
+            return not_injected_result(run, drill, guard, error, is_last=is_last, baseline=baseline)
 
 
-def not_injected_result(run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_last: bool) -> DrillResult:
+def not_injected_result(
+    run: Run, drill: Drill, guard: Guard, error: FaultError, *, is_last: bool, baseline: Baseline = HEALTHY
+) -> DrillResult:
     """Return the result of a drill whose fault could not be injected.
 
     The injection may have succeeded on other nodes, so this function also waits until the cluster is healthy.
     """
     start_time, is_impossible = time.time(), isinstance(error, ImpossibleFaultError)
-    healthy_at, problems = wait_until_healthy(run, drill)
+    healthy_at, problems = wait_until_healthy(run, drill, baseline)
     problems += guard.new_failures()
-    checks = list(failed_checks(run)) if is_last else []
+    checks = list(failed_checks(run, (), baseline)) if is_last else []
     return DrillResult(
         drill.name,
-        drill.fault.description.format(node=error.where, unit=drill.target.unit),
+        drill.fault.description.format(
+            node=error.where if error.where in run.workspace.topology.nodes else "a node", unit=drill.target.unit
+        ),
         format_utc(start_time),
         moments={"healthy": None if problems else round(healthy_at - start_time, 2)},
         reasons=[*([] if is_impossible else [error_line(error)]), *problems, *checks],
@@ -69,7 +78,7 @@ def not_injected_result(run: Run, drill: Drill, guard: Guard, error: FaultError,
     )
 
 
-def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observation:
+def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: Baseline) -> Observation:
     """Inject the fault while the test clients run, and wait until the cluster is healthy again."""
     workspace, emptied_client = run.workspace, deleted_rows.affected_client(run, drill)
     shipped = shipper_statuses(workspace, drill.target)
@@ -94,7 +103,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observa
             injected = inject_fault(run, drill, guard, settings)
             nodes, began, ended = injected.nodes, injected.began, injected.ended
             failed = list(run_post_fault_steps(run, drill, injected))
-            healthy_at, problems = wait_until_healthy(run, drill)
+            healthy_at, problems = wait_until_healthy(run, drill, baseline)
         rows = records_on_receivers(workspace, records)
         clients.include(records)
         for name in (item["name"] for item in databases):
@@ -102,7 +111,9 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings) -> Observa
                 workspace, name, clients.acknowledged(name, since=ended if name == emptied_client else 0)
             )
             rows[name] = [numbers for numbers in rows_by_node.values() if numbers is not None]
-            if unreadable := ", ".join(node for node, numbers in rows_by_node.items() if numbers is None):
+            excused = baseline.silent_nodes if rows[name] else ()
+            missing = (node for node, numbers in rows_by_node.items() if numbers is None and node not in excused)
+            if unreadable := ", ".join(missing):
                 failed.append(f"{name}: the test rows on {unreadable} cannot be read, so writes may be lost")
         rows |= {item["name"]: [clients.surviving_writes(item["name"])] for item in caches}
     failures = [problem for item in writers for problem in item.problems()]
@@ -149,8 +160,8 @@ def failing_clients(clients: Clients) -> Mapping[str, str]:
     return failing
 
 
-def wait_until_healthy(run: Run, drill: Drill) -> tuple[float, list[str]]:
-    """Wait until the cluster is healthy, and show its problems meanwhile.
+def wait_until_healthy(run: Run, drill: Drill, baseline: Baseline) -> tuple[float, list[str]]:
+    """Wait until the cluster has no problems but those of `baseline`, and show the others meanwhile.
 
     The cluster counts as healthy only after it has stayed healthy for a few seconds. A single check could be
     wrong, because a node that was frozen at first reports its state from before the fault.
@@ -167,10 +178,11 @@ def wait_until_healthy(run: Run, drill: Drill) -> tuple[float, list[str]]:
             # An operator must repair this, and needs the cluster's lock that the drill holds. So stop waiting.
             return time.time(), [error_line(error)]
         document, previous = gather(run.workspace.topology, run.workspace.inventory), problems[:1]
-        problems = document["problems"] or ["the cluster did not stay healthy"]
-        if document["problems"] and problems[:1] != previous:
+        current = baseline.new_problems(document["problems"])
+        problems = current or ["the cluster did not stay healthy"]
+        if current and problems[:1] != previous:
             run.emit(Step(drill.name, f"waiting until the cluster is healthy: {problems[0]}"))
-        healthy_since = (healthy_since or time.time()) if document["healthy"] else 0.0
+        healthy_since = 0.0 if current else healthy_since or time.time()
         if healthy_since and time.time() - healthy_since >= STABLE_SECONDS:
             return healthy_since, []
     return time.time(), [f"still not healthy after {seconds:g} s: {text}" for text in problems]

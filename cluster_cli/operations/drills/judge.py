@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.operations.drills.alerts import AlertCheck, check_alerts
+from cluster_cli.operations.drills.baseline import HEALTHY, Baseline
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.coverage import is_measured
@@ -52,7 +53,9 @@ class Observation:
     failures: Sequence[str] = ()
 
 
-def judge_drill(run: Run, drill: Drill, observed: Observation, *, verify_all: bool = True) -> DrillResult:
+def judge_drill(
+    run: Run, drill: Drill, observed: Observation, *, verify_all: bool = True, baseline: Baseline = HEALTHY
+) -> DrillResult:
     """Compare the clients' results with the objectives, and verify the whole cluster or the affected nodes."""
     began, results, topology = observed.began, observed.clients.results, run.workspace.topology
     failure = observed.clients.failure
@@ -64,7 +67,7 @@ def judge_drill(run: Run, drill: Drill, observed: Observation, *, verify_all: bo
     alerts = drill_alerts(run, drill, observed)
     milestones = milestone_times(observed.changes, observed.nodes[0], began, observed.ended, measurements)
     healthy = None if observed.problems else round(observed.healthy_at - began, 2)
-    checks = failed_checks(run, () if verify_all else observed.nodes)
+    checks = failed_checks(run, () if verify_all else observed.nodes, baseline)
     missed_goals = [
         *slo_violations(topology.slo, measurements),
         *missing_takeover(drill, observed, measurements),
@@ -120,8 +123,8 @@ def drill_alerts(run: Run, drill: Drill, observed: Observation) -> AlertCheck:
         return AlertCheck(missing=f"the alerts are unknown: {error_line(error)}")
 
 
-def failed_checks(run: Run, nodes: Sequence[str] = ()) -> Iterator[str]:
-    """Verify `nodes`, by default all nodes, and yield each failed check.
+def failed_checks(run: Run, nodes: Sequence[str] = (), baseline: Baseline = HEALTHY) -> Iterator[str]:
+    """Verify `nodes`, by default all nodes, and yield each failed check that did not fail before the drills.
 
     If the verification cannot run, yield its error instead.
     """
@@ -133,5 +136,5 @@ def failed_checks(run: Run, nodes: Sequence[str] = ()) -> Iterator[str]:
     if verification.interrupted:  # pytest has caught the signal; raise it again, or the next drill would start
         raise KeyboardInterrupt
     for check in verification.results:
-        if check.outcome == "failed":
+        if check.outcome == "failed" and (check.node, check.role, check.test) not in baseline.checks:
             yield f"{check.node or 'the cluster'}: check failed: {check.test}: {check.message}".split("\n")[0]

@@ -28,6 +28,7 @@ class DrillResult:
         impossible: The reason why the fault could not be injected, or "" if it could.
         measured: Whether a test client of the affected service was measured. It is also true if the service has no
             test clients.
+        older_problems: The problems that the cluster had before the drills. They do not count.
     """
 
     drill: str
@@ -42,6 +43,7 @@ class DrillResult:
     reasons: Sequence[str] = ()
     impossible: str = ""
     measured: bool = True
+    older_problems: Sequence[str] = ()
 
     @property
     def verdict(self) -> str:

@@ -2,10 +2,14 @@
 
 import json
 from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 from cluster_cli.base.errors import Exit
+from cluster_cli.base.events import Step
 from cluster_cli.base.files import write_private
+from cluster_cli.operations.drills.baseline import HEALTHY, record_baseline
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import Settings
 from cluster_cli.operations.drills.drill import run_drill
@@ -20,13 +24,30 @@ HTML_FILE = "drills.html"
 GUARD_LOG = "not-undone.txt"
 
 
-def run_all(run: Run, selected: Sequence[Drill], settings: Settings, *, seed: int) -> dict[str, Any]:
-    """Run the drills, but stop if one leaves the cluster broken. Return the document with all results."""
+class DrillFailedError(Exception):
+    """Ends the stage of a failed drill, so that the stage is shown as failed."""
+
+
+def run_all(
+    run: Run, selected: Sequence[Drill], settings: Settings, *, seed: int, force: bool = False
+) -> dict[str, Any]:
+    """Run the drills, but stop if one leaves the cluster broken. Return the document with all results.
+
+    With `force`, the problems that the cluster already has do not count.
+    """
     results: list[DrillResult] = []
+    baseline = HEALTHY
     with Guard(run.workspace, run.folder.path / GUARD_LOG) as guard:
         for number, drill in enumerate(selected, 1):
-            with run.stage(drill.name, drill.fault.description.format(node="a node", unit=drill.target.unit)):
-                results.append(run_drill(run, drill, guard, settings, is_last=number == len(selected)))
+            title = drill.fault.description.format(node="a node", unit=drill.target.unit)
+            with suppress(DrillFailedError), run.stage(drill.name, title):
+                if force and number == 1:
+                    run.emit(Step(drill.name, "looking for problems that the cluster already has"))
+                    baseline = record_baseline(run)
+                result = run_drill(run, drill, guard, settings, is_last=number == len(selected), baseline=baseline)
+                results.append(replace(result, older_problems=baseline.problems))
+                if result.verdict == FAILED:
+                    raise DrillFailedError
             write_results(run, results, seed)
             if not results[-1].is_repaired:
                 break

@@ -25,3 +25,13 @@ def parse_units(outcome: Outcome) -> dict[str, str]:
     """Return the state of each systemd unit."""
     rows = (line.split() for line in outcome.stdout.splitlines())
     return {row[0]: row[1] for row in rows if len(row) == 2}
+
+
+def parse_pending_units(outcome: Outcome) -> list[str]:
+    """Return the units that do not run because no run has set them up yet."""
+    lines, states = outcome.stdout.splitlines(), parse_units(outcome)
+    return [
+        unit
+        for unit, state in states.items()
+        if state not in ("active", "failed") and f"{unit} not applied" in lines
+    ]

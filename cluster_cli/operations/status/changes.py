@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.contract.unknown import UNKNOWN
 from cluster_cli.topology.monitoring import CRITICAL
 
 Document = Mapping[str, Any]
@@ -51,7 +52,10 @@ def find_moves(before: Document, after: Document) -> Iterator[Change]:
 def holders_and_guarantees(document: Document) -> Iterator[tuple[str, str]]:
     """Yield a (label, value) pair for each virtual IP's holder, and for each database's primary and guarantee."""
     for address, row in document["virtual_ips"].items():
-        yield f"virtual IP {address}", " and ".join(row["holders"]) or "no node"
+        yield (
+            f"virtual IP {address}",
+            " and ".join(row["holders"]) or (UNKNOWN if row.get("unknown") else "no node"),
+        )
     for name, row in document["databases"].items():
-        yield f"primary of database {name}", row["primary"] or "no node"
+        yield f"primary of database {name}", row["primary"] or (UNKNOWN if row.get("unknown") else "no node")
         yield f"database {name}", row["guarantee"]

@@ -9,6 +9,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import DISK_FULL_PERCENT
 from cluster_cli.contract.service import Service
 from cluster_cli.contract.status import QueryResults, StatusProblem
+from cluster_cli.contract.unknown import TIMEOUT_CODE, UNKNOWN, unknown_problem
 from cluster_cli.nodes.collect import collect_all
 from cluster_cli.nodes.lock.current_run import active_run
 from cluster_cli.operations.status import answers
@@ -73,13 +74,18 @@ def build_document(topology: Topology, inventory: Inventory, outcomes: OutcomesB
 def node_entry(host: Host, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
     """Return a node's entry in the status document."""
     reachable = outcomes["system"].rc == 0
+    unanswered = [query for query, outcome in outcomes.items() if reachable and outcome.rc == TIMEOUT_CODE]
     return {
         "address": host.address,
         "addresses": dict(host.addresses),
         "roles": list(host.groups),
         "reachable": reachable,
         "why": "" if reachable else outcomes["system"].stderr.strip().split("\n")[-1],
-        "units": answers.parse_units(outcomes["units"]),
+        "units": dict.fromkeys(host.units, UNKNOWN)
+        if "units" in unanswered
+        else answers.parse_units(outcomes["units"]),
+        "pending_units": answers.parse_pending_units(outcomes["units"]),
+        "unanswered": unanswered,
         "failed_units": outcomes["failed"].stdout.split() if reachable else [],
         **answers.parse_system(outcomes["system"]),
     }
@@ -96,7 +102,25 @@ def find_problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[S
     for part in STATUS_PARTS:
         for problem in part.problems(topology, document):
             yield StatusProblem(problem) if isinstance(problem, str) else problem
-    yield from member_problems(topology, document, SERVICES)
+    yield from member_problems(topology, as_applied(document), SERVICES)
+
+
+def as_applied(document: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the document without the units that no run has set up yet."""
+    nodes = {name: {**row, "units": applied_units(row)} for name, row in document["nodes"].items()}
+    return {**document, "nodes": nodes}
+
+
+def applied_units(row: Mapping[str, Any]) -> dict[str, str]:
+    """Return the state of each unit that a run has set up on a node."""
+    return {unit: state for unit, state in row["units"].items() if unit not in row.get("pending_units", ())}
+
+
+def pending_note(document: Mapping[str, Any]) -> str:
+    """Return a sentence about the units that the next `cluster up` sets up; empty if there are none."""
+    pending = {name: row["pending_units"] for name, row in document["nodes"].items() if row.get("pending_units")}
+    units = dict.fromkeys(unit for names in pending.values() for unit in names)
+    return f"`cluster up` is due: it will set up {', '.join(units)} on {', '.join(pending)}" if pending else ""
 
 
 def member_problems(
@@ -110,9 +134,17 @@ def member_problems(
     for service in services:
         for group in service.members(topology) if not service.status else ():
             healthy = len(group.healthy_nodes(document))
-            if healthy < group.needed:
+            silent = [node for node in group.nodes if is_silent(document["nodes"].get(node, {}))]
+            if healthy < group.needed <= healthy + len(silent):
+                yield unknown_problem(f"{group.title}: unknown whether enough nodes are healthy", silent)
+            elif healthy < group.needed:
                 text = f"{group.title}: {healthy} of {len(group.nodes)} nodes are healthy; it needs {group.needed}"
                 yield StatusProblem(text)
+
+
+def is_silent(row: Mapping[str, Any]) -> bool:
+    """Return whether the state of a node's units is unknown."""
+    return not row.get("reachable", True) or "units" in row.get("unanswered", ())
 
 
 def command_for_unreachable(topology: Topology, name: str, reason: str) -> str:
@@ -127,9 +159,14 @@ def command_for_unreachable(topology: Topology, name: str, reason: str) -> str:
 
 
 def node_problems(name: str, row: Mapping[str, Any]) -> Iterator[StatusProblem]:
-    """Yield the problems of a reachable node: units that are not active, and a full disk."""
-    for unit, state in row["units"].items():
-        if state != "active":
+    """Yield the problems of a reachable node: late answers, units that are not active, and a full disk."""
+    if queries := row["unanswered"]:
+        text = (
+            f"{name}: the state of these is unknown, because the node did not answer in time: {', '.join(queries)}"
+        )
+        yield StatusProblem(text, f"cluster logs -n {name}")
+    for unit, state in applied_units(row).items():
+        if state != "active" and "units" not in queries:
             yield StatusProblem(f"{name}: {unit} is {state}", f"cluster logs -n {name} -s {unit}")
     for unit in row["failed_units"]:
         if unit.removesuffix(".service") not in row["units"]:

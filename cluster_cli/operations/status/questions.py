@@ -21,6 +21,7 @@ LOG_RECEIVER_STATE_QUERY = (
     "if systemctl -q is-active {0} && ! pgrep -x -u {0} rsyslogd >/dev/null; then "
     "[ -e /run/{0}/expired ] && echo paused || echo full; else systemctl is-active {0}; fi"
 )
+LEDGER = "/var/lib/cluster/ledger.json"  # lists the units that `cluster` started, and the files that it wrote
 # For these units, `systemctl is-active` alone does not show whether the service is healthy.
 SPECIAL_STATE_QUERIES = {
     "cluster-firewall": FIREWALL_STATE_QUERY,  # its unit is active even if the rules were flushed
@@ -32,7 +33,7 @@ def node_queries(topology: Topology, host: Host) -> dict[str, str]:
     """Return all status commands for one node, by query name."""
     commands = {
         "system": SYSTEM_QUERY,
-        "units": unit_states_query(host.units),
+        "units": f"{unit_states_query(host.units)}; {pending_units_query(host.units)}",
         "failed": "systemctl list-units --failed --no-legend --plain | cut -d' ' -f1",
         "at_work": AT_WORK,
     }
@@ -53,3 +54,15 @@ def unit_states_query(units: Sequence[str]) -> str:
         unit: f"$({SPECIAL_STATE_QUERIES[unit].format(unit)})" for unit in units if unit in SPECIAL_STATE_QUERIES
     }
     return "; ".join([first_command, *(f"echo {unit} {states[unit]}" for unit in units)])
+
+
+def pending_units_query(units: Sequence[str]) -> str:
+    """Return a command that prints "UNIT not applied" for each unit that no run has set up on the node yet.
+
+    Such a unit does not start at boot, and the node's ledger names neither the unit nor a file of it. A node
+    without a ledger was never set up, or has lost its disk, so all its units count as required.
+    """
+    in_ledger = f'grep -qE "[\\"/]$unit([.]service)?([.]d/|\\")" {LEDGER}'
+    is_enabled = '[ "$(systemctl is-enabled $unit 2>/dev/null)" = enabled ]'
+    loop = f"for unit in {' '.join(units)}; do {in_ledger} || {is_enabled} || echo $unit not applied; done"
+    return f"if [ -s {LEDGER} ]; then {loop}; fi"

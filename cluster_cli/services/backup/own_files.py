@@ -15,7 +15,7 @@ from cluster_cli.topology.problems import Problem
 DEFAULT_COPIES = 3  # default number of nodes that keep a copy if there are no backup nodes
 FOLDER = "/var/lib/cluster/own-files"
 QUERY = f"ls {FOLDER} 2>/dev/null | tail -n 1"
-NO_COPY_MESSAGE = "no node has a copy yet; `cluster up` stores one"
+NO_COPY_MESSAGE = "no node reports a copy; `cluster up` stores one"
 
 
 def extra_copy_nodes(topology: Topology) -> tuple[str, ...]:

@@ -9,6 +9,7 @@ from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.contract.status import Status, StatusProblem, node_reachability
+from cluster_cli.contract.unknown import unknown_nodes
 from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
@@ -52,8 +53,12 @@ def describe_backups(topology: Topology, outcomes: Mapping[str, Outcome], now: f
     """
     nodes = topology.backup.nodes if topology.backup else ()
     reports: dict[str, dict[str, Any]] = {node: outcomes.get(node, NOT_RUN).json({}) for node in nodes}
+    unknown = unknown_nodes(outcomes, nodes)
     return {
-        name: {node: last_runs(reports[node], name, now, run_kinds) for node in backup_nodes_of(topology, name)}
+        name: {
+            node: last_runs(reports[node], name, now, run_kinds) | ({"unknown": True} if node in unknown else {})
+            for node in backup_nodes_of(topology, name)
+        }
         for name, run_kinds in kinds_by_backup(topology).items()
     }
 

@@ -29,7 +29,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         "CacheNoPrimary",
         " or ".join(no_primary_expr(name, cache.min_replicas_to_write) for name, cache in caches.items()),
         "critical",
-        "no node of cache <cache> accepts writes",
+        "no node of cache <cache> reports that it accepts writes",
         for_seconds,
     )
     yield Alert(

@@ -3,7 +3,9 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.contract.members import majority
 from cluster_cli.contract.status import StatusProblem, node_reachability
+from cluster_cli.contract.unknown import balancer_evidence, unknown_problem
 
 PRIMARY, REPLICA, DISCONNECTED = "primary", "replica", "disconnected"  # the states of a server
 Row = Mapping[str, Any]
@@ -11,10 +13,10 @@ Row = Mapping[str, Any]
 
 def problems(document: Row) -> Iterator[StatusProblem]:
     """Yield the problems of all caches. Unreachable nodes are reported elsewhere."""
-    is_reachable = node_reachability(document)
     for name, row in document["caches"].items():
+        is_reachable = node_reachability(document) | dict.fromkeys(row["unknown"], False)
         yield from write_problems(name, row, is_reachable)
-        yield from failover_problems(name, row)
+        yield from failover_problems(name, row, is_reachable)
         for node in filter(is_reachable.get, row["nodes"]):
             yield from server_problems(name, row, node)
 
@@ -28,10 +30,22 @@ def write_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> Ite
     elif row["elected"] and not is_reachable.get(row["elected"]):
         text = f"cache {name}: the state of its primary, {row['elected']}, is unknown; it answers the Sentinels"
         yield StatusProblem(text, "cluster status")
-    elif not row["majority"] and not any(map(is_reachable.get, row["nodes"])):
-        yield StatusProblem(f"cache {name}: it is unknown whether a node accepts writes", "cluster status")
     else:
-        yield StatusProblem(f"cache {name}: no node accepts writes", command_without_primary(row, is_reachable))
+        yield no_primary_problem(name, row, is_reachable)
+
+
+def no_primary_problem(name: str, row: Row, is_reachable: Mapping[str, bool]) -> StatusProblem:
+    """Return the problem of a cache of which no node is known to be the primary."""
+    command, states = command_without_primary(row, is_reachable), [node["state"] for node in row["nodes"].values()]
+    # A server that answers as the primary is not confirmed if the Sentinels cannot be asked.
+    needed = dict.fromkeys((*row["nodes"], *(row["voters"] if PRIMARY in states else ())))
+    silent = [node for node in needed if not is_reachable.get(node)]
+    evidence = balancer_evidence(row["seen_up"]) or ("a replica is still connected" if REPLICA in states else "")
+    if not silent or row["seen_up"] == [] or (row["majority"] and not row["seen_up"]):
+        return StatusProblem(f"cache {name}: no node accepts writes", command)
+    may_be_down = not evidence and any(states) and PRIMARY not in states
+    question = f"cache {name}: unknown whether it accepts writes"
+    return unknown_problem(question, silent, evidence=evidence, if_down=command if may_be_down else "")
 
 
 def command_without_primary(row: Row, is_reachable: Mapping[str, bool]) -> str:
@@ -43,9 +57,12 @@ def command_without_primary(row: Row, is_reachable: Mapping[str, bool]) -> str:
     return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"
 
 
-def failover_problems(name: str, row: Row) -> Iterator[StatusProblem]:
+def failover_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
     """Report a cache whose primary the Sentinels could not replace."""
-    if not row["majority"]:
+    silent = [node for node in row["voters"] if not is_reachable.get(node)]
+    if not row["majority"] and len(silent) >= majority(row["voters"]):
+        yield unknown_problem(f"cache {name}: unknown whether it can fail over", silent)
+    elif not row["majority"]:
         yield StatusProblem(f"cache {name}: its Sentinels have no majority, so it cannot fail over", "cluster up")
     sites = row["sites"].values()  # replicas at a site without the primary are never promoted
     site = next((nodes for nodes in sites if row["primary"] in nodes), () if sites else row["nodes"])

@@ -1,11 +1,12 @@
 """Report the state of caches in `cluster status`, based on the replies of their servers and Sentinels."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import QueryResults, Status
+from cluster_cli.contract.unknown import servers_seen_up, state_text, unknown_nodes
 from cluster_cli.services.caches.problems import DISCONNECTED, PRIMARY, REPLICA, problems
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.services.caches.variables import redis_caches
@@ -19,8 +20,20 @@ QUERY = f"python3 -IB {PROGRAM} state"
 REFUSALS = {"lacks_replicas": "it has too few connected replicas", "cannot_save": "it cannot save its data"}
 
 
-def describe_cache(topology: Topology, cache: Cache, replies: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """Return the state of a cache. `replies` has each node's reply to QUERY."""
+def describe_cache(
+    topology: Topology,
+    cache: Cache,
+    replies: Mapping[str, Mapping[str, Any]],
+    unknown: Sequence[str] = (),
+    seen_up: list[str] | None = None,
+) -> dict[str, Any]:
+    """Return the state of a cache.
+
+    Args:
+        replies: Each node's reply to QUERY.
+        unknown: The cache's nodes and voters that could not be asked.
+        seen_up: The nodes that pass the load balancers' check; None if no load balancer reports.
+    """
     address_of = address_texts(topology, "cluster")
     sentinels = {node: replies[node].get("sentinel") for node in cache.voters}
     primary_votes = Counter(row["primary"] for row in sentinels.values() if row)
@@ -36,6 +49,9 @@ def describe_cache(topology: Topology, cache: Cache, replies: Mapping[str, Mappi
         "primary": elected if elected in nodes and nodes[elected]["state"] == PRIMARY else None,
         "elected": elected if any(row.get("primary_answers") for row in views) else None,
         "nodes": nodes,
+        "unknown": list(unknown),
+        "seen_up": seen_up,
+        "voters": list(cache.voters),
         "sites": nodes_by_site(topology, cache),
     }
 
@@ -77,10 +93,8 @@ def client_addresses(topology: Topology, cache: Cache) -> dict[str, str]:
 def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the nodes and addresses of each cache for `cluster status`."""
     for name, row in caches.items():
-        yield (
-            f"cache {name}",
-            ", ".join(f"{node} {server_state['state'] or 'DOWN'}" for node, server_state in row["nodes"].items()),
-        )
+        states = {node: state_text(server["state"], node, row["unknown"]) for node, server in row["nodes"].items()}
+        yield f"cache {name}", ", ".join(f"{node} {state}" for node, state in states.items())
         addresses = [f"{kind} at {address}" for kind, address in row["addresses"].items()]
         yield "  over TLS", ", ".join([*addresses, f"Sentinel at {' '.join(row['sentinels'])}"])
         if kept := [f"{node}:{path}" for node, server in row["nodes"].items() for path in server["kept_data"]]:
@@ -89,9 +103,16 @@ def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
 
 def describe_caches(answers: QueryResults) -> dict[str, Any]:
     """Return the state of each cache."""
-    replies: dict[str, Any] = {node: outcome.json({}) for node, outcome in answers.for_query("cache").items()}
+    outcomes = answers.for_query("cache")
+    replies: dict[str, Any] = {node: outcome.json({}) for node, outcome in outcomes.items()}
     return {
-        name: describe_cache(answers.topology, cache, replies)
+        name: describe_cache(
+            answers.topology,
+            cache,
+            replies,
+            unknown_nodes(outcomes, dict.fromkeys((*cache.nodes, *cache.voters))),
+            servers_seen_up(answers, cache.balancers, f"{name}-cache"),
+        )
         for name, cache in redis_caches(answers.topology).items()
     }
 

@@ -9,9 +9,11 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import WARN_DAYS, WARN_LIFETIME_DIVISOR
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
+from cluster_cli.contract.unknown import unknown_nodes
 from cluster_cli.topology.model import Topology
 
 QUERY = "cd /etc/cluster/certificates 2>/dev/null && for n in */; do echo == ${n%/}; cat $n/cert.pem; done; true"
+NOT_ASKED = "unknown, because the node could not be asked"
 Rows = dict[str, dict[str, Any]]
 
 
@@ -77,10 +79,13 @@ def fix_command(node: str, name: str, days_left: float | None) -> str:
 def describe_certificates(answers: QueryResults) -> dict[str, Any]:
     """Return the certificates of each node that needs any."""
     outcomes = answers.for_query("certificates")
-    return {
+    rows = {
         host.name: certificate_rows(host, certificates_of(outcomes[host.name]), answers.queried_at)
         for host in answers.hosts_with_role("certificates")
     }
+    for node in unknown_nodes(outcomes, rows):
+        rows[node] = {name: row | {"warning": NOT_ASKED} for name, row in rows[node].items()}
+    return rows
 
 
 def certificates_of(outcome: Outcome) -> dict[str, str]:
@@ -92,7 +97,7 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
     """Yield a problem for each certificate that is missing or expires soon. Unreachable nodes are skipped."""
     for name, rows in document["certificates"].items():
         for certificate, row in rows.items():
-            if row["warning"] and document["nodes"][name]["reachable"]:
+            if row["warning"] not in ("", NOT_ASKED) and document["nodes"][name]["reachable"]:
                 text = f"{name}: certificate {certificate}: {row['warning']}"
                 yield StatusProblem(text, fix_command(name, certificate, row["days_left"]))
 

@@ -8,6 +8,7 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
+from cluster_cli.contract.unknown import state_text, unknown_nodes, unknown_problem
 from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.model import Topology
@@ -36,7 +37,14 @@ def describe_service(service: Coordination, outcomes: Mapping[str, Outcome]) -> 
         "full": any(row["full"] for row in nodes.values()),
         "may_fail": max(0, tolerated),
         "nodes": nodes,
+        "unknown": unknown_nodes(outcomes, service.nodes),
     }
+
+
+def is_undetermined(row: Mapping[str, Any]) -> bool:
+    """Return whether a service's majority depends on nodes that could not be asked."""
+    voting = sum(member["state"] in VOTING_STATES for member in row["nodes"].values())
+    return not row["majority"] and voting + len(row["unknown"]) >= majority(row["nodes"])
 
 
 def parse_reply(outcome: Outcome | None) -> dict[str, Any]:
@@ -52,10 +60,15 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
             text = f"`{name}` has used up its quota, so it accepts no writes; delete keys, or increase `quota`"
             node = row["leader"] or next(iter(row["nodes"]))
             yield StatusProblem(text, f"cluster exec -n {node} -- systemctl start cluster-etcd-defragment")
+        elif is_undetermined(row):
+            yield unknown_problem(
+                f"coordination service {name}: unknown whether it has a majority", row["unknown"]
+            )
         elif not row["majority"]:
             yield StatusProblem(f"coordination service {name} has no majority, so it accepts no writes")
         for node, member in row["nodes"].items():
-            if document["nodes"][node]["reachable"] and member["state"] not in VOTING_STATES:
+            was_asked = document["nodes"][node]["reachable"] and node not in row["unknown"]
+            if was_asked and member["state"] not in VOTING_STATES:
                 text = f"is {member['state']}" if member["state"] else "does not answer"
                 yield StatusProblem(
                     f"{node}: {row['engine']} {text}", f"cluster logs -n {node} -s {ENGINES[row['engine']].unit}"
@@ -65,14 +78,22 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
 def rows(part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield each service's rows for the table of `cluster status`."""
     for name, row in part.items():
-        tolerance = (
-            f"{count(row['may_fail'], 'more node')} can fail without stopping writes"
-            if row["may_fail"]
-            else "if one more node fails, writes will stop"
+        states = {node: state_text(member["state"], node, row["unknown"]) for node, member in row["nodes"].items()}
+        yield f"coordination {name}", tolerance_text(row)
+        yield "", ", ".join(f"{node} {state}" for node, state in states.items())
+
+
+def tolerance_text(row: Mapping[str, Any]) -> str:
+    """Return whether a service accepts writes, and how many more failures it survives."""
+    if row["full"] or not row["majority"]:
+        return (
+            "unknown whether it accepts writes"
+            if is_undetermined(row) and not row["full"]
+            else "accepts no writes"
         )
-        nodes = ", ".join(f"{node} {member['state'] or 'DOWN'}" for node, member in row["nodes"].items())
-        yield f"coordination {name}", tolerance if row["majority"] and not row["full"] else "accepts no writes"
-        yield "", nodes
+    if row["may_fail"]:
+        return f"{count(row['may_fail'], 'more node')} can fail without stopping writes"
+    return "if one more node fails, writes " + ("may stop" if row["unknown"] else "will stop")
 
 
 def queries(_: Topology, host: Host) -> dict[str, str]:

@@ -21,7 +21,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             no_writer_expr(topology, name) for name, database in databases.items() if not database.second_site
         ),
         "critical",
-        "no node of database <database> accepts writes",
+        "no node of database <database> reports that it accepts writes",
         for_seconds,
     )
     single_writer = [name for name, database in databases.items() if database.mode != "galera"]

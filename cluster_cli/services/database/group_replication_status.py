@@ -120,6 +120,11 @@ def describe_guarantee(healthy: int, votes: int, tolerated: int) -> str:
     return f"a majority of the {votes} nodes received every write before it was acknowledged; {tolerance}"
 
 
+def counts_unknown_nodes(row: Mapping[str, Any]) -> bool:
+    """Return whether the group has more members than the nodes that answer."""
+    return bool(member_count(row["nodes"]) > row["quorum"]["present"])
+
+
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
     for node, node_state in row["nodes"].items():

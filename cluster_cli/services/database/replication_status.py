@@ -120,6 +120,18 @@ def guarantee(primary: NodeState | None, node_count: int) -> str:
     )
 
 
+def counts_unknown_nodes(row: Mapping[str, Any]) -> bool:
+    """Return whether a node that could not be asked is the source of a replica, or acknowledges writes."""
+    answering = sum(node["running"] for name, node in row["nodes"].items() if name != row["primary"])
+    return row["acknowledging"] > answering or any(follows_unknown_node(row, name) for name in row["nodes"])
+
+
+def follows_unknown_node(row: Mapping[str, Any], name: str) -> bool:
+    """Return whether a node replicates from a node that could not be asked."""
+    state = state_of(row["nodes"][name])
+    return state.replicates and state.follows in row.get("unknown", ())
+
+
 def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, message). The node is empty if the problem affects the whole database."""
     if len(row["writers"]) > 1:
@@ -140,6 +152,8 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
             yield name, f"its server is not running ({node_row['why'] or 'no reason given'})"
         elif node_row["held"]:
             yield name, f"is on hold and applies no changes (cluster db release {name})"
+        elif not row["primary"] and follows_unknown_node(row, name):
+            continue
         elif name not in (*row["writers"], row["primary"]) and not row["replicas"].get(name, {}).get("running"):
             yield name, f"does not follow {row['primary'] or 'a primary'} ({not_following_reason(node_row)})"
         elif name in row["replicas"] and node_row["delay"] != (expected_delay := database.delay(name)):

@@ -7,6 +7,7 @@ from cluster_cli.base.haproxy import stick_table_server
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem, node_reachability
+from cluster_cli.contract.unknown import balancer_evidence, servers_seen_up, unknown_nodes, unknown_problem
 from cluster_cli.services.database import galera_status as galera
 from cluster_cli.services.database import group_replication_status as group_replication
 from cluster_cli.services.database import replication_status as replication
@@ -16,6 +17,7 @@ from cluster_cli.services.database.frontends import WRITE
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import balancers_of, first_site, pair_of, writer_candidates
+from cluster_node.base.majority import majority_of
 
 FENCE_FILES = {"mariadb": "/etc/mysql/mariadb.conf.d/99-fenced.cnf", "mysql": "/etc/mysql/conf.d/99-fenced.cnf"}
 
@@ -35,6 +37,9 @@ class Mode(Protocol):
         self, database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None
     ) -> dict[str, Any]:
         """Return the state of the whole database. `chosen` is the node to which load balancers send writes."""
+
+    def counts_unknown_nodes(self, row: Mapping[str, Any]) -> bool:
+        """Return whether the nodes that answer are still connected to a node that could not be asked."""
 
     def problems(self, database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         """Yield problems as (node, message). The node is empty if the problem affects the whole database."""
@@ -63,6 +68,7 @@ def describe_database(
     outcomes: Mapping[str, Outcome],
     chosen: str | None = None,
     standby_outcomes: Mapping[str, Outcome] | None = None,
+    seen_up: list[str] | None = None,
 ) -> dict[str, Any]:
     """Return the state of a database, its nodes and its standbys.
 
@@ -72,6 +78,7 @@ def describe_database(
         outcomes: The outcome of `state_command` on each database node.
         chosen: The node to which load balancers send writes, if any.
         standby_outcomes: The outcome of `standby.STATE_COMMAND` on each standby node.
+        seen_up: The nodes that pass the load balancers' check for writes; None if no load balancer reports.
     """
     database = topology.databases[name]
     mode = MODES[database.mode]
@@ -90,12 +97,58 @@ def describe_database(
             for node in database.standby
         },
     }
+    row["unknown"] = unknown_nodes(outcomes, database.nodes) + unknown_nodes(
+        standby_outcomes or {}, database.standby
+    )
+    row["seen_up"] = seen_up
     row["spares"] = list(database.spares)
     row |= mode.describe(database, nodes, chosen)
     # In a two-site database, one site is always read-only. The service `sites` checks that it is the right site.
     if pair_of(topology, name):
         row["read_only_site"] = has_quorum(row) and not row["writable"]
+    if is_undetermined(row):
+        row["guarantee"] = "unknown whether it accepts writes"
+    elif silent_nodes(row) and mode.counts_unknown_nodes(row) and row["guarantee"] != galera.SPLIT_GUARANTEE:
+        row["guarantee"] = f"without counting {', '.join(silent_nodes(row))} (not asked): {row['guarantee']}"
     return row
+
+
+def silent_nodes(row: Mapping[str, Any]) -> list[str]:
+    """Return the nodes of a database that could not be asked, without its standbys."""
+    return [node for node in row["unknown"] if node in row["nodes"]]
+
+
+def is_undetermined(row: Mapping[str, Any]) -> bool:
+    """Return whether a node that could not be asked may accept writes, while no other node is known to.
+
+    The question is settled if the primary answers, if the load balancers find no node that accepts writes, or if
+    the silent nodes are a minority to which the running servers are not connected.
+    """
+    if is_working(row) or row["fenced"] or row["primary"] or row.get("writers") or row["seen_up"] == []:
+        return False
+    silent, votes = silent_nodes(row), row["quorum"]["votes"] if row["quorum"] else len(row["nodes"])
+    is_minority = len(silent) + votes - len(row["nodes"]) < majority_of(votes)  # an arbiter is never asked
+    has_running = any(node["state"] for node in row["nodes"].values())
+    is_cut_off = is_minority and has_running and not MODES[row["mode"]].counts_unknown_nodes(row)
+    return bool(silent) and not (is_cut_off and not row["seen_up"])
+
+
+def undetermined_problem(name: str, row: Mapping[str, Any]) -> StatusProblem:
+    """Return the problem that it is unknown whether a database accepts writes.
+
+    A recovery is mentioned only if some nodes answer, and nothing shows that the others are running.
+    """
+    mode, silent = MODES[row["mode"]], silent_nodes(row)
+    evidence = balancer_evidence(row["seen_up"])
+    if mode.counts_unknown_nodes(row):
+        evidence = evidence or "other nodes are still connected"
+    may_be_down = not evidence and len(silent) < len(row["nodes"])
+    return unknown_problem(
+        f"database {name}: unknown whether it accepts writes",
+        silent,
+        evidence="no other node accepts writes" if may_be_down else evidence,
+        if_down=mode.next_command(name, row, "") if may_be_down else "",
+    )
 
 
 def has_quorum(row: Mapping[str, Any]) -> bool:
@@ -163,6 +216,8 @@ def database_problems(name: str, row: Mapping[str, Any], *, unreachable: bool) -
         yield StatusProblem(f"database {name}: {restore['told']}", command)
     if row["fenced"]:
         yield StatusProblem(fenced_message(name), f"cluster db unfence {name}")
+    elif is_undetermined(row):
+        yield undetermined_problem(name, row)
     elif not is_working(row):
         command = "cluster up" if unreachable else MODES[row["mode"]].next_command(name, row, "")
         yield StatusProblem(f"database {name}: no node accepts writes", command)
@@ -179,7 +234,10 @@ def node_problems(
         )
         yield StatusProblem(text, f"cluster exec -n {node} 'df -h'")
     mode = MODES[row["mode"]]
-    reported = [(node, text, mode.next_command(name, row, node)) for node, text in mode.problems(database, row)]
+    caution = undetermined_problem(name, row).command if is_undetermined(row) else ""
+    reported = [
+        (node, text, caution or mode.next_command(name, row, node)) for node, text in mode.problems(database, row)
+    ]
     reported += [
         (node, text, standby.next_command(name, row["standby"][node], node))
         for node, text in standby.problems(name, database, row["standby"])
@@ -187,7 +245,7 @@ def node_problems(
     for node, text, command in reported:
         if not node:
             yield StatusProblem(f"database {name}: {text}", command)
-        elif node not in row["no_room"] and reachable.get(node):
+        elif node not in (*row["no_room"], *row["unknown"]) and reachable.get(node):
             yield StatusProblem(f"{node}: {text} in database {name}", command)
 
 
@@ -222,6 +280,9 @@ def describe_databases(answers: QueryResults) -> dict[str, Any]:
             {node: outcomes[node] for node in database.nodes},
             selected_writer(answers, name),
             {node: standby_outcomes[node] for node in database.standby},
+            servers_seen_up(
+                answers, balancers_of(answers.topology, name), f"{first_site(answers.topology, name)}-{WRITE}"
+            ),
         )
         for name, database in answers.topology.databases.items()
     }

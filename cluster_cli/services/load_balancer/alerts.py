@@ -30,7 +30,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             "VirtualIpUnheld",
             absent_expr("cluster_virtual_ip_held", "address", vips),
             "critical",
-            "no node holds virtual IP <address>: clients cannot connect",
+            "no node reports that it holds virtual IP <address>, which clients connect to",
             urgent,
         )
         yield Alert(

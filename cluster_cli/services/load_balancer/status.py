@@ -5,7 +5,7 @@ import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from cluster_cli.base.haproxy import drained_servers, haproxy_servers
+from cluster_cli.base.haproxy import drained_servers, haproxy_servers, stick_table_server
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
@@ -96,6 +96,7 @@ def describe_backends(
     return {
         key: {
             "one_at_a_time": backend.one_at_a_time,
+            "chosen": chosen_servers(balancer, key, outcomes_by_node),
             "servers": {
                 server: {**server_row(views_by_node, key, server), "drained": (key, server) in drained}
                 for server in backend.server_names
@@ -103,6 +104,20 @@ def describe_backends(
         }
         for key, backend in balancer.backends.items()
     }
+
+
+def chosen_servers(
+    balancer: LoadBalancer, backend: str, outcomes_by_node: Mapping[str, Mapping[str, Outcome]]
+) -> list[str]:
+    """Return the servers that get all new connections of a backend with `one_at_a_time`. Normally, it is one."""
+    tables = (outcomes_by_node.get(node, {}).get("tables", NOT_RUN) for node in balancer.nodes)
+    servers = list(balancer.backends[backend].server_names)
+    return sorted({server for table in tables if (server := stick_table_server(table, backend, servers))})
+
+
+def is_reported(backend: Mapping[str, Any]) -> bool:
+    """Return whether any load balancer node has reported the state of a backend's servers."""
+    return any(row.get("seen_by", True) for row in backend["servers"].values())
 
 
 def server_row(
@@ -143,7 +158,10 @@ def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | 
     problem only if no server of that backend is up.
     """
     for name, balancer in document["load_balancers"].items():
-        for key, backend in balancer["backends"].items():
+        reported = {key: backend for key, backend in balancer["backends"].items() if is_reported(backend)}
+        if balancer["backends"] and not reported:
+            yield f"{name}: the state of its servers is unknown, because none of its nodes reports it"
+        for key, backend in reported.items():
             one_at_a_time = backend["one_at_a_time"]
             if one_at_a_time and not any(row["up"] for row in backend["servers"].values()):
                 yield f"{name}: no server of backend {key} is up"

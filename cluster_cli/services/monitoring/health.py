@@ -25,6 +25,9 @@ from cluster_cli.topology.model import Topology
 
 PROBLEM_METRIC, NODE_STATE_METRIC, CLUSTER_STATE_METRIC = "cluster:problem", "cluster:node:state", "cluster:state"
 DAY = 86400
+# Further states of the servers of a backend with `one_at_a_time`. Servers are "ready" until one of them is chosen.
+READY, IN_RESERVE, NOT_KNOWN = 0.75, 0.5, 0.25
+ONE_SERVER_STATES = {READY: "ready", IN_RESERVE: "in reserve", NOT_KNOWN: "not known"}
 BACKUP_ALERTS = ("BackupOld", "BackupFailed", "FilesOld", "FilesFailed")
 SHARED_ALERTS = (
     "MetricsStale",
@@ -162,19 +165,30 @@ def down_server_exprs(topology: Topology) -> Iterator[str]:
 
 
 def server_state_expr(balancer: LoadBalancer, backend: str) -> str:
-    """Return PromQL for the state of each server of a backend: 1 (up), 0.5 (standby) or 0 (down).
+    """Return PromQL for the state of each server of a backend: 1 (up), 0 (down), or a key of ONE_SERVER_STATES.
 
-    Only a backend with `one_at_a_time` has servers on standby. Such a backend uses one server, and its other
-    servers are on standby as long as they and their nodes are running.
+    A backend with `one_at_a_time` uses one server. Its other servers are in reserve if they pass the check, or if
+    they and their nodes are running.
     """
     state = server_up_expr(balancer, [backend])
     if not balancer.backends[backend].one_at_a_time:
         return state
     stopped = 'cluster_unit_active{unit=~"mariadb|mysql"} == 0'
-    running = f"(max by (instance) (up) == 1 unless on (instance) {stopped})"
-    running_servers = f'label_replace({running}, "server", "$1", "instance", "(.*)")'
-    standby = f"({state} == 0 and on (server) {running_servers} and on (proxy) {state} == 1)"
-    return f"{state} == 1 or 0 * {standby} + 0.5 or {state}"
+    running, silent = (
+        f'label_replace({nodes}, "server", "$1", "instance", "(.*)")'
+        for nodes in (
+            f"(max by (instance) (up) == 1 unless on (instance) {stopped})",
+            "max by (instance) (up) == 0",
+        )
+    )
+    chosen = f"({state} == 1 and on (proxy, server) cluster_backend_chosen_server)"
+    by_state = {
+        1: f"{chosen} or ({state} == 1 and on (proxy) sum by (proxy) ({state}) == 1)",
+        READY: f"{state} == 1 unless on (proxy) {chosen}",
+        IN_RESERVE: f"{state} == 1 or ({state} == 0 and on (server) {running} and on (proxy) {state} == 1)",
+        NOT_KNOWN: f"{state} == 0 and on (server) {silent} and on (proxy) {state} == 1",
+    }
+    return " or ".join([*(f"0 * ({expr}) + {value}" for value, expr in by_state.items()), state])
 
 
 def server_up_expr(balancer: LoadBalancer, backends: Sequence[str]) -> str:

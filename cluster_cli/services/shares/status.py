@@ -1,11 +1,12 @@
 """The state of shares: their bricks (each node's copy), the files that differ between bricks, and the mounts."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem, node_reachability
+from cluster_cli.contract.unknown import UNKNOWN, state_text, unknown_nodes, unknown_problem
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.shares import Share
 
@@ -27,7 +28,16 @@ def describe(answers: QueryResults) -> dict[str, Any]:
     """Return the state of each share."""
     bricks: dict[str, Any] = {node: outcome.json({}) for node, outcome in answers.for_query(BRICKS_QUERY).items()}
     mounts: dict[str, Any] = {node: outcome.json({}) for node, outcome in answers.for_query(MOUNTS_QUERY).items()}
-    return {name: describe_share(answers.topology, name, bricks, mounts) for name in answers.topology.shares}
+    return {
+        name: describe_share(answers.topology, name, bricks, mounts, silent_nodes(answers, share))
+        for name, share in answers.topology.shares.items()
+    }
+
+
+def silent_nodes(answers: QueryResults, share: Share) -> list[str]:
+    """Return the nodes that could not be asked about their brick or their mount."""
+    bricks = unknown_nodes(answers.for_query(BRICKS_QUERY), share.members)
+    return list(dict.fromkeys(bricks + unknown_nodes(answers.for_query(MOUNTS_QUERY), share.mounting_nodes)))
 
 
 def describe_share(
@@ -35,10 +45,12 @@ def describe_share(
     name: str,
     bricks: Mapping[str, Mapping[str, Any]],
     mounts: Mapping[str, Mapping[str, Any]],
+    unknown: Sequence[str] = (),
 ) -> dict[str, Any]:
     """Return the state of a share.
 
-    `bricks` and `mounts` hold the results of the two queries, by node and then by share.
+    `bricks` and `mounts` hold the results of the two queries, by node and then by share. `unknown` has the nodes
+    that could not be asked.
     """
     share = topology.shares[name]
     reports = {node: bricks.get(node, {}).get(name) for node in share.members}
@@ -51,6 +63,7 @@ def describe_share(
         "unhealed": max((row["unhealed"] for row in reports.values() if row), default=0),
         "copies": up,
         "mounts": {node: bool(mounts.get(node, {}).get(name)) for node in share.mounting_nodes},
+        "unknown": list(unknown),
     }
 
 
@@ -72,28 +85,41 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
     is_reachable = node_reachability(document)
     for name, row in document["shares"].items():
         if not row["majority"]:
-            text = f"share {name}: most of its bricks are down, so it cannot be used"
-            yield StatusProblem(text, "cluster up")
+            yield majority_problem(name, row)
         for node, up in row["copies"].items():
-            if not up and is_reachable.get(node):
+            if not up and is_reachable.get(node) and node not in row["unknown"]:
                 yield StatusProblem(f"{node}: its brick of share {name} is down", "cluster up")
         if row["unhealed"]:
             text = f"share {name}: {row['unhealed']} files are not yet the same on all bricks"
             yield StatusProblem(text, "cluster status --watch")
         for node, mounted in row["mounts"].items():
-            if not mounted and is_reachable.get(node):
+            if not mounted and is_reachable.get(node) and node not in row["unknown"]:
                 text = f"{node}: share {name} is not mounted at {row['path']}"
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-share-mounts")
+
+
+def majority_problem(name: str, row: Mapping[str, Any]) -> StatusProblem:
+    """Return the problem of a share of which too few bricks are known to be up."""
+    silent = [node for node, up in row["copies"].items() if not up and node in row["unknown"]]
+    if sum(row["copies"].values()) + len(silent) >= majority(row["copies"]):
+        return unknown_problem(f"share {name}: unknown whether it can be used", silent)
+    return StatusProblem(f"share {name}: most of its bricks are down, so it cannot be used", "cluster up")
 
 
 def table_rows(shares: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the bricks and the mounts of each share for `cluster status`."""
     for name, row in shares.items():
-        states = [f"{node} {'up' if up else 'DOWN'}" for node, up in row["copies"].items()]
+        states = [
+            f"{node} {state_text('up' if up else None, node, row['unknown'])}"
+            for node, up in row["copies"].items()
+        ]
         if row["unhealed"]:
             states.append(f"{row['unhealed']} files to heal")
         yield f"share {name}", ", ".join(states)
-        mounted = [node if is_mounted else f"{node} NOT MOUNTED" for node, is_mounted in row["mounts"].items()]
+        mounted = [
+            node if is_mounted else f"{node} {UNKNOWN if node in row['unknown'] else 'NOT MOUNTED'}"
+            for node, is_mounted in row["mounts"].items()
+        ]
         if row["path"]:
             yield f"  at {row['path']}", ", ".join(mounted)
         if row["nfs"]:

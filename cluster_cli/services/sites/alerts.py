@@ -28,7 +28,7 @@ def share_alerts(topology: Topology, urgent: int) -> Iterator[Alert]:
         "ShareSiteNotFollowing",
         absent_expr("cluster_share_site_following", "share", pairs_by_name),
         "critical",
-        "share <share> is not being replicated to its other site",
+        "no node reports that share <share> is being replicated to its other site",
         urgent,
     )
     yield Alert(
@@ -58,7 +58,7 @@ def database_alerts(topology: Topology, urgent: int) -> Iterator[Alert]:
         "SiteNotFollowing",
         absent_expr("cluster_site_following", "database", pairs_by_name),
         "critical",
-        "database <database> is not being replicated to its other site",
+        "no node reports that database <database> is being replicated to its other site",
         urgent,
     )
     yield Alert(

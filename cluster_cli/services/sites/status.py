@@ -1,6 +1,6 @@
 """The state of databases and shares with two sites. The two sites of one database or share are called a pair."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from cluster_cli.base.counts import count
@@ -8,6 +8,7 @@ from cluster_cli.base.durations import short_duration
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.site_reports import Reports, report_command
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
+from cluster_cli.contract.unknown import balancer_evidence, unknown_problem
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import Pair, all_pairs, pairs_on, share_site_settings
@@ -22,14 +23,23 @@ def queries(topology: Topology, host: Host) -> dict[str, str]:
 
 def describe_pairs(answers: QueryResults) -> dict[str, Any]:
     """Return the state of each pair."""
-    pairs = all_pairs(answers.topology)
     return {
-        pair.first: describe_pair(Reports.parse(pair, answers.for_query(f"sites/{pair.first}"))) for pair in pairs
+        pair.first: describe_pair(
+            Reports.parse(pair, answers.for_query(f"sites/{pair.first}")),
+            {site: site_nodes(answers.topology, pair, site) for site in pair.sites},
+        )
+        for pair in all_pairs(answers.topology)
     }
 
 
-def describe_pair(reports: Reports) -> dict[str, Any]:
-    """Return the state of a pair (docs/reference/status.md)."""
+def site_nodes(topology: Topology, pair: Pair, site: str) -> tuple[str, ...]:
+    """Return the nodes of a site that report its state."""
+    nodes = topology.shares[site].members if pair.is_share else topology.databases[site].nodes
+    return tuple(node for node in nodes if node in pair.data_nodes)
+
+
+def describe_pair(reports: Reports, nodes_by_site: Mapping[str, Sequence[str]] = {}) -> dict[str, Any]:
+    """Return the state of a pair (docs/reference/status.md). `nodes_by_site` has the nodes that were asked."""
     pair, record = reports.pair, reports.record
     passive, witness = pair.other(record.active), pair.settings.witness
     node = reports.receiver(passive)
@@ -48,6 +58,10 @@ def describe_pair(reports: Reports) -> dict[str, Any]:
         "needs_copy": reports.needs_copy(passive),
         "why": {site: reports.problem(site) for site in pair.sites},
         "saved": {site: saved for site in pair.sites if (saved := reports.saved_directories(site))},
+        "unknown": {
+            site: [node for node in nodes_by_site.get(site, ()) if node not in reports.reached]
+            for site in pair.sites
+        },
         "witness": {"node": witness, "answers": witness in reports.records} if witness else None,
     }
 
@@ -58,7 +72,8 @@ def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[Status
     for name, row in document["sites"].items():
         pair = pairs_by_name[name]
         fenced = not pair.is_share and document["databases"][row["active"]]["fenced"]
-        yield from write_problems(name, row, fenced=fenced)
+        seen_up = None if pair.is_share else document["databases"][row["active"]].get("seen_up")
+        yield from write_problems(name, row, fenced=fenced, seen_up=seen_up)
         yield from replication_problems(row, max_lag(topology, pair, row["passive"]))
         if (witness := row["witness"]) and not witness["answers"]:
             text = f"{witness['node']}, the witness of {name}, does not answer"
@@ -70,13 +85,17 @@ def max_lag(topology: Topology, pair: Pair, site: str) -> float:
     return (share_site_settings(topology, pair) if pair.is_share else topology.databases[site]).max_lag / SECOND
 
 
-def write_problems(name: str, row: Row, *, fenced: bool) -> Iterator[StatusProblem]:
+def write_problems(
+    name: str, row: Row, *, fenced: bool, seen_up: list[str] | None = None
+) -> Iterator[StatusProblem]:
     """Yield a problem unless the active site is the only site that accepts writes.
 
     Two cases are skipped here, because the status of the database or share already reports them. The first is a
     database that is fenced (deliberately kept from accepting writes). The second is an active site that is down
     although its nodes respond. That site can be started again without data loss, so there is no need to promote
     the passive site.
+
+    `seen_up` has the nodes that pass the load balancers' check for writes, or is None if none of them reports.
     """
     active, passive = row["active"], row["passive"]
     if passive in row["writable"] and not row["moving"]:
@@ -85,6 +104,15 @@ def write_problems(name: str, row: Row, *, fenced: bool) -> Iterator[StatusProbl
     elif row["moving"]:
         text = f"writes to {name} are paused until {active} has caught up with {passive}"
         yield StatusProblem(text, f"cluster site switch {active}")
+    elif not row["writable"] and not fenced and row["unknown"][active] and seen_up != []:
+        evidence = balancer_evidence(seen_up)
+        can_promote = not (evidence or row["down"] or row["complete"] or row["unknown"][passive])
+        yield unknown_problem(
+            f"unknown whether the active site {active} accepts writes",
+            row["unknown"][active],
+            evidence=evidence,
+            if_down=f"cluster site promote {passive} --dry-run" if can_promote else "",
+        )
     elif not row["writable"] and not fenced and not row["down"]:
         reason = row["why"][active] or "it is still starting"
         candidate = active if row["complete"] else passive
@@ -98,7 +126,9 @@ def replication_problems(row: Row, max_lag: float) -> Iterator[StatusProblem]:
     active, passive = row["active"], row["passive"]
     if row["moving"] or active not in row["writable"]:
         return
-    if row["needs_copy"] or not row["receiver"]:
+    if not row["needs_copy"] and not row["receiver"] and row["unknown"][passive]:
+        yield unknown_problem(f"unknown whether {passive} follows {active}", row["unknown"][passive])
+    elif row["needs_copy"] or not row["receiver"]:
         reason = row["why"][passive] or "replication is starting"
         hint = "cluster logs -s cluster-sites" if row["kind"] == "share" else f"cluster site rejoin {passive}"
         yield StatusProblem(f"{passive} does not follow {active}: {reason}", hint)
@@ -121,7 +151,8 @@ def table_rows(part: Mapping[str, Row]) -> Iterator[tuple[str, str]]:
     for name, row in part.items():
         following = f"follows (from {row['source']} to {row['receiver']}), {lag_text(row)}"
         active = "is taking over" if row["moving"] else "is active"
-        passive = following if row["receiver"] else "does not follow"
+        not_following = "is in an unknown state" if row["unknown"][row["passive"]] else "does not follow"
+        passive = following if row["receiver"] else not_following
         yield f"sites of {name}", f"{row['active']} {active}; {row['passive']} {passive}"
         for site in row["saved"]:
             yield "  saved files", f"cluster site writes {site}"

@@ -9,10 +9,19 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.services.monitoring.health import CLUSTER_STATE_METRIC, NODE_STATE_METRIC, rule_groups
+from cluster_cli.services.monitoring.health import (
+    CLUSTER_STATE_METRIC,
+    IN_RESERVE,
+    NODE_STATE_METRIC,
+    NOT_KNOWN,
+    READY,
+    rule_groups,
+    server_state_expr,
+)
 from cluster_cli.topology.model import Topology
 
 from .alert_cases import DISK, HELD, SHIPPED, UP, WRITES, constant
+from .alert_cases import topology as case_topology
 
 Series = Mapping[str, float]
 SERVER = 'haproxy_server_status{{instance="{}",proxy="{}",server="{}",state="{}"}}'
@@ -141,6 +150,15 @@ STATES: tuple[tuple[Series, int | None, int], ...] = (
     ({**HEALTHY, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="firing",severity="critical"}': 1}, 0, 2),
     ({**HEALTHY, 'ALERTS{instance="lb1",alertname="DiskFull",alertstate="pending",severity="critical"}': 1}, 0, 0),
 )
+CHOSEN = 'cluster_backend_chosen_server{instance="lb1",proxy="main-write",server="db2"}'
+NODE_UP = 'up{{job="node",instance="{}"}}'
+# (the load balancer's view of db1, db2 and db3, further series, their states on the page)
+SERVER_STATES: tuple[tuple[tuple[str, ...], Series, tuple[float, ...]], ...] = (
+    (("UP", "UP", "UP"), {CHOSEN: 1}, (IN_RESERVE, 1, IN_RESERVE)),
+    (("UP", "UP", "UP"), {}, (READY, READY, READY)),
+    (("UP", "DOWN", "DOWN"), {NODE_UP.format("db2"): 1, NODE_UP.format("db3"): 0}, (1, IN_RESERVE, NOT_KNOWN)),
+    (("DOWN", "DOWN", "DOWN"), {CHOSEN: 1, NODE_UP.format("db2"): 1}, (0, 0, 0)),
+)
 
 
 def promql_test(name: str, series: Series, *expected: tuple[str, list[dict[str, Any]]]) -> dict[str, Any]:
@@ -185,7 +203,26 @@ def tests() -> list[dict[str, Any]]:
                 (CLUSTER_STATE_METRIC, [{"labels": CLUSTER_STATE_METRIC, "value": cluster_state}]),
             )
         )
-    return cases
+    return [*cases, *server_state_tests(case_topology())]
+
+
+def server_state_tests(cluster: Topology) -> list[dict[str, Any]]:
+    """Return the tests of the states that the page shows for a backend with one server at a time."""
+    expr = server_state_expr(cluster.load_balancers["edge"], "main-write")
+    return [
+        promql_test(
+            f"servers {number}",
+            {**servers("main-write", {("lb1", f"db{i}"): state for i, state in enumerate(states, 1)}), **series},
+            (
+                expr,
+                [
+                    {"labels": f'{{proxy="main-write",server="db{i}"}}', "value": value}
+                    for i, value in enumerate(values, 1)
+                ],
+            ),
+        )
+        for number, (states, series, values) in enumerate(SERVER_STATES)
+    ]
 
 
 def write(folder: Path, topology: Topology) -> None:

@@ -62,7 +62,7 @@ class PageContent(HTMLParser):
     def handle_data(self, data: str) -> None:
         if self._within == "problem":
             self.problems.append(data)
-        elif self._within == "pill" and data != "nobody":
+        elif self._within == "pill" and data not in ("nobody", "not known"):
             self._row.append(data)
 
     def handle_endtag(self, tag: str) -> None:  # noqa: ARG002
@@ -120,15 +120,21 @@ class Browser:
         return sorted(durations)
 
 
+def used_servers(backend: Mapping[str, Any]) -> list[str]:
+    """Return the servers of a backend that are up and not in reserve."""
+    up = sorted(server for server, state in backend["servers"].items() if state["up"])
+    return [server for server in up if server in backend["chosen"]] or up
+
+
 def differences(content: PageContent, status: Mapping[str, Any]) -> list[str]:
     """Return the differences between the page and `cluster status`."""
     backends = {
-        f"{balancer}/{name}": sorted(server for server, state in backend["servers"].items() if state["up"])
+        f"{balancer}/{name}": used_servers(backend)
         for balancer, row in status["load_balancers"].items()
         for name, backend in row["backends"].items()
     }
     up = {
-        name: sorted(label.removesuffix(" up") for label in labels if label.endswith(" up"))
+        name: sorted(label.split()[0] for label in labels if label.endswith((" up", " ready")))
         for name, labels in content.backends.items()
     }
     compared = {

@@ -198,4 +198,8 @@ def test_a_new_service_only_declares_its_members(monkeypatch: pytest.MonkeyPatch
     assert "it does not serve greeter hello yet" in unhealthy_reasons(TOPOLOGY, failed, "web1")
     assert not list(member_problems(TOPOLOGY, failed, [greeter]))
     (problem,) = member_problems(TOPOLOGY, status_document(TOPOLOGY, "web1", "web2"), [greeter])
+    assert "greeter hello: unknown whether enough nodes are healthy" in problem.text
+    for node in ("web1", "web2"):
+        healthy["nodes"][node]["units"] = {"greeter": "failed"}
+    (problem,) = member_problems(TOPOLOGY, healthy, [greeter])
     assert problem.text == "greeter hello: 0 of 2 nodes are healthy; it needs 1"

@@ -161,7 +161,7 @@ def test_a_series_without_a_passed_drill_fails() -> None:
 
 def test_a_drill_within_a_series_verifies_only_its_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     verified: list[object] = []
-    monkeypatch.setattr(judge, "failed_checks", lambda _run, nodes: verified.append(nodes) or [])
+    monkeypatch.setattr(judge, "failed_checks", lambda _run, nodes, _old: verified.append(nodes) or [])
     for whole in (False, True):
         judge_drill(RUN, drill_named("database/main/node-killed"), observation(), verify_all=whole)
     assert verified == [observation().nodes, ()]

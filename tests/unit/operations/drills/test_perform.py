@@ -42,7 +42,7 @@ def test_the_cluster_must_be_healthy_even_after_an_incomplete_injection(
     monkeypatch.setattr(drill, "gather", lambda *_: {"healthy": not problems, "problems": problems})
     monkeypatch.setattr(drill, "STABLE_SECONDS", 0)
     monkeypatch.setattr(drill, "LAB_SECONDS", 0)
-    monkeypatch.setattr(drill, "failed_checks", lambda _: [])
+    monkeypatch.setattr(drill, "failed_checks", lambda *_: [])
     guard = Guard(RUN.workspace, tmp_path / "log")
     settings: Any = None
     result = drill.run_drill(RUN, drill_named("database/main/network-slow"), guard, settings)
@@ -53,7 +53,7 @@ def test_the_cluster_must_be_healthy_even_after_an_incomplete_injection(
 
 def test_the_cluster_is_verified_even_if_the_last_fault_is_impossible(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(drill, "wait_until_healthy", lambda *_: (0.0, []))
-    monkeypatch.setattr(drill, "failed_checks", lambda _: ["a: check failed"])
+    monkeypatch.setattr(drill, "failed_checks", lambda *_: ["a: check failed"])
     guard: Any = SimpleNamespace(new_failures=list)
     arguments = (
         RUN,

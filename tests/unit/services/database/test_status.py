@@ -112,7 +112,7 @@ def test_a_node_that_just_died_has_no_vote(topology: Topology) -> None:
     assert status["guarantee"].endswith("if one more node fails, writes will stop until it is back")
 
 
-def test_the_hint_for_an_unreachable_database_is_up_instead_of_recover(topology: Topology) -> None:
-    status = describe_database(topology, "main", {}, None)
+def test_the_hint_for_a_database_that_is_down_with_its_nodes_is_up_instead_of_recover(topology: Topology) -> None:
+    status = describe_database(topology, "main", {}, None, seen_up=[])
     (reported,) = problems(topology, {"main": status}, dict.fromkeys(REACHABLE, False))
     assert reported == ("database main: no node accepts writes", "cluster up")
