@@ -294,14 +294,27 @@ monitoring: # metrics of all nodes, and alerts
   retention: 15d
   # retention_gigabytes: 20 # when the metrics exceed this size, the oldest ones are deleted
   # grafana: {repository: grafana} # dashboards; Debian has no Grafana, so name a repository under `system`
+  # targets: # your own programs that serve metrics; the firewall lets the monitoring nodes in
+  #   shop:
+  #     nodes: [web1, web2]
+  #     port: 8000
+  #     path: /metrics
+  #     labels: {team: shop}
+  #     tls: {authority: shop-ca.pem, name: shop.example.com} # default: HTTP
+  #     token: metrics_token
+  # rules: [shop-rules.yml] # your own alerts, in Prometheus's format
   # receivers: # who is notified; tokens and passwords are names of secrets (`ansible-vault edit secrets.yml`)
   #   pager:
   #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or `url_secret: NAME`
   #     severities: [critical]
   #     repeat: 1h # how often a notification is repeated while its alert still fires
+  #   chat:
+  #     slack: {url_secret: slack_url, channel: "#ops"}
+  #   oncall:
+  #     config: {pagerduty_configs: [{routing_key: {secret: pagerduty_key}}]} # any receiver of Alertmanager
   #   people:
   #     email:
-  #       to: ops@example.com
+  #       to: ops@example.com # or a list
   #       sender: cluster@example.com
   #       server: mail.example.com
   #       port: 587
