@@ -65,6 +65,9 @@ def command(
     run on them. A cluster whose nodes are containers on this machine is
     called a lab.
 
+    With --inventory, the command names each machine and SSH setting that it
+    cannot carry over. If the new topology is invalid, the exit code is 1.
+
     With --from, the command does not write a new topology. Instead, it copies
     the files of a running cluster into DIRECTORY, which must be new. These
     files are the topology, the secrets (passwords and keys) and the
@@ -105,16 +108,36 @@ def command(
             code=Exit.USAGE,
         )
     if inventory:
-        from cluster_cli.operations.machine_lists.read import read_machine_list
         from cluster_cli.operations.machine_lists.topology import topology_text
 
-        text = topology_text(cluster_name, inventory.name, read_machine_list(inventory))
+        text = topology_text(cluster_name, inventory, print_note)
     else:
         text = templates.render_template(template, cluster_name)
     write_topology(directory, text)
     click.echo(f"written: {path}")
     folder = shlex.quote(str(directory))
+    if inventory:
+        check_written(path)
     click.echo(f"next: edit the file, then run `cluster validate {folder}` and `cluster up {folder}`", err=True)
+
+
+def print_note(line: str) -> None:
+    """Print a note on something in a list of machines that is not carried over as it is."""
+    click.echo(f"note: {line}", err=True)
+
+
+def check_written(path: Path) -> None:
+    """Raise ClusterError if the new topology is invalid. If it only lacks key files, print a warning instead."""
+    from cluster_cli.base.errors import ClusterError
+    from cluster_cli.render.load import MAX_SHOWN, TopologyError, load
+
+    try:
+        load(path)
+    except TopologyError as error:
+        click.echo("\n".join(error.rows[:MAX_SHOWN]), err=True)
+        if any(problem.path[-1:] not in (("key",), ("jump_key",)) for _, problem in error.problems):
+            raise ClusterError(f"{path} was written, but is not valid yet", hint=error.hint) from error
+        click.echo(f"warning: {path} is not valid until these key files exist", err=True)
 
 
 def fetch_files(directory: Path, node: str, sheet: Path | None, ssh_key: Path | None) -> None:

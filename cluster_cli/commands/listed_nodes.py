@@ -6,10 +6,11 @@ from pathlib import Path
 import click
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.commands.init import print_note
 from cluster_cli.commands.node_changes import Options, Result, show_result, write_and_apply
 from cluster_cli.operations.adopt.yaml_text import format_flow
 from cluster_cli.operations.machine_lists.read import read_machine_list
-from cluster_cli.operations.machine_lists.topology import node_entry, resolve_address
+from cluster_cli.operations.machine_lists.topology import node_entry, with_addresses
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.render.node_edits.adding import MACHINE_SSH_SETTINGS, add
 from cluster_cli.render.workspace import Workspace, command_line
@@ -64,22 +65,19 @@ def new_nodes(
     SSH settings that `source` does not have are copied from the node `like`. If `requested` is empty, the function
     also prints the topology's nodes that are missing from `source`.
     """
-    machines = read_machine_list(source, requested)
-    names = {machine.name.lower() for machine in machines}
+    machines = read_machine_list(source, requested, print_note)
+    names = {machine.name for machine in machines}
     if not requested and (missing := [name for name in topology.nodes if name not in names]):
         click.echo(f"not in {source}, but kept in the topology: {', '.join(missing)}", err=True)
-    new_machines = [machine for machine in machines if machine.name.lower() not in topology.nodes]
+    new_machines = [machine for machine in machines if machine.name not in topology.nodes]
+    new_machines = with_addresses(source, new_machines, print_note)
     copied_ssh = (
         topology.nodes[like].ssh.model_dump(mode="json", exclude_none=True, exclude=MACHINE_SSH_SETTINGS)
         if like
         else {}
     )
-    entries = {
-        machine.name.lower(): node_entry(
-            machine, resolve_address(machine), topology.ssh.model_copy(update=copied_ssh)
-        )
-        for machine in new_machines
-    }
+    common = topology.ssh.model_copy(update=copied_ssh)
+    entries = {machine.name: node_entry(machine, common) for machine in new_machines}
     if like and any("ssh" in entry for entry in entries.values()):
         # With `like`, each new node's entry starts as a copy of the entry that was added before it. Set `ssh` on
         # every new node, so that no node inherits the `ssh` settings of another new node.

@@ -15,6 +15,7 @@ from cluster_cli.operations.adopt.yaml_text import to_yaml
 from cluster_cli.operations.existing.services import closed_ports, configured_units
 from cluster_cli.operations.machine_lists import read as machine_list
 from cluster_cli.operations.machine_lists.machine import ssh_config as ssh_config_of
+from cluster_cli.operations.machine_lists.notes import Report
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import TopologyError, parse
 
@@ -55,12 +56,15 @@ def adopt(name: str, destinations: Sequence[str], ssh_config: Path | None = None
     return AdoptResult(topology_text(topology_draft), notes, problems, defaults)
 
 
-def adopt_from_inventory(name: str, inventory: Path, selection: Sequence[str]) -> AdoptResult:
+def adopt_from_inventory(name: str, inventory: Path, selection: Sequence[str], report: Report) -> AdoptResult:
     """Return a topology for the machines in an Ansible inventory or a Terraform state.
 
-    `selection` selects the machines by their names or by the names of their groups.
+    `selection` selects the machines by their names or by the names of their groups. `report` is called with a
+    line for each machine or SSH setting that is not carried over.
     """
-    machines = machine_list.read_machine_list(inventory, selection)
+    machines = machine_list.read_machine_list(inventory, selection, report)
+    for key in dict.fromkeys(machine.jump_key for machine in machines if machine.jump_key):
+        report(f"the jump hosts need a key that is not written to the topology; set `ssh.jump_key` to {key}")
     with NamedTemporaryFile("w", suffix=".ssh", encoding="utf-8") as config:
         config.write(ssh_config_of(machines))
         config.flush()

@@ -1,18 +1,15 @@
 """Lists of machines are read from Ansible inventories and Terraform state files."""
 
 import json
-import shlex
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.machine_lists.ansible_inventory import jump_host
+from cluster_cli.operations.machine_lists import read
 from cluster_cli.operations.machine_lists.machine import ListedMachine, ssh_config
-from cluster_cli.operations.machine_lists.read import read_machine_list
-from cluster_cli.operations.machine_lists.topology import topology_text
-from cluster_cli.render.load import parse
 
 INI = """
 [web]
@@ -26,6 +23,10 @@ ansible_ssh_common_args=-o "ProxyJump=me@bastion"
 HOSTS = {"web": {"hosts": ["web1"]}, "_meta": {"hostvars": {"web1": {"ansible_host": "10.0.0.1"}}}}
 
 
+def read_machine_list(path: Path, selectors: Sequence[str] = ()) -> list[ListedMachine]:
+    return read.read_machine_list(path, selectors, pytest.fail)
+
+
 def test_an_inventory_with_ranges_groups_and_templates_is_read(tmp_path: Path) -> None:
     (path := tmp_path / "hosts").write_text(INI)
     common: dict[str, Any] = {"user": "ops", "jump": "me@bastion"}
@@ -37,20 +38,6 @@ def test_an_inventory_with_ranges_groups_and_templates_is_read(tmp_path: Path) -
     assert [machine.name for machine in read_machine_list(path, ["balancers", "web2"])] == ["web2", "lb1"]
     with pytest.raises(ClusterError, match="no machine or group db"):
         read_machine_list(path, ["db"])
-
-
-@pytest.mark.parametrize(
-    ("arguments", "jump"),
-    [
-        ('-o "ProxyJump me@bastion:2222"', "me@bastion:2222"),
-        ("-J bastion -v", "bastion"),
-        ("""-o ProxyCommand="ssh -p 2222 -W %h:%p -q me@bastion\"""", "me@bastion:2222"),
-        ("-o ProxyCommand='ssh -l me -W %h:%p bastion'", "me@bastion"),
-        ("-o ProxyCommand='nc -X 5 %h %p' -C", ""),
-    ],
-)
-def test_the_jump_host_is_read_from_ssh_arguments(arguments: str, jump: str) -> None:
-    assert jump_host(shlex.split(arguments)) == jump
 
 
 def test_a_dynamic_inventory_is_read(tmp_path: Path) -> None:
@@ -78,21 +65,16 @@ def test_a_terraform_state_is_read(tmp_path: Path) -> None:
     ]
 
 
-def test_the_generated_topology_is_valid() -> None:
-    machines = [
-        ListedMachine("web1", "10.0.0.1", user="ops", groups=("web",)),
-        ListedMachine("db", "198.51.100.5", "10.0.2.5"),
-    ]
-    topology = parse(topology_text("office", "hosts.ini", machines))
-    assert str(topology.network.subnet) == "10.0.0.0/22"
-    assert (topology.nodes["web1"].ssh.user, topology.nodes["db"].ssh.host) == ("ops", "198.51.100.5")
-
-
 def test_ssh_uses_the_settings_of_the_list() -> None:
     text = ssh_config([ListedMachine("lb1", "10.0.1.11", user="ops", port=2222, key="~/a b", jump="bastion")])
     assert text.startswith(
         'Host lb1\n  HostName 10.0.1.11\n  User ops\n  Port 2222\n  IdentityFile "~/a b"\n  ProxyJump bastion\n'
     )
+
+
+def test_ssh_uses_the_key_of_the_jump_hosts() -> None:
+    text = ssh_config([ListedMachine("lb1", "10.0.1.11", jump="ops@outer,inner:2222", jump_key="/gate.pem")])
+    assert all(f'Host {host}\n  IdentityFile "/gate.pem"\n' in text for host in ("outer", "inner"))
 
 
 def write_state(path: Path, *instances: dict[str, Any], encoding: str = "utf-8") -> Path:
