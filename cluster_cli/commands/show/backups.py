@@ -174,7 +174,7 @@ def stored_lines(runs: Sequence[Document]) -> Iterator[str]:
         # Until the next `up`, a node may have an older program, which reports only the ids of file backups.
         for backup in result.get("copies") or [{"id": name} for name in result.get("ids", ())] or [result]:
             sizes = f": {format_size(backup['bytes'])}" if "bytes" in backup else ""
-            sizes += f", {format_size(backup['stored'])} of it new" if "stored" in backup else ""
+            sizes += f", {format_size(backup['stored'])} added to the repository" if "stored" in backup else ""
             yield f"{node}: stored {backup['id']}{sizes}"
         if result.get("gone"):
             yield f"{node}: deleted {count(len(result['gone']), 'expired backup')} of {run['database']}"

@@ -56,23 +56,25 @@ def run_all(
     with record_run(workspace, verb, list(steps), arguments=arguments, plain=plain) as run:
         for step in steps:
             with run.stage(step, TITLES[step]):
-                results = run_step(run, step, selected.databases)
+                results = run_step(run, step, step, selected.databases)
                 if step == "prove":
                     services = snapshots_by_name(workspace.topology)
-                    results += run_step(run, "files-prove", [name for name in selected.sets if name in services])
+                    results += run_step(
+                        run, step, "files-prove", [name for name in selected.sets if name in services]
+                    )
                 else:
-                    results += run_step(run, "files-verify" if step == "verify" else "files", selected.sets)
+                    results += run_step(run, step, "files-verify" if step == "verify" else "files", selected.sets)
                     results += own_files.results_by_node(run, hosts, step) if selected.own_files else []
                 rows += results
                 raise_on_failure(workspace, results)
     return BackupRuns(verb, tuple(rows))
 
 
-def run_step(run: Run, step: str, names: Sequence[str]) -> list[dict[str, Any]]:
-    """Run a step for each database or file set, on all its backup nodes in parallel."""
+def run_step(run: Run, stage: str, step: str, names: Sequence[str]) -> list[dict[str, Any]]:
+    """Run a step for each database or file set, on all its backup nodes in parallel, as part of a stage."""
 
     def tell(node: str, text: str) -> None:
-        run.emit(Step(step, text, node))
+        run.emit(Step(stage, text, node))
 
     rows = []
     for name in names:

@@ -45,8 +45,8 @@ def test_a_run_names_what_it_stored() -> None:
         ("cluster", {"id": "cluster-1", "new": False}),
     )
     assert list(stored_lines([{"node": "bak1", "database": name, "result": row} for name, row in results])) == [
-        "bak1: stored main-1-full: 48 MB, 2 MB of it new",
+        "bak1: stored main-1-full: 48 MB, 2 MB added to the repository",
         "bak1: deleted 2 expired backups of main",
-        "bak1: stored web-1-web1: 9 kB, 0 B of it new",
+        "bak1: stored web-1-web1: 9 kB, 0 B added to the repository",
         "bak1: the topology and secrets are unchanged since cluster-1",
     ]
