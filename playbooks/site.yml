@@ -51,6 +51,9 @@
 - name: Set up standby copies of databases
   ansible.builtin.import_playbook: standby.yml
 
+- name: Write the settings of applications
+  ansible.builtin.import_playbook: application_settings.yml
+
 - name: Set up web servers
   ansible.builtin.import_playbook: web.yml
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from cluster_cli.contract.alerts import Alert
 from cluster_cli.contract.applications import application_listeners
+from cluster_cli.contract.client_settings import ClientSettings
 from cluster_cli.contract.connection import NO_PATHS, Access
 from cluster_cli.contract.declarations import (
     Certificate,
@@ -23,6 +24,7 @@ from cluster_cli.contract.precheck import Precheck
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.contract.status import Status
 from cluster_cli.topology.addresses import traffic_addresses
+from cluster_cli.topology.applications import Application
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
@@ -82,6 +84,7 @@ class Service:
         listeners: Returns the ports on which the service listens. The firewall opens them.
         certificates: Returns the TLS certificates that the service needs on a node.
         secrets: The passwords and keys that the service needs.
+        client_settings: Returns the settings with which one of the user's applications connects from a node.
         metrics: Returns the targets that Prometheus scrapes.
         alerts: Returns the service's alerting rules.
         restartable_units: Returns the systemd units on a node that operators may restart.
@@ -111,6 +114,7 @@ class Service:
     listeners: Callable[[Topology], Iterable[Listener]] = no_items
     certificates: Callable[[Topology, str], Iterable[Certificate]] = no_items
     secrets: tuple[SecretDeclaration, ...] = ()
+    client_settings: Callable[[Topology, Application, str], Iterable[ClientSettings]] = no_items
     metrics: Callable[[Topology], Iterable[Target]] = no_items
     alerts: Callable[[Topology, Monitoring], Iterable[Alert]] = no_items
     restartable_units: Callable[[Topology, str], Iterable[RestartableUnit]] = no_items

@@ -34,9 +34,9 @@ def is_managed(topology: Topology, url: str) -> bool:
 
 
 def checks_upstream(topology: Topology, backend: Backend) -> bool:
-    """Return whether the health check requests a page that a web server gets from its upstream."""
+    """Return whether the health check requests a page that a web server gets from the user's application."""
     return any(
-        web.upstream and backend.check.path not in (None, web.health_path)
+        (web.upstream or web.root or web.php) and backend.check.path not in (None, web.health_path)
         for web in topology.web.values()
         if {(node, web.port) for node in web.nodes} & set(backend.node_ports)
     )

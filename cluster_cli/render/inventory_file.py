@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from cluster_cli.render.inventory import Inventory
+from cluster_cli.services.applications.service import APPLICATIONS, PLAYBOOK_TEMPLATE, PLAYBOOK_VARIABLE
 
 Vars = dict[str, Any]
 LISTS_VARIABLE = "cluster_lists"
@@ -33,7 +34,13 @@ def build_document(inventory: Inventory, mark: Callable[[str], str] = str) -> Va
         for host in inventory.hosts
     }
     children = {name: {"hosts": dict.fromkeys(names)} for name, names in inventory.ansible_groups().items()}
-    return {"all": {"vars": {**shared, **long_lists.variables()}, "hosts": hosts, "children": children}}
+    variables = {**shared, **long_lists.variables(), **playbook_variables(inventory, mark)}
+    return {"all": {"vars": variables, "hosts": hosts, "children": children}}
+
+
+def playbook_variables(inventory: Inventory, mark: Callable[[str], str]) -> Vars:
+    """Return the variables that only the user's playbooks use. They are templates, to which `mark` is applied."""
+    return {PLAYBOOK_VARIABLE: mark(PLAYBOOK_TEMPLATE)} if inventory.group(APPLICATIONS.name) else {}
 
 
 def format_inventory(inventory: Inventory) -> str:

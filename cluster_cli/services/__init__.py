@@ -2,6 +2,7 @@
 
 from cluster_cli.contract.service import Service
 from cluster_cli.services.access.service import ACCESS
+from cluster_cli.services.applications.service import APPLICATIONS
 from cluster_cli.services.audit import AUDIT
 from cluster_cli.services.backup.service import BACKUP
 from cluster_cli.services.base.service import BASE
@@ -43,6 +44,7 @@ SERVICES: tuple[Service, ...] = (
     SHARES,
     BACKUP,
     STANDBY,
+    APPLICATIONS,
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,

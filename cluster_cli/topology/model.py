@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from cluster_cli.topology.applications import Application
 from cluster_cli.topology.backup import Backup
 from cluster_cli.topology.base import Model, NodeList, Weight
 from cluster_cli.topology.caches import Cache
@@ -223,6 +224,9 @@ class Topology(Model):
     shares: dict[Name, Share] = Field(default={}, description="Shared file systems (GlusterFS), by name.")
     coordination: dict[Name, Coordination] = Field(
         default={}, description="Coordination services (etcd or ZooKeeper), by name."
+    )
+    applications: dict[Name, Application] = Field(
+        default={}, description="Your own applications that get connection settings from the cluster, by name."
     )
     backup: Backup | None = Field(
         default=None, description="Backups of databases and files, verified by restore tests."

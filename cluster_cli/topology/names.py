@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_cli.topology.addresses import cluster_addresses, ipv6_addresses, separate_addresses
+from cluster_cli.topology.addresses import address_texts, cluster_addresses, ipv6_addresses, separate_addresses
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -82,6 +82,17 @@ def virtual_names(topology: Topology, balancer: LoadBalancer) -> tuple[list[str]
     """Return the names and the addresses of a load balancer's virtual IPs."""
     vips = [str(vip.address) for vip in balancer.virtual_ips]
     return [name for vip in vips for name in names_by_address(topology)[vip]], vips
+
+
+def client_names(topology: Topology, balancer: LoadBalancer) -> tuple[list[str], list[str]]:
+    """Return the names and the addresses at which clients reach a load balancer.
+
+    These are its virtual IPs. Without virtual IPs, they are the addresses of its nodes, and there are no names.
+    """
+    if balancer.virtual_ips:
+        return virtual_names(topology, balancer)
+    address_of = address_texts(topology, "service")
+    return [], [address_of[node] for node in balancer.nodes if node in address_of]
 
 
 def group_name(topology: Topology, database: str) -> str:

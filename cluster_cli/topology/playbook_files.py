@@ -94,6 +94,14 @@ def used_files(playbook: Path, topology: Path) -> list[Path]:
     return sorted(found)
 
 
+def playbook_words(playbook: Path, topology: Path) -> set[bytes]:
+    """Return all words in the files of a playbook. Every variable that the playbook can use is among them."""
+    # Include all templates. A task can compute a template's name, so it is unknown which templates are used.
+    templates = (template for template in playbook.parent.rglob("*.j2") if template.is_file())
+    files = (*used_files(playbook, topology), *templates)
+    return {word for file in files for word in re.findall(rb"\w+", content(file))}
+
+
 def files_in(folder: Path) -> Iterator[Path]:
     """Yield the files in a directory, at any depth."""
     return (path for path in folder.rglob("*") if path.is_file() and path.suffix != ".pyc")

@@ -17,6 +17,7 @@ from cluster_cli.topology.fields import IPNetwork
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_names
+from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.walks import backends
 
 Sources = tuple[IPNetwork, ...]
@@ -117,6 +118,18 @@ def client_sources(topology: Topology) -> Sources:
     """
     clients = topology.firewall.clients
     return (*clients, *operator_sources(topology)) if clients else any_address(topology)
+
+
+def application_sources(topology: Topology, path: FieldPath) -> Sources:
+    """Return the nodes whose applications use the database or cache that `path` begins with.
+
+    They need no entry in `firewall.clients`. If anyone has access, the result is empty.
+    """
+    if not topology.firewall.clients or path[0] not in ("databases", "caches"):
+        return ()
+    users = (row for row in topology.applications.values() if path[1] in getattr(row, str(path[0])))
+    nodes = tuple(node for row in users for node in row.nodes)
+    return tuple(dict.fromkeys((*node_sources(topology, nodes), *node_sources(topology, nodes, "service"))))
 
 
 @cached_per_topology

@@ -1,11 +1,54 @@
 """Define the topology's `web` section, which describes web servers."""
 
-from typing import Literal
+from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import BeforeValidator, Field
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import ApplicationUrl, ConfigLines, Folder, Port, UrlPath
+from cluster_cli.topology.fields import ApplicationUrl, ConfigLines, Folder, Port, TextFormat, UrlPath, UserName
+
+SEGMENT = r"[A-Za-z0-9_-][A-Za-z0-9_.-]*"
+NodeFolder = Annotated[
+    str, TextFormat(f"(/{SEGMENT})+", "a directory", "such as /var/www/shop, without a trailing slash")
+]
+Script = Annotated[str, TextFormat(rf"({SEGMENT}/)*{SEGMENT}\.php", "a script", "such as index.php")]
+Extension = Annotated[str, TextFormat(r"[a-z][a-z0-9-]*", "a PHP extension", "such as mysql or intl", 40)]
+IniName = Annotated[str, TextFormat(r"[a-z][A-Za-z0-9_.]*", "a PHP setting", "such as upload_max_filesize", 100)]
+IniText = Annotated[str, TextFormat(r"[^\x00-\x1f\x7f']*", "a value of php.ini", "one line, without '", 4000)]
+
+
+def ini_text(value: object) -> object:
+    """Return a boolean or a number as php.ini writes it. Other values are unchanged."""
+    if isinstance(value, bool):
+        return "1" if value else "0"
+    return str(value) if isinstance(value, int | float) else value
+
+
+IniValue = Annotated[IniText, BeforeValidator(ini_text, json_schema_input_type=float | bool | str)]
+
+
+class Php(Model):
+    """PHP-FPM, which runs the site's scripts."""
+
+    extensions: tuple[Extension, ...] = Field(
+        default=(), description="Extensions to install. `mysql` stands for the package `php-mysql`."
+    )
+    user: UserName = Field(default="www-data", description="Account that runs the scripts. It must exist.")
+    workers: Annotated[int, Field(ge=1, le=1000, strict=True)] = Field(
+        default=10, description="Number of requests that a node handles at the same time (`pm.max_children`)."
+    )
+    scripts: tuple[Script, ...] = Field(
+        default=(),
+        description="The only scripts that clients can request. Default: all .php files. Set it if clients can "
+        "upload files into the site's directory.",
+    )
+    fallback: Script | None = Field(
+        default="index.php",
+        description="Script that gets the requests for which there is no file. With `null`, they get status 404.",
+    )
+    settings: dict[IniName, IniValue] = Field(
+        default={}, description="Settings of php.ini, for example `upload_max_filesize: 20M`."
+    )
 
 
 class Web(Model):
@@ -22,6 +65,12 @@ class Web(Model):
         description="Directory with your website's files, relative to the topology file. Default: a small page "
         "with the node's name.",
     )
+    root: NodeFolder | None = Field(
+        default=None,
+        description="Directory on the nodes that is served instead of `site`. A package, a share or your playbook "
+        "provides its files.",
+    )
+    php: Php | None = Field(default=None, description="Runs the site's .php files. `{}` selects the defaults.")
     upstream: ApplicationUrl | None = Field(
         default=None,
         description="URL of an application to which the web server forwards requests, instead of serving `site`. "

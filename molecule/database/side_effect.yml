@@ -26,3 +26,7 @@
 - name: Test the role grafana
   ansible.builtin.import_playbook: ../grafana/side_effect.yml
   vars: {role_tested: grafana}
+
+- name: Test the role application_settings
+  ansible.builtin.import_playbook: ../application_settings/side_effect.yml
+  vars: {role_tested: application_settings}

@@ -19,6 +19,9 @@ databases:
       owner: {schemas: [stock], rights: owner}
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF", max_connections: 60}
 
+applications:
+  shop: {nodes: [vote], user: shop, databases: {main: writer}, secrets: [session_key]}
+
 backup:
   nodes: [vote]
   files:

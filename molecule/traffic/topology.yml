@@ -1,5 +1,5 @@
 # The load balancers haproxy and nginx, each with all balancing algorithms and sticky sessions. The web servers nginx and
-# Apache each serve a default page, custom pages, and an application.
+# Apache each serve a default page, custom pages, PHP scripts, and an application.
 name: m-traffic
 provider: podman
 network: {subnet: 10.89.148.0/24}
@@ -42,6 +42,8 @@ web:
   bare-nginx: {nodes: [web1], engine: nginx}
   pages-nginx: {nodes: [web1], engine: nginx, port: 8080, site: ../web/pages, health_path: /alive}
   app-nginx: {nodes: [web1], engine: nginx, port: 8081, upstream: "http://10.89.148.22:80"}
+  php-nginx: {nodes: [web1], engine: nginx, port: 8082, site: ../web/scripts, php: {}}
   bare-apache: {nodes: [web2], engine: apache}
   pages-apache: {nodes: [web2], engine: apache, port: 8080, site: ../web/pages, health_path: /alive}
   app-apache: {nodes: [web2], engine: apache, port: 8081, upstream: "http://10.89.148.21:80"}
+  php-apache: {nodes: [web2], engine: apache, port: 8082, site: ../web/scripts, php: {}}

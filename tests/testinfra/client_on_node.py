@@ -5,11 +5,16 @@ import http.client
 import json
 import socket
 import ssl
+import struct
 import sys
 from dataclasses import asdict, dataclass, field
 from functools import cache
 
 TIMEOUT = 3.0
+GREETING_SECONDS = 8.0  # more than a load balancer queues a connection to a database
+# The packet with which a MySQL client asks for TLS ("Protocol::SSLRequest"): the length and number of the packet,
+# the flags CLIENT_PROTOCOL_41, CLIENT_SSL and CLIENT_SECURE_CONNECTION, the largest packet, and a character set.
+MYSQL_TLS_REQUEST = b"\x20\0\0\x01" + struct.pack("<IIB23x", 0x200 | 0x800 | 0x8000, 1 << 24, 33)
 
 
 @dataclass(frozen=True)
@@ -22,6 +27,7 @@ class Request:
         chain: The trusted certificates in PEM format, or "" for a connection without TLS.
         name: The expected name in the server's certificate, or "" to expect the server's address.
         proxied: Whether to use the PROXY protocol.
+        mysql: Whether TLS begins after the greeting of a MariaDB or MySQL server.
     """
 
     address: str
@@ -32,6 +38,7 @@ class Request:
     chain: str = ""
     name: str = ""
     proxied: bool = False
+    mysql: bool = False
 
 
 @dataclass(frozen=True)
@@ -66,6 +73,11 @@ def connect(request: Request) -> socket.socket:
     if request.proxied:
         (source, source_port), (target, target_port) = connection.getsockname(), connection.getpeername()
         connection.sendall(f"PROXY TCP4 {source} {target} {source_port} {target_port}\r\n".encode())
+    if request.mysql:
+        connection.settimeout(GREETING_SECONDS)
+        if not connection.recv(4096):
+            raise ConnectionError("the connection was closed before a server greeted")
+        connection.sendall(MYSQL_TLS_REQUEST)
     if not request.chain:
         return connection
     return context_trusting(request.chain).wrap_socket(connection, server_hostname=request.name or request.address)

@@ -3,7 +3,6 @@
 import hashlib
 import json
 import os
-import re
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -14,8 +13,9 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state.given_files import LocalFiles, fingerprint
 from cluster_cli.runs.node_state.inputs import SECRETS_VARIABLE, variable_digests
 from cluster_cli.runs.node_state.playbook_paths import paths_outside
+from cluster_cli.services.applications.service import LIST_VARIABLE, PLAYBOOK_VARIABLE
 from cluster_cli.topology.files import resolve_path
-from cluster_cli.topology.playbook_files import CLUSTER_FILES, content, is_large, used_files
+from cluster_cli.topology.playbook_files import CLUSTER_FILES, content, is_large, playbook_words, used_files
 
 GROUPS_VARIABLE = "group_names"  # Ansible's name for the groups of a node
 CROSS_NODE_VARIABLES = {b"hostvars", b"groups"}  # with one of these, a playbook can use the variables of all nodes
@@ -39,9 +39,9 @@ def playbook_digests(
         stage, file = stage_name(workspace.topology, name), resolve_path(path, playbook.file)
         files = used_files(file, path)
         contents = {os.path.relpath(file, path.parent): content(file) for file in files}
-        # Include all templates. A task can compute a template's name, so it is unknown which templates are used.
-        templates = [content(template) for template in file.parent.rglob("*.j2") if template.is_file()]
-        words = {word for text in (*contents.values(), *templates) for word in re.findall(rb"\w+", text)}
+        words = playbook_words(file, path)
+        if PLAYBOOK_VARIABLE.encode() in words:  # the variable is computed from another one, and from secrets
+            words |= {LIST_VARIABLE.encode(), SECRET_LOOKUP}
         common = hashlib.sha256(repr(sorted(contents.items())).encode())
         common.update(other_files_fingerprint(file, files, path).encode())
         common.update(secrets if SECRET_LOOKUP in words else b"")

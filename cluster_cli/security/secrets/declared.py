@@ -15,6 +15,8 @@ PLACEHOLDER_PATTERNS = {
     "<database>": "[a-z0-9-]+",
     "<cache>": "[a-z0-9-]+",
     "<service>": "[a-z0-9-]+",
+    "<application>": "[a-z0-9-]+",
+    "<key>": "[a-z0-9_]+",
     "<account>": "[A-Za-z0-9_.-]+",
 }
 DECLARATIONS: tuple[SecretDeclaration, ...] = tuple(secret for service in SERVICES for secret in service.secrets)

@@ -4,13 +4,18 @@ Before each step starts, its name is stored with the secret, so an interrupted r
 If `cluster up` runs during a rotation, it applies the current step but does not advance to the next step.
 """
 
+from collections.abc import Iterator
+
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.render.stages import Stage, stages_for
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.security.secrets.application_settings import secrets_of
 from cluster_cli.security.secrets.declared import DECLARATIONS_BY_NAME, declaration_of
 from cluster_cli.security.secrets.secret import Step
 from cluster_cli.security.secrets.store import Secrets
+from cluster_cli.services.applications.service import APPLICATIONS, LIST_VARIABLE, PLAYBOOK_VARIABLE
+from cluster_cli.topology.playbook_files import playbook_words
 from cluster_cli.topology.problems import did_you_mean
 
 STEP_DESCRIPTIONS: dict[Step, str] = {
@@ -54,8 +59,19 @@ def require_rotatable(workspace: Workspace, name: str) -> SecretDeclaration:
 
 
 def deploying_stages(workspace: Workspace, declaration: SecretDeclaration) -> tuple[Stage, ...]:
-    """Return the stages that deploy a secret in this cluster."""
-    return stages_for(set(workspace.render().groups()), declaration.stages)
+    """Return the stages that deploy a secret in this cluster, to its service and to the user's applications."""
+    names = (*declaration.stages, *application_stages(workspace, declaration.name))
+    return stages_for(set(workspace.render().groups()), names, workspace.stages)
+
+
+def application_stages(workspace: Workspace, secret: str) -> Iterator[str]:
+    """If an application has the secret, yield the stage of its settings, and the playbooks that use them."""
+    rows = (row for host in workspace.render().group(APPLICATIONS.name) for row in host.vars[LIST_VARIABLE])
+    if any(secret in secrets_of(row) for row in rows):
+        yield APPLICATIONS.name
+        for stage in workspace.stages:
+            if stage.file and PLAYBOOK_VARIABLE.encode() in playbook_words(stage.file, workspace.paths.topology):
+                yield stage.name
 
 
 def current_step(secrets: Secrets, declaration: SecretDeclaration) -> Step:

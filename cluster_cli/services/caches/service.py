@@ -6,6 +6,7 @@ from cluster_cli.contract.declarations import Certificate, Listener
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.caches import memcached
 from cluster_cli.services.caches.alerts import alerts
+from cluster_cli.services.caches.clients import client_settings
 from cluster_cli.services.caches.drills import drills
 from cluster_cli.services.caches.frontends import frontends
 from cluster_cli.services.caches.listeners import redis_listeners
@@ -19,7 +20,7 @@ from cluster_cli.services.caches.status import STATUS
 from cluster_cli.services.caches.variables import METRICS_FILE, caches_by_node, redis_caches, redis_vars
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.names import virtual_names
+from cluster_cli.topology.names import client_names
 
 SERVER_UNIT, SENTINEL_UNIT, METRICS_UNIT = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
 REPLICA_GUARD_UNIT, SITE_GUARD_UNIT = "cluster-cache-replica", "cluster-cache-site"
@@ -50,18 +51,18 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificates of a node. The Redis or Valkey certificate also covers the cache's virtual IPs."""
+    """Yield the certificates of a node. The Redis or Valkey certificate also covers its load balancers."""
     if node in caches_by_node(topology):
         _, cache = caches_by_node(topology)[node]
         load_balancers = topology.load_balancers
-        names_and_vips = [
-            virtual_names(topology, load_balancers[name]) for name in cache.balancers if name in load_balancers
+        fronts = [
+            client_names(topology, load_balancers[name]) for name in cache.balancers if name in load_balancers
         ]
-        names, vips = (
-            [name for values, _ in names_and_vips for name in values],
-            [vip for _, values in names_and_vips for vip in values],
+        names, addresses = (
+            [name for values, _ in fronts for name in values],
+            [item for _, values in fronts for item in values],
         )
-        yield Certificate(cache.engine, tuple(names), tuple(vips), usage="both", group=cache.engine)
+        yield Certificate(cache.engine, tuple(names), tuple(addresses), usage="both", group=cache.engine)
     if any(node in balancer.nodes for balancer in cache_balancers(topology)):
         # The load balancer's health checks need the CA certificate. The CA certificate is installed only on nodes
         # that have a certificate of their own, so request a client certificate.
@@ -92,6 +93,7 @@ CACHES = Service(
     listeners=listeners,
     certificates=certificates,
     secrets=(*SECRETS, memcached.SECRET),
+    client_settings=client_settings,
     members=members,
     alerts=alerts,
     status=(STATUS,),

@@ -16,7 +16,7 @@ from cluster_cli.topology.databases import (
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.site_pairs import other_site_nodes
-from cluster_cli.topology.sources import balancers_using, client_sources, node_sources
+from cluster_cli.topology.sources import application_sources, balancers_using, client_sources, node_sources
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -25,9 +25,10 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name)
         members, server = node_sources(topology, database.voters), PROCESS_NAMES[database.engine]
+        clients = client_sources(topology) + application_sources(topology, path)
         for node in database.nodes:
             balancers = node_sources(topology, balancers_using(topology, node, DATABASE_PORT))
-            sources = balancers if database.through else client_sources(topology)
+            sources = balancers if database.through else clients
             sources += () if database.mode == "galera" else members  # replicas use the same port as clients
             sources += node_sources(topology, (*database.standby, *other_site_nodes(topology, name)))
             yield Listener(

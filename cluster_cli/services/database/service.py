@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.database.alerts import alerts
 from cluster_cli.services.database.certificates import certificates
+from cluster_cli.services.database.clients import client_settings
 from cluster_cli.services.database.drills import drills
 from cluster_cli.services.database.frontends import frontends
 from cluster_cli.services.database.galera import galera_vars, garbd_vars
@@ -76,6 +77,7 @@ DATABASE = Service(
     listeners=listeners,
     certificates=certificates,
     secrets=SECRETS,
+    client_settings=client_settings,
     members=members,
     alerts=alerts,
     log_files=log_files,

@@ -3,13 +3,14 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Listener
-from cluster_cli.contract.frontends import port_field
+from cluster_cli.contract.frontends import ServiceFrontend, port_field
 from cluster_cli.topology.addresses import LOOPBACK, cluster_addresses, frontend_addresses, traffic_addresses
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.site_pairs import linked_balancers
 from cluster_cli.topology.sources import (
+    application_sources,
     balancers_using,
     client_sources,
     node_sources,
@@ -44,6 +45,8 @@ def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, no
         field_path, description = port_field(name, frontend_name, frontend), f"frontend {frontend_name} of {name}"
         peers = node_sources(topology, balancers_using(topology, node, frontend.bind))
         sources = client_sources(topology) + peers + probe_sources(topology)
+        if isinstance(frontend, ServiceFrontend):
+            sources += application_sources(topology, frontend.through)
         for bind_address in frontend_addresses(topology, balancer, node, frontend) or (None,):
             yield Listener(field_path, node, frontend.bind, description, balancer.engine, sources, bind_address)
     if balancer.engine == "haproxy" and any(backend.sticky == "source" for backend in balancer.backends.values()):

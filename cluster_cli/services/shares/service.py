@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.declarations import Certificate
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.shares.alerts import alerts
+from cluster_cli.services.shares.clients import client_settings
 from cluster_cli.services.shares.frontends import frontends
 from cluster_cli.services.shares.listeners import listeners
 from cluster_cli.services.shares.members import members
@@ -65,6 +66,7 @@ SHARES = Service(
     frontends=frontends,
     listeners=listeners,
     certificates=certificates,
+    client_settings=client_settings,
     members=members,
     alerts=alerts,
     status=(STATUS,),

@@ -30,4 +30,24 @@ def site_and_upstream_are_exclusive(topology: Topology) -> Iterator[Problem]:
             yield Problem(("web", name, "upstream"), message, "remove one of them")
 
 
-RULES = (one_web_engine_per_node, site_and_upstream_are_exclusive)
+def files_have_one_source(topology: Topology) -> Iterator[Problem]:
+    """Report `root` beside `site` or `upstream`, `php` beside `upstream`, and `php` without files."""
+    for name, web in topology.web.items():
+        for field, other in (("root", "site"), ("root", "upstream"), ("php", "upstream")):
+            if getattr(web, field) and getattr(web, other):
+                message = f"a web server cannot have both `{other}` and `{field}`"
+                yield Problem(("web", name, field), message, "remove one of them")
+        if web.php and not (web.site or web.root or web.upstream):
+            hint = "set `site` to a directory on this machine, or `root` to one on the nodes"
+            yield Problem(("web", name, "php"), "the site has no scripts", hint)
+
+
+def php_fallback_may_run(topology: Topology) -> Iterator[Problem]:
+    """Report a fallback script that `scripts` does not list."""
+    for name, web in topology.web.items():
+        if (php := web.php) and php.scripts and php.fallback and php.fallback not in php.scripts:
+            message = f"`scripts` lacks the fallback {php.fallback}"
+            yield Problem(("web", name, "php", "scripts"), message, "add it, or set `fallback`")
+
+
+RULES = (one_web_engine_per_node, site_and_upstream_are_exclusive, files_have_one_source, php_fallback_may_run)

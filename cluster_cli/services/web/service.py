@@ -24,6 +24,7 @@ from cluster_cli.topology.sources import (
 
 PACKAGES = {"nginx": ("nginx-light",), "apache": ("apache2",)}
 UNITS = {"nginx": "nginx", "apache": "apache2"}
+PHP_UNIT = "cluster-php"
 CONFIG_CHECKS = {"nginx": ("nginx", "-t", "-q"), "apache": ("apache2ctl", "-t")}
 LOG_PATTERNS = {"nginx": "/var/log/nginx/*.log", "apache": "/var/log/apache2/*.log"}
 
@@ -32,13 +33,18 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes with web servers."""
     if variables := web_vars(cluster.topology, cluster.access, node):
         engine = variables["web_engine"]
-        yield Role("web", variables, PACKAGES[engine], (UNITS[engine],))
+        php = [site["php"] for site in variables["web_sites"] if "php" in site]
+        extensions = sorted({f"php-{name}" for row in php for name in ("fpm", *row["extensions"])})
+        units = (UNITS[engine], PHP_UNIT) if php else (UNITS[engine],)
+        yield Role("web", variables, (*PACKAGES[engine], *extensions), units)
 
 
 def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:
     """Yield the unit of a node's web server, with the command that checks its configuration."""
     for web in by_node.webs(topology).get(node, {}).values():
         yield RestartableUnit(UNITS[web.engine], CONFIG_CHECKS[web.engine])
+        if web.php:
+            yield RestartableUnit(PHP_UNIT)
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
@@ -76,4 +82,5 @@ WEB = Service(
     restartable_units=restartable_units,
     log_files=log_files,
     drills=drills,
+    stop_if_removed=(PHP_UNIT,),
 )

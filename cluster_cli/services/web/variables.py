@@ -5,8 +5,11 @@ from typing import Any
 
 from cluster_cli.contract.connection import Access
 from cluster_cli.topology import by_node
+from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.walks import backends
+from cluster_cli.topology.web import Php
 
 
 def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
@@ -24,8 +27,22 @@ def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
                 "health_path": web.health_path,
                 "site": str(resolve_path(Path(access.topology), web.site)) if web.site else "",
                 "upstream": web.upstream or "",
+                **({"root": web.root} if web.root else {}),
+                **({"php": php_row(topology, web.php, name, web.port)} if web.php else {}),
                 **({"config": web.config} if web.config else {}),
             }
             for key, web in services.items()
         ],
     }
+
+
+def php_row(topology: Topology, php: Php, node: str, port: int) -> dict[str, Any]:
+    """Return the PHP settings of a site on a node, as the role expects them."""
+    # Only a load balancer in mode `http` writes X-Forwarded-For. In mode `tcp`, the header is the client's word.
+    proxies = {
+        address_texts(topology, "cluster")[proxy]
+        for _, balancer, backend in backends(topology)
+        if backend.mode == "http" and (node, port) in backend.node_ports
+        for proxy in balancer.nodes
+    }
+    return {**php.model_dump(mode="json"), "fallback": php.fallback or "", "proxies": sorted(proxies)}

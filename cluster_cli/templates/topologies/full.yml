@@ -193,6 +193,14 @@ web:
     health_path: /healthz
     # site: site # directory with your files, relative to this file; default: a page that names the node
     # upstream: http://127.0.0.1:3000 # instead of a site: an application that you install on the same nodes
+    # root: /var/www/shop # instead of a site: a directory that is already on the nodes
+    # php: # runs the .php files of `site` or `root`
+    #   extensions: [mysql, redis]
+    #   user: www-data
+    #   workers: 10
+    #   scripts: [index.php] # the only scripts that clients can request; default: all
+    #   fallback: index.php # gets the requests for which there is no file
+    #   settings: {upload_max_filesize: 20M}
 
 databases:
   main:
@@ -256,6 +264,16 @@ coordination: # small stores for locks, leader elections and configuration
       shop: {prefixes: [/shop/], rights: write} # access to the keys with these prefixes; `rights` is `write` or `read`
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     backup: true # the backup nodes store snapshots, and test that they can be restored
+
+# applications: # your own software; its nodes get addresses and passwords in /etc/cluster/applications/NAME
+#   shop:
+#     nodes: [web1, web2]
+#     user: www-data # the only account that can read them
+#     databases: {main: shop} # each with one of its accounts
+#     caches: {sessions: shop}
+#     shares: [uploads]
+#     secrets: [session_key] # generated for the application
+#     restart: [shop-worker] # your units that read the settings when they start
 
 backup: # backups of files and of all databases; database backups are tested by restoring them
   nodes: [web2] # the nodes that pull and store the backups; each has its own complete repository

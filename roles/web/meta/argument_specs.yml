@@ -32,6 +32,24 @@ argument_specs:
             type: str
             required: true
             description: URL of an application that receives all requests except health checks. Empty for none.
+          root:
+            type: str
+            description: Directory on the node that is served instead of /srv/www/NAME.
+          php:
+            type: dict
+            description: Settings of PHP-FPM, if the site has PHP scripts.
+            options:
+              extensions: {type: list, elements: str, required: true, description: Extensions to install.}
+              user: {type: str, required: true, description: Account that runs the scripts.}
+              workers: {type: int, required: true, description: Maximum number of processes.}
+              scripts: {type: list, elements: str, required: true, description: Scripts that may run. Empty for all.}
+              fallback: {type: str, required: true, description: Script for requests without a file. Empty for none.}
+              settings: {type: dict, required: true, description: Settings of php.ini.}
+              proxies:
+                type: list
+                elements: str
+                required: true
+                description: Addresses of the load balancers whose headers name the client's address and protocol.
           config:
             type: str
             description: Additional lines for the server block of nginx, or the VirtualHost of apache.

@@ -10,7 +10,7 @@ __web_check_config: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') |
 # Sites that serve files instead of forwarding to an application. Sites without a `site` directory get a default page.
 __web_local_sites: "{{ web_sites | rejectattr('upstream') | list }}"
 __web_sites_with_pages: "{{ __web_local_sites | selectattr('site') | list }}"
-__web_sites_without_pages: "{{ __web_local_sites | rejectattr('site') | list }}"
+__web_sites_without_pages: "{{ __web_local_sites | rejectattr('site') | rejectattr('root', 'defined') | list }}"
 
 __web_pages: >-
   {%- set files = [] -%}
@@ -21,6 +21,14 @@ __web_pages: >-
                                                 template_vars={'__web_site': site})}) -%}
   {%- endfor -%}
   {{ files }}
+
+__web_php_sites: "{{ web_sites | selectattr('php', 'defined') | list }}"
+__web_php_packages: >-
+  {{ (['fpm'] + __web_php_sites | map(attribute='php.extensions') | flatten) | map('regex_replace', '^', 'php-') | unique | sort }}
+__web_php_program: /usr/local/lib/cluster/php-fpm
+__web_php_config: /etc/cluster/php-fpm.conf
+__web_php_sockets: /run/cluster-php
+__web_php_unit: /etc/systemd/system/cluster-php.service
 
 # Whether a port without TLS accepts both HTTP/1.1 and HTTP/2. This needs nginx 1.25.1 or later.
 __web_has_http2: >-

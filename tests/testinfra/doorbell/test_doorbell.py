@@ -5,9 +5,16 @@ The endpoint returns 200 on /write if the node accepts writes, and 200 on /read 
 
 import http.client
 
+import client
+import pytest
+import tls
 import units
+from client_on_node import Request
 
+from cluster_cli.contract.probes import client_addresses
+from cluster_cli.services.database.frontends import READ
 from cluster_cli.services.database.status import fenced_message
+from cluster_cli.topology.site_pairs import first_site
 
 COLLECT = {
     "service": units.state("cluster-doorbell"),
@@ -89,3 +96,27 @@ def test_health_endpoint_gives_the_same_answer_over_the_network(asked, observed)
     """
     if set(asked["doorbell"].values()) != {None}:
         assert [str(code) for code in asked["doorbell"].values()] == observed["itself"].stdout.split()[:2]
+
+
+def test_the_certificate_is_valid_at_every_address_of_the_database(databases, inventory, pytestconfig):
+    """A client that checks the certificate connects at each address that `cluster up` prints.
+
+    The client uses the port for reads, which also has servers while the database is fenced.
+    """
+    topology = pytestconfig.cluster_workspace.topology
+    balanced = {name: topology.load_balancers[row.through] for name, row in databases.items() if row.through}
+    if not balanced:
+        pytest.skip("no database has a load balancer")
+    for name, balancer in balanced.items():
+        node, frontend = (
+            inventory.host(balancer.nodes[0]),
+            balancer.frontends[f"{first_site(topology, name)}-{READ}"],
+        )
+        chain = tls.root_certificate(node.vars["cluster_secrets"], topology.name)
+        for address in map(str, client_addresses(topology, balancer, frontend)):
+            if client.has_route(address) or not client.is_reachable(node):
+                request = Request(address, frontend.bind, seconds=client.HANDSHAKE_WAIT, chain=chain, mysql=True)
+                try:
+                    client.send(node, request)
+                except OSError as error:
+                    pytest.fail(f"database {name} at {address}:{frontend.bind}: {error}", pytrace=False)

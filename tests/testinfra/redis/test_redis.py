@@ -6,6 +6,7 @@ import shlex
 import socket
 from pathlib import Path
 
+import client
 import pytest
 import sandbox
 import tls
@@ -15,6 +16,7 @@ from client_on_node import Request, connect
 from cluster_cli.nodes.collect import Program
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.caches import CHECK_ACCOUNT, cache_account
+from cluster_cli.topology.names import client_names
 
 KEY = f"cluster-verify:{secrets.token_hex(8)}"
 # Writes a key on the primary, waits for the replicas, and reads the key on this node. Then tries to connect
@@ -118,10 +120,10 @@ def test_services_are_sandboxed(node, observed):
         sandbox.check_exposure(observed[f"{service} sandbox"], 2.0)
 
 
-def test_load_balancers_forward_to_the_primary(pytestconfig):
-    """A client on the control machine that connects to a cache's virtual IP reaches the primary.
+def test_load_balancers_forward_to_the_primary(inventory, pytestconfig):
+    """A client on the control machine that connects to an address of a cache reaches the primary.
 
-    The client also verifies that the server's certificate is valid for the virtual IP.
+    The client also verifies that the server's certificate is valid for that address.
     """
     topology = pytestconfig.cluster_workspace.topology
     paths = pytestconfig.cluster_workspace.paths
@@ -130,10 +132,16 @@ def test_load_balancers_forward_to_the_primary(pytestconfig):
         pytest.skip("no cache has a load balancer")
     chain = tls.root_certificate(str(paths.secrets), topology.name)
     for name, cache in balanced.items():
-        for vip in (vip for item in cache.balancers for vip in topology.load_balancers[item].virtual_ips[:1]):
-            password = Secrets.open(Path(paths.secrets), topology.name).get(cache_account(name, CHECK_ACCOUNT))
-            with connect(Request(str(vip.address), cache.service_port, chain=chain)) as connection:
-                assert "master" in query_role(connection, password), name
+        password = Secrets.open(Path(paths.secrets), topology.name).get(cache_account(name, CHECK_ACCOUNT))
+        for balancer in (topology.load_balancers[item] for item in cache.balancers):
+            node = inventory.host(balancer.nodes[0])
+            for address in client_names(topology, balancer)[1]:
+                request = Request(address, cache.service_port, seconds=client.HANDSHAKE_WAIT, chain=chain)
+                if not client.is_reachable(node):
+                    client.send(node, request)  # from the node, which checks only the certificate
+                elif client.has_route(address):
+                    with connect(request) as connection:
+                        assert "master" in query_role(connection, password), name
 
 
 def query_role(connection: socket.socket, password: str) -> str:

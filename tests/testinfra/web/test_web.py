@@ -30,6 +30,11 @@ def http_sites(node):
     return [site for site in node.vars["web_sites"] if not site["upstream"].startswith("grpc://")]
 
 
+def has_own_files(site):
+    """Return whether the answers of a site depend on the user's scripts, or on files that the user installs."""
+    return "php" in site or "root" in site
+
+
 def test_health_page_of_every_site_names_this_node(node):
     for site in http_sites(node):
         response = client.get(node, node.address, site["port"], site["health_path"])
@@ -45,19 +50,22 @@ def test_every_site_answers_and_names_its_server(node, pytestconfig, record_prop
     """
     for site in http_sites(node):
         response = client.get(node, node.address, site["port"])
-        is_user_app = site["upstream"] and not is_managed(
-            pytestconfig.cluster_workspace.topology, site["upstream"]
+        is_user_app = has_own_files(site) or (
+            site["upstream"] and not is_managed(pytestconfig.cluster_workspace.topology, site["upstream"])
         )
         assert response.status == 200 or is_user_app, f"{site['name']} answers {response.status}"
         assert response.server == node.vars.get("web_node_name", node.name)
         if response.status >= 500:
+            where = f"at {site['upstream']} " if site["upstream"] else ""
             problem = client.application_fault(response.status)
-            record_property("note", f"web {site['name']}: the application at {site['upstream']} {problem}")
+            record_property("note", f"web {site['name']}: the application {where}{problem}")
+        elif response.status in (403, 404) and "root" in site:
+            record_property("note", f"web {site['name']}: {site['root']} has no start page that can be read")
 
 
 def test_missing_pages_return_404(node):
     for site in node.vars["web_sites"]:
-        if not site["upstream"]:
+        if not site["upstream"] and not has_own_files(site):
             assert client.get(node, node.address, site["port"], "/no-such-page").status == 404
 
 

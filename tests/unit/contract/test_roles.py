@@ -156,9 +156,9 @@ def variant(role: Role) -> str:
 
 
 def fixed_packages(role: Role) -> tuple[str, ...]:
-    """Return the packages of a role, except those in its variable ROLE_test_packages."""
+    """Return the packages of a role, except PHP's and those in its variable ROLE_test_packages."""
     listed = role.variables.get(f"{role.name}_test_packages", ())
-    return tuple(package for package in role.packages if package not in listed)
+    return tuple(package for package in role.packages if package not in listed and not package.startswith("php-"))
 
 
 def roles() -> Iterator[Role]:

@@ -42,7 +42,7 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
         """Load the topology and add its hosts, groups and variables to the inventory."""
         super().parse(inventory, loader, path, cache)
         from cluster_cli.base.errors import ClusterError
-        from cluster_cli.render.inventory_file import LongLists
+        from cluster_cli.render.inventory_file import LongLists, playbook_variables
         from cluster_cli.render.workspace import Workspace
 
         try:
@@ -59,5 +59,5 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
             inventory.add_group(group)
             for name in names:
                 inventory.add_child(group, name)
-        for key, value in lists.variables().items():
+        for key, value in (lists.variables() | playbook_variables(rendered_inventory, trust_as_template)).items():
             inventory.set_variable("all", key, value)

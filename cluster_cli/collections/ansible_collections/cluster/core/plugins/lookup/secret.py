@@ -6,8 +6,6 @@ from typing import Any
 
 from ansible_collections.cluster.core.plugins.plugin_utils.secrets_lookup import SecretsLookup
 
-from cluster_cli.security.secrets.secret import Secret
-
 DOCUMENTATION = """
 name: secret
 author: the cluster maintainers
@@ -47,18 +45,7 @@ class LookupModule(SecretsLookup):  # type: ignore[misc]
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:
-        return [self._format_values(self._get_or_create(str(name)).accepted_values) for name in terms]
-
-    def _get_or_create(self, name: str) -> Secret:
-        """Return a secret. Create it if it is missing."""
-        stored: Secret | None = self.secrets.entries().get(name)
-        if stored:
-            return stored
-        from cluster_cli.security.secrets.declared import (
-            get_or_create_secret,  # slow, because it imports all services
-        )
-
-        return get_or_create_secret(self.secrets, name, dry=self.dry_run)
+        return [self._format_values(self.secret(str(name)).accepted_values) for name in terms]
 
     def _format_values(self, valid: dict[int, str]) -> Any:
         """Return the values in the format that the options select."""

@@ -10,6 +10,7 @@ from ansible.plugins.lookup import LookupBase
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.security.access.ssh_authority import SshAuthority
+from cluster_cli.security.secrets.secret import Secret
 from cluster_cli.security.secrets.store import Secrets
 
 
@@ -41,6 +42,17 @@ class SecretsLookup(LookupBase):  # type: ignore[misc]
     def find(self, terms: list[Any]) -> list[Any]:
         """Return the result for `terms`. May raise ClusterError."""
         raise NotImplementedError
+
+    def secret(self, name: str) -> Secret:
+        """Return a secret. Create it if it is missing."""
+        stored = self.secrets.entries().get(name)
+        if stored:
+            return stored
+        from cluster_cli.security.secrets.declared import (
+            get_or_create_secret,  # slow, because it imports all services
+        )
+
+        return get_or_create_secret(self.secrets, name, dry=self.dry_run)
 
     def ssh_authority(self) -> SshAuthority:
         """Return the SSH certificate authorities of the cluster."""

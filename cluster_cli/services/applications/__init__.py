@@ -1,0 +1,1 @@
+"""Connection settings for the applications of the user."""

@@ -1,0 +1,2 @@
+---
+# All settings are in .config/molecule/config.yml.
