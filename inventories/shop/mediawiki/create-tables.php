@@ -1,0 +1,41 @@
+<?php
+// Creates MediaWiki's tables and the account Admin, unless the database has a wiki. Prints "changed" if it did.
+$cluster = json_decode( file_get_contents( '/etc/cluster/applications/wiki/settings.json' ), true );
+$database = $cluster['databases']['main'];
+$db = mysqli_init();
+$db->ssl_set( null, null, $cluster['ca_file'], null, null );
+$db->real_connect( $database['host'], $database['user'], $database['password'], $database['schema'], $database['port'] );
+
+// The installer creates the main page last, so an interrupted installation has no revision, and is continued.
+$hasRevisions = $db->query( "SHOW TABLES LIKE 'revision'" )->num_rows && $db->query( 'SELECT 1 FROM revision LIMIT 1' )->num_rows;
+if ( !$hasRevisions ) {
+	// The installer reads the passwords from pipes, so that they are in no argument and in no file.
+	$installer = proc_open(
+		[
+			PHP_BINARY, '/usr/share/mediawiki/maintenance/install.php', '--dbssl',
+			"--dbserver={$database['host']}:{$database['port']}", "--dbname={$database['schema']}",
+			"--dbuser={$database['user']}", '--dbpassfile=php://fd/3', '--passfile=php://fd/4',
+			'--confpath=/var/cache/mediawiki', 'Shop', 'Admin',
+		],
+		[ 1 => fopen( 'php://stderr', 'w' ), 3 => [ 'pipe', 'r' ], 4 => [ 'pipe', 'r' ] ],
+		$pipes,
+		null,
+		[ 'MW_CONFIG_FILE' => '/nonexistent' ] // the installer refuses to run if it finds LocalSettings.php
+	);
+	foreach ( [ 3 => $database['password'], 4 => $cluster['secrets']['admin_password'] ] as $number => $password ) {
+		fwrite( $pipes[$number], $password );
+		fclose( $pipes[$number] );
+	}
+	$code = proc_close( $installer );
+	@unlink( '/var/cache/mediawiki/LocalSettings.php' ); // the installer's own settings have the password
+	if ( $code !== 0 ) {
+		exit( $code );
+	}
+	echo "changed\n";
+}
+
+// Galera replicates only InnoDB tables, and MediaWiki 1.39 creates its search index as MyISAM.
+if ( $db->query( "SHOW TABLE STATUS WHERE Name = 'searchindex' AND Engine = 'MyISAM'" )->num_rows ) {
+	$db->query( 'ALTER TABLE searchindex ENGINE = InnoDB' );
+	echo "changed\n";
+}
