@@ -4,7 +4,6 @@ The cluster must keep its data, secrets, certificates, backups and history. The 
 this repository's Git history, with the package versions that were locked then.
 """
 
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,8 +11,9 @@ import pytest
 
 from .conftest import Stack, remove_earlier_labs, remove_lab
 from .support.client import Load
-from .support.command import CHECKOUT, CLUSTER, Done, cluster
+from .support.command import CLUSTER, Done, cluster
 from .support.data_tier import only_in_drills
+from .support.releases import install_release
 
 pytestmark = only_in_drills
 
@@ -53,13 +53,7 @@ MARK = "written-by-the-first-release"
 @pytest.fixture(scope="module")
 def first_release(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return the path of the first release's `cluster` command."""
-    folder = tmp_path_factory.mktemp("first-release")
-    archive = subprocess.run(["git", "-C", CHECKOUT, "archive", RELEASE], capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"this checkout lacks the commit {RELEASE}")
-    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
-    subprocess.run([folder / "scripts/setup"], check=True)
-    return folder / ".venv/bin/cluster"
+    return install_release(RELEASE, tmp_path_factory.mktemp("first-release"))
 
 
 @pytest.fixture(params=["galera", "replication"])

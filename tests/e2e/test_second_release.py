@@ -1,0 +1,177 @@
+"""The release f0f4b4e creates a cluster. The current code takes it over while clients write, and loses nothing."""
+
+import threading
+import time
+from contextlib import closing, suppress
+from itertools import count
+
+import pymysql
+import pytest
+import yaml
+
+from cluster_node.redis.connection import Login
+
+from .conftest import Stack, remove_earlier_labs, remove_lab
+from .support import machines
+from .support.cache_writers import Writers
+from .support.client import Load
+from .support.command import CLUSTER, cluster
+from .support.data_tier import only_in_drills
+from .support.releases import install_release
+
+pytestmark = only_in_drills
+
+RELEASE = "f0f4b4e"
+ADDRESS = "10.89.56.100"
+TOPOLOGY = """\
+name: e2e-second
+provider: podman
+network: {subnet: 10.89.56.0/24}
+nodes: {lb1: {}, lb2: {}, db1: {}, db2: {}, db3: {}, ops1: {}}
+load_balancers:
+  edge:
+    nodes: [lb1, lb2]
+    virtual_ips: [{address: 10.89.56.100}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [lb1, lb2], port: 8080}}
+web:
+  shop: {nodes: [lb1, lb2], port: 8080}
+databases:
+  main:
+    nodes: [db1, db2, db3]
+    through: edge
+    schemas: [shop]
+    accounts: {shop: {schemas: [shop], rights: owner}}
+    settings: {innodb_buffer_pool_size: 128M}
+caches:
+  sessions: {nodes: [db1, db2, db3], through: edge, memory: 64m, accounts: {shop: {}}, backup: true}
+shares:
+  uploads:
+    nodes: [db1, db2, db3]
+    mount: {path: /srv/uploads, nodes: [lb1]}
+    nfs: {through: edge, networks: [10.89.56.0/24]}
+backup: {nodes: [ops1], files: {files: {nodes: [lb1], paths: [/srv/uploads]}}}
+monitoring: {nodes: [ops1]}
+"""
+SERVICES = """
+web: {shop: {nodes: [n1]}}
+caches:
+  sessions: {nodes: [n1, n2, n3], memory: 64m}
+  pages: {engine: memcached, nodes: [n1]}
+coordination: {locks: {nodes: [n1, n2, n3]}}
+"""
+# Writes one file after another, and lists on the local disk those that the share acknowledged.
+WRITE_FILES = (
+    "systemd-run -q --unit=writer sh -c 'for n in `seq 9999`; do sleep 0.5; "
+    "echo $$n | dd of=/srv/uploads/$$n conv=fsync status=none && echo $$n >>/var/tmp/written; done'"
+)
+EXPORT_IDS = "grep -rhi export_id /etc/ganesha /etc/cluster --include='*.conf' | tr -d ' '"
+
+
+@pytest.fixture(scope="module")
+def release(tmp_path_factory):
+    return install_release(RELEASE, tmp_path_factory.mktemp("second-release"))
+
+
+@pytest.fixture
+def old(release, tmp_path):
+    remove_earlier_labs()
+    (tmp_path / "topology.yml").write_text(TOPOLOGY)
+    try:
+        yield Stack(tmp_path, run(tmp_path, "up --no-verify", release))
+    finally:
+        remove_lab(tmp_path)
+
+
+def run(folder, command, program=CLUSTER):
+    """Run a command that must succeed."""
+    done = cluster(*command.split(), "-C", folder, program=program, timeout=1800)
+    assert done.code == 0, done
+    return done
+
+
+class Rows:
+    """Inserts one row after another while the `with` block runs."""
+
+    def __init__(self, password, authority):
+        self.login = {"user": "shop", "password": password, "ssl_ca": authority, "ssl_verify_cert": True}
+        self.acknowledged, self.stopping, self.thread = set(), threading.Event(), threading.Thread(target=self.run)
+
+    def execute(self, statement):
+        connection = pymysql.connect(host=ADDRESS, database="shop", autocommit=True, read_timeout=20, **self.login)
+        with closing(connection), connection.cursor() as cursor:
+            cursor.execute(statement)
+            return {row[0] for row in cursor}
+
+    def run(self):
+        for number in count():
+            if self.stopping.wait(0.2):
+                return
+            with suppress(pymysql.MySQLError):
+                self.execute(f"INSERT INTO orders VALUES ({number})")
+                self.acknowledged.add(number)
+
+    def __enter__(self):
+        self.execute("CREATE TABLE orders (id INT PRIMARY KEY)")
+        self.thread.start()
+        return self
+
+    def __exit__(self, *_):
+        self.stopping.set()
+        self.thread.join()
+
+
+def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
+    folder, authority = old.folder, tmp_path / "root.pem"
+    commands = ("secrets show database_main.shop", "secrets show cache_sessions.shop", "certs authority")
+    stored = [run(folder, command, release).out for command in commands]
+    authority.write_text(stored[2])
+    export_ids = old.on("db1", EXPORT_IDS)
+    old.on("lb1", WRITE_FILES)
+    with (
+        Rows(stored[0].strip(), authority) as rows,
+        Writers(ADDRESS, 6379, Login(str(authority), "shop", [stored[1].strip()]), pause=1) as keys,
+    ):
+        run(folder, "backup run", release)
+        backed_up, moment = (
+            set(rows.acknowledged),
+            time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2)),
+        )
+        old.settle(180)  # the new program finds no fault in what the old one made
+        assert cluster("plan", folder, timeout=900).code == 3  # changes are pending
+        with Load(ADDRESS, pause=0.2) as load:
+            upgraded = run(folder, "up")
+        keys.wait_for_writes(50)
+    old.on("lb1", "systemctl stop writer")
+    files = old.on("lb1", "cat /var/tmp/written")
+    print(
+        f"up took {upgraded.seconds:.0f} s: {sum(load.good.values())} pages, failures: {load.bad}; "
+        f"{len(rows.acknowledged)} rows, {len(keys.acknowledged)} keys, {len(files.split())} files"
+    )
+    assert len(rows.acknowledged) > len(backed_up) > 0
+    assert rows.acknowledged <= rows.execute("SELECT id FROM orders")
+    assert keys.lost() == []
+    assert files
+    assert old.on("lb1", "cd /srv/uploads && xargs cat </var/tmp/written") == files
+    assert old.on("db1", EXPORT_IDS) == export_ids
+    assert [run(folder, command).out for command in commands] == stored
+    assert run(folder, "up -o json").json["changed"] == 0
+    socket = run(folder, f"restore main --to scratch --at {moment} -o json").json["socket"]
+    query = f"mariadb --no-defaults --skip-ssl -BN --socket={socket} -e 'SELECT id FROM shop.orders'"
+    assert backed_up <= set(map(int, old.on("ops1", query).split()))
+    run(folder, "restore main --discard")
+    run(folder, f"restore files --into {tmp_path / 'files'}")
+    assert [path.read_text() for path in (tmp_path / "files").rglob("uploads/1")] == ["1\n"]
+    for command in ("backup verify sessions", "backup run", "history --verify --nodes"):
+        run(folder, command)
+    old.settle(180)
+
+
+def test_existing_machines_are_taken_over_without_a_question(release, tmp_path):
+    remove_earlier_labs()
+    releases = dict.fromkeys(("n1", "n2", "n3"), "bookworm")
+    with machines.running("e2e-second-machines", "10.89.57.0/24", releases, tmp_path) as hosts:
+        (tmp_path / "topology.yml").write_text(yaml.safe_dump(hosts.topology()) + SERVICES)
+        run(tmp_path, "up --no-verify", release)
+        run(tmp_path, "up")
+        assert run(tmp_path, "up -o json").json["changed"] == 0
