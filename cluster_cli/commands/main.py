@@ -85,6 +85,7 @@ def cluster(session: Session, debug: bool) -> None:
     """Set up and maintain a high-availability cluster from one topology file.
 
     CLUSTER is a topology file, or a directory that contains a topology.yml.
+    If there is no such path, it is the name of a cluster in `cluster list`.
     To tell a command which cluster to use, write `-C CLUSTER` after the
     command. If a command takes no other argument, you can omit `-C`, as in
     `cluster status shop`. If you name no cluster, the first of these that
