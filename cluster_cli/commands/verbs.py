@@ -11,6 +11,7 @@ GROUPS = {
         "drill",
         "bench",
         "upgrade",
+        "lab",
         "down",
     ),
     "Look at a cluster": ("status", "logs", "report", "history", "alerts", "forecast", "graph", "list"),

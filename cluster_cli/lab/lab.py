@@ -3,6 +3,7 @@
 The lab's state is stored only in the labels of its containers and networks.
 """
 
+import time
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
@@ -22,6 +23,7 @@ __all__ = ["Lab", "LabNode", "NodeState", "Notify"]
 Notify = Callable[[str, str], None]
 PARALLEL_NODES = 8
 PROGRESS_SECONDS = 10.0
+SHUTDOWN_SECONDS = 120  # longer than the 90 s that systemd gives a service to stop
 CREATE_STEPS = (Step.CREATE, Step.RECREATE)
 # This script runs on a node. Each network link of a node is a pair of interfaces: one in the node and one on the
 # host. For each link, the script prints the index of the interface on the host. If $1 is one of the node's
@@ -179,6 +181,29 @@ class Lab:
         removed = sorted(container.name for container in containers.values())
         self._remove(containers, list(containers))
         return removed + network.remove_networks(self.engine, self.name)
+
+    def stop(self, notify: Notify) -> list[str]:
+        """Shut down all running nodes, and keep their containers. Return the names of these nodes.
+
+        The nodes stop at the same time, so that none of them takes over the work of another.
+        """
+        containers = self._existing_containers()
+        running = sorted(name for name, container in containers.items() if container.running)
+
+        def shut_down(name: str) -> None:
+            notify(name, "shutting down")
+            if containers[name].state == "paused":
+                self.unpause(name)
+            deadline = time.monotonic() + SHUTDOWN_SECONDS
+            self.engine.run(
+                "stop", f"--time={SHUTDOWN_SECONDS}", containers[name].name, timeout=2 * SHUTDOWN_SECONDS
+            )
+            if time.monotonic() > deadline:
+                notify(name, f"killed, because it did not shut down within {SHUTDOWN_SECONDS} s")
+
+        with ThreadPoolExecutor(len(running) or 1) as pool:
+            list(pool.map(shut_down, running))
+        return running
 
     def remove(self, nodes: Sequence[str], notify: Notify) -> None:
         """Remove nodes and their volumes. The nodes are shut down first, so that databases leave their groups."""
