@@ -1,7 +1,7 @@
 ---
-- name: Write certificates, CA keys, and the settings of the SSH server and client
+- name: Write certificates, CA keys and SSH settings, and reload the server
   cluster.core.login_files:
-    reload_sshd: true
+    sshd: "{{ {} if __ssh_trust_socket == 'each' else __ssh_trust_service }}"
     files:
       - path: "{{ __ssh_trust_host_certificate }}"
         content: >

@@ -1,22 +1,11 @@
 ---
+# If the role has changed files, the server has already been reloaded, under the rollback timer.
 - name: Reload the SSH server
   cluster.core.service_config:
-    service: ssh
-    config:
-      - /etc/ssh/sshd_config
-      - /etc/ssh/sshd_config.d
-      - "{{ __ssh_trust_host_certificate }}"
-    check: /usr/sbin/sshd -t
-    # Reload one node first, then all others in parallel. That is safe, because a configuration that works on one node works on all.
-    canary: true
-    enabled: "{{ __ssh_trust_socket == 'no' }}" # with socket activation, ssh.socket starts the server instead
-    # The server must offer its host certificate on its port. Its first packet lists the key types that it has loaded, and later the
-    # compression method "none" (RFC 4253 section 7.1). ssh-keyscan would also run the key exchange, which needs far more CPU time.
-    healthy: >-
-      at=$(ss -Hltnp | awk -v pid="pid=$(systemctl show -P MainPID ssh)," 'index($0, pid) {print $4; exit}');
-      host=${at%:*}; case $host in '*'|0.0.0.0|'[::]') host=127.0.0.1;; esac;
-      timeout 2 bash -c 'exec <>"/dev/tcp/${0//[][]}/$1" && printf "SSH-2.0-cluster\r\n" >&0 && exec sed -z /none/q'
-      "$host" "${at##*:}" 2>/dev/null | grep -aq ssh-ed25519-cert-v01
-  vars:
-    __ssh_trust_socket: "{{ (__ssh_trust_keys.stdout | from_json).socket }}"
+    service: "{{ __ssh_trust_service.service }}"
+    config: "{{ __ssh_trust_service.config }}"
+    check: "{{ __ssh_trust_service.check }}"
+    canary: "{{ __ssh_trust_service.canary }}"
+    enabled: "{{ __ssh_trust_service.enabled }}"
+    healthy: "{{ __ssh_trust_service.healthy }}"
   when: __ssh_trust_socket != 'each' # with 'each', every connection starts a new sshd, so there is nothing to reload

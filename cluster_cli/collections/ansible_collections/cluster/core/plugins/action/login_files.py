@@ -60,7 +60,8 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
 
     def _step(self, task_vars: Variables | None, step: str, **arguments: Any) -> Variables:
         """Run a step of the module."""
-        result: Variables = self._call(task_vars, files=[], step=step, **arguments)
+        defaults = {"files": [], "sshd": {}, "reload_sshd": bool(self._task.args.get("sshd"))}
+        result: Variables = self._call(task_vars, step=step, **(defaults | arguments))
         return result
 
     def _load_and_confirm(self, task_vars: Variables) -> Variables:
@@ -122,7 +123,7 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
         """Return the logins that must work after the change: for each node, a whole ssh command line."""
         node, option = task_vars["inventory_hostname"], self._ssh_options(task_vars)
         # Only logins with a key can be tested. A password keeps working until the settings of sshd change.
-        if not armed["caller"] or (option("password") and not self._task.args.get("reload_sshd")):
+        if not armed["caller"] or (option("password") and "sshd" not in self._task.args):
             return {}
         uses_sudo = armed["sudo"] and not self.get_become_option("become_pass")
         own = routes[node]["ssh"] if node in routes else ssh_command(option)
@@ -134,10 +135,11 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
 
     def _activate(self, task_vars: Variables) -> str:
         """Put the files into effect. Return the problem, or "" if there is none."""
-        if not (self._task.args.get("reload_sshd") or self._task.args.get("new_sudo_member")):
-            return ""
         try:
-            result = self._step(task_vars, "activate")
+            if sshd := self._task.args.get("sshd"):
+                result = self._execute_module("cluster.core.service_config", dict(sshd), task_vars=task_vars)
+            else:
+                result = self._step(task_vars, "join") if self._task.args.get("new_sudo_member") else {}
         except AnsibleError as error:
             return str(error)
         return str(result["msg"]) if result.get("failed") else ""

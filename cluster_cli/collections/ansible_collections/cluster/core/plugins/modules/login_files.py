@@ -2,13 +2,10 @@
 """Write files that logins and sudo depend on, and roll them back if they lock out the control machine."""
 
 import os
-import re
 import shlex
-import signal
-import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import login_rollback, text_files, umask
+from ansible_collections.cluster.core.plugins.module_utils import login_rollback, umask
 from ansible_collections.cluster.core.plugins.module_utils.ssh_connection import client_connection
 
 DOCUMENTATION = r"""
@@ -21,9 +18,12 @@ description:
   - The timer runs for 60 seconds, or for C(firewall_rollback) seconds if that is longer.
 options:
   files: {description: 'The files, as for M(cluster.core.managed_files).', type: list, elements: dict}
-  reload_sshd: {description: Whether the SSH server must be reloaded to use the files., type: bool, default: false}
+  sshd:
+    description: The options with which M(cluster.core.service_config) makes the SSH server use the files.
+    type: dict
+  reload_sshd: {description: 'For C(arm) and C(undo), whether to reload sshd.', type: bool, default: false}
   new_sudo_member: {description: An account to add to the group C(sudo), too., type: str, default: ''}
-  step: {description: Set by the action plugin., type: str, choices: [arm, activate, confirm, undo]}
+  step: {description: Set by the action plugin., type: str, choices: [arm, join, confirm, undo]}
   paths: {description: 'For C(step=arm), the files that will change.', type: list, elements: str, default: []}
   rollback: {description: 'For C(step=arm), the seconds until the timer expires.', type: int, default: 60}
   token: {description: The token that C(step=arm) returned., type: str, default: ''}
@@ -35,7 +35,7 @@ EXAMPLES = r"""
   cluster.core.login_files:
     files:
       - {path: /etc/ssh/sshd_config.d/00-cluster.conf, content: "PasswordAuthentication no\n"}
-    reload_sshd: true
+    sshd: {service: ssh, config: [/etc/ssh/sshd_config.d]}
 """
 
 RETURN = r"""
@@ -46,17 +46,10 @@ paths:
   returned: on success
 """
 
-SIGNAL_SECONDS = 10
 
-
-def sshd_process(module):
-    """Return the process ID of the SSH server if it must be reloaded, and otherwise 0.
-
-    If systemd starts sshd only for connections, there may be no process.
-    """
-    if not module.params["reload_sshd"]:
-        return 0
-    return int(module.run_command(["systemctl", "show", "--value", "-p", "MainPID", "ssh"])[1].strip() or 0)
+def runs(module, service):
+    """Return whether a service runs. If systemd starts sshd only for connections, it may not."""
+    return module.run_command(["systemctl", "is-active", "--quiet", service])[0] == 0
 
 
 def arm(module):
@@ -67,7 +60,7 @@ def arm(module):
         module.params["paths"],
         module.params["rollback"],
         commands=[shlex.join(["gpasswd", "--delete", member, "sudo"])] if member else [],
-        reload_sshd=bool(sshd_process(module)),
+        reload_sshd=module.params["reload_sshd"] and runs(module, "ssh"),
     )
     addresses = module.run_command(["hostname", "--all-ip-addresses"])[1].split()
     return {
@@ -78,29 +71,10 @@ def arm(module):
     }
 
 
-def activate(module):
-    """Add the new member to the group sudo, and make the SSH server use the new files."""
-    if member := module.params["new_sudo_member"]:
-        run(module, "usermod", "--append", "--groups", "sudo", "--shell", "/bin/bash", member)
-    if process := sshd_process(module):
-        run(module, "/usr/sbin/sshd", "-t")
-        run(module, "systemctl", "reload", "ssh")
-        deadline = time.monotonic() + SIGNAL_SECONDS
-        while is_reload_pending(process) and time.monotonic() < deadline:
-            time.sleep(0.02)
-
-
-def is_reload_pending(process):
-    """Return whether sshd has yet to receive the signal to reload. Until then, it uses the old settings."""
-    masks = re.findall(r"(?m)^(?:SigPnd|ShdPnd):\s*(\w+)", text_files.read(f"/proc/{process}/status"))
-    return any(int(mask, 16) >> (signal.SIGHUP - 1) & 1 for mask in masks)
-
-
-def run(module, *args):
-    """Run a program. Fail with its error if it fails."""
-    rc, out, err = module.run_command(list(args))
-    if rc != 0:
-        module.fail_json(msg=f"`{' '.join(args)}` failed: {(err or out).strip()}")
+def join(module):
+    """Add the new member to the group sudo."""
+    command = ["usermod", "--append", "--groups", "sudo", "--shell", "/bin/bash", module.params["new_sudo_member"]]
+    module.run_command(command, check_rc=True)
 
 
 def confirm(module):
@@ -116,10 +90,11 @@ def undo(module):
 
 def main():
     umask.reset()
-    steps = {"arm": arm, "activate": activate, "confirm": confirm, "undo": undo}
+    steps = {"arm": arm, "join": join, "confirm": confirm, "undo": undo}
     module = AnsibleModule(
         argument_spec={
             "files": {"type": "list", "elements": "dict"},
+            "sshd": {"type": "dict"},
             "reload_sshd": {"type": "bool", "default": False},
             "new_sudo_member": {"type": "str", "default": ""},
             "step": {"type": "str", "choices": list(steps)},
