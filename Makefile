@@ -3,7 +3,7 @@
 .DEFAULT_GOAL := help
 
 CLUSTER ?= inventories/lab
-DRILLS ?= full_template parallel_stages up faults drills drills_mysql drills_replication drills_shipping disk_drills killed_drills machine_drills random_drills recovery existing_services existing_servers adopt logins drains node_kinds database_changes stopped_lab listed_machines first_release ansible_versions nginx configurations access coordination caches shares nfs_kerberos tls traffic logs firewall databases databases_mysql existing_databases release_upgrade delayed standby sites mixed_sites cache_sites share_sites backup backup_mysql backup_mysql_replication backup_replication backup_s3 monitoring alerts own_alerts repositories names playbooks
+DRILLS ?= full_template parallel_stages up faults drills drills_mysql drills_replication drills_shipping disk_drills killed_drills machine_drills random_drills recovery existing_services existing_servers adopt logins drains node_kinds database_changes stopped_lab listed_machines first_release second_release shop php ansible_versions nginx configurations access coordination caches shares nfs_kerberos tls traffic logs firewall databases databases_mysql existing_databases release_upgrade delayed standby sites mixed_sites cache_sites share_sites backup backup_mysql backup_mysql_replication backup_replication backup_s3 monitoring alerts own_alerts repositories names playbooks
 BIN := .venv/bin
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 unexport PYTHONDONTWRITEBYTECODE # otherwise each process compiles all of Ansible
