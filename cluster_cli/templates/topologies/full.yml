@@ -244,6 +244,7 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     backup: true # the backup nodes store snapshots, and test that they can be restored
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
+      # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
   # pages: {engine: memcached, nodes: [web1, web2], tls: true} # independent servers; with `accounts`, clients log in
 
 shares: # files that several nodes read and write
