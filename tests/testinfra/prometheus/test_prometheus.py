@@ -18,7 +18,7 @@ PATHS = ("/api/v1/targets?state=active", "/api/v1/rules", "/api/v1/alertmanagers
 OWN_RULES = "/etc/prometheus/own-rules/"
 PAGE = "/consoles/index.html"
 # Repeats the requests until all targets have responded, for up to 20 seconds. Prometheus needs five seconds after
-# its start to load its targets.
+# a start or a reload to load its targets.
 POLL_API = f"""{metrics_client.CLIENT}
 import json, re, time
 YET = r'"activeTargets":\\[\\]|"activeAlertmanagers":\\[\\]'
@@ -26,7 +26,8 @@ for _ in range(20):
     found = [get(path, True) for path in sys.argv[3:]]
     targets = json.loads(found[0])["data"]["activeTargets"] if found[0].startswith("{{") else []
     states = [row["health"] for row in targets if row["scrapePool"] not in OWN or row["health"] != "down"]
-    if set(states) <= {{"up"}} and not re.search(YET, "".join(found)):
+    labels = {{tuple(sorted(row["labels"].items())) for row in targets}}
+    if labels == set(EXPECTED) and set(states) <= {{"up"}} and not re.search(YET, "".join(found)):
         break
     time.sleep(1)
 print(*found, sep="\\n")
@@ -36,7 +37,8 @@ COLLECT = {
     "service": units.state("prometheus"),
     "config": "promtool check config /etc/prometheus/prometheus.yml",
     "answers": lambda node: Program(
-        f"OWN = {own_jobs(node)!r}\n{POLL_API}", metrics_client.arguments(node, "prometheus", *PATHS)
+        f"OWN = {own_jobs(node)!r}\nEXPECTED = {sorted(expected_targets(node))!r}\n{POLL_API}",
+        metrics_client.arguments(node, "prometheus", *PATHS),
     ),
     "page": metrics_client.question("prometheus", PAGE),
     "memory": "grep VmRSS /proc/$(systemctl show -P MainPID prometheus)/status",
@@ -48,6 +50,14 @@ LONGEST_AWAITED_INTERVAL = 15  # seconds; with a longer scrape interval, POLL_AP
 def own_jobs(node):
     """Return the names of the jobs that scrape the user's programs."""
     return [str(job["name"]) for job in node.vars["prometheus_jobs"] if job.get("own")]
+
+
+def expected_targets(node):
+    """Return the labels of each target, as sorted pairs. Prometheus drops labels that are empty."""
+    rows = (
+        {"job": job["name"], **row["labels"]} for job in node.vars["prometheus_jobs"] for row in job["targets"]
+    )
+    return {tuple(sorted((name, value) for name, value in labels.items() if value)) for labels in rows}
 
 
 def request_without_certificate(node):
@@ -88,12 +98,7 @@ def test_configuration_is_valid(observed):
 def test_all_targets_answer(node, observed):
     targets = api_results(observed)[0]["activeTargets"]
     by_labels = {tuple(sorted(row["labels"].items())): row for row in targets}
-    expected = {
-        tuple(sorted({"job": job["name"], **target["labels"]}.items()))
-        for job in node.vars["prometheus_jobs"]
-        for target in job["targets"]
-    }
-    assert set(by_labels) == expected
+    assert set(by_labels) == expected_targets(node)
     by_labels = {key: row for key, row in by_labels.items() if row["scrapePool"] not in own_jobs(node)}
     down = {key: row["lastError"] for key, row in by_labels.items() if row["health"] == "down"}
     assert not down
