@@ -2,9 +2,10 @@
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.events import Event, TestEnded
 from cluster_cli.operations.status.changes import NUMBER
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
@@ -31,6 +32,16 @@ class Baseline:
         """Return the problems that the cluster did not have before."""
         old = set(map(problem_key, self.problems))
         return [text for text in problems if problem_key(text) not in old]
+
+    def has_failed(self, check: TestEnded) -> bool:
+        """Return whether a check already failed before."""
+        return (check.node, check.role, check.test) in self.checks
+
+    def excuse(self, event: Event) -> Event:
+        """Return an event of a verification. A check that already failed before is reported as skipped."""
+        if isinstance(event, TestEnded) and event.outcome == "failed" and self.has_failed(event):
+            return replace(event, outcome="skipped", message=f"it failed before the drill too: {event.message}")
+        return event
 
 
 HEALTHY = Baseline()

@@ -129,12 +129,14 @@ def failed_checks(run: Run, nodes: Sequence[str] = (), baseline: Baseline = HEAL
     If the verification cannot run, yield its error instead.
     """
     try:
-        verification = verify(run.workspace, run.emit, nodes=nodes, redact=run.redact)
+        verification = verify(
+            run.workspace, lambda event: run.emit(baseline.excuse(event)), nodes=nodes, redact=run.redact
+        )
     except ClusterError as error:
         yield error_line(error)
         return
     if verification.interrupted:  # pytest has caught the signal; raise it again, or the next drill would start
         raise KeyboardInterrupt
     for check in verification.results:
-        if check.outcome == "failed" and (check.node, check.role, check.test) not in baseline.checks:
+        if check.outcome == "failed" and not baseline.has_failed(check):
             yield f"{check.node or 'the cluster'}: check failed: {check.test}: {check.message}".split("\n")[0]

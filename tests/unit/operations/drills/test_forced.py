@@ -58,6 +58,8 @@ def test_only_new_failed_checks_count(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(judge, "verify", lambda *_, **__: VerifyResult([old, new]))
     run = recording_run([])
     assert list(judge.failed_checks(run, (), baseline.record_baseline(run))) == ["b: check failed: is synced: no"]
+    shown: list[Any] = [baseline.record_baseline(run).excuse(check) for check in (old, new)]
+    assert [check.outcome for check in shown] == ["skipped", "failed"]
 
 
 @pytest.mark.parametrize("reasons", [[], ["too slow"]])
