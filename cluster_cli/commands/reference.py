@@ -79,6 +79,9 @@ databases:
     through: edge
     schemas: [shop]
     accounts: {shop: {schemas: [shop]}}""",
+    "applications": """\
+applications:
+  shop: {nodes: [web1, web2], user: www-data, databases: {main: shop}, secrets: [session_key]}""",
     "backup": 'backup: {nodes: [web2], schedule: {full: "Sun 01:00", binlogs: 1m}, keep: {binlogs: 14d}}',
     "monitoring": """\
 monitoring:

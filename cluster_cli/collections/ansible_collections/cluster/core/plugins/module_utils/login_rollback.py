@@ -4,11 +4,15 @@ The previous files are copied before the change. A systemd timer restores them, 
 boot, in case the node loses power first. A token file identifies the pending change, until that is confirmed.
 """
 
+from __future__ import annotations
+
 import os
 import shlex
 import shutil
 import stat
+from collections.abc import Sequence
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import file_digests, ledger, rollback_timer, text_files
 
 FOLDER = os.path.join(ledger.FOLDER, "logins")  # not in /run, because it must survive a power failure
@@ -40,7 +44,7 @@ RESTORE_FUNCTION = """restore() {
 RELOAD_SSHD = "systemctl reload ssh || { systemctl reset-failed ssh; systemctl restart ssh; }"
 
 
-def rollback_script(commands, reload_sshd):
+def rollback_script(commands: Sequence[str], reload_sshd: bool) -> str:
     """Return the rollback script. It continues after errors, because a partial rollback could block logins."""
     return f"""# usage: sh go-back TOKEN|now|files    With `files`, sshd is not reloaded.
 exec 9>{LOCK}
@@ -54,7 +58,7 @@ echo 'The new settings of SSH and sudo were not confirmed. The previous ones are
 """
 
 
-def save(path, copy):
+def save(path: str, copy: str) -> str:
     """Save the state of a file or directory. Return the shell command that restores it."""
     quoted = shlex.quote(path)
     if not os.path.lexists(path):
@@ -70,12 +74,19 @@ def save(path, copy):
     return f"restore {copy} {quoted}"
 
 
-def active_token():
+def active_token() -> str:
     """Return the token of the active rollback timer, or an empty string if there is none."""
     return text_files.read(TOKEN)
 
 
-def start(module, paths, seconds, *, commands=(), reload_sshd=False):
+def start(
+    module: AnsibleModule,
+    paths: Sequence[str],
+    seconds: int,
+    *,
+    commands: Sequence[str] = (),
+    reload_sshd: bool = False,
+) -> str:
     """Save these files, and start the timer that restores them. Return the timer's token.
 
     `commands` are further shell commands for the rollback.
@@ -94,7 +105,7 @@ def start(module, paths, seconds, *, commands=(), reload_sshd=False):
     return token
 
 
-def cancel(module, token):
+def cancel(module: AnsibleModule, token: str) -> bool:
     """Cancel the rollback, so that the new files are kept. Return False if it is too late for that."""
     with rollback_timer.locked(LOCK):
         if active_token() != token:
@@ -106,14 +117,14 @@ def cancel(module, token):
     return True
 
 
-def roll_back(module, token, *, reload_sshd=True):
+def roll_back(module: AnsibleModule, token: str, *, reload_sshd: bool = True) -> str:
     """Restore the previous files now, even if the timer has already done so. Return the errors of the script."""
     rc, out, err = module.run_command(["/bin/sh", SCRIPT, "now" if reload_sshd else "files"])
     rollback_timer.stop(module, f"{UNIT}-{token}")
     return err.strip()
 
 
-def roll_back_pending(module):
+def roll_back_pending(module: AnsibleModule) -> None:
     """Roll back the change of an interrupted run, whose timer would otherwise expire in the middle of this run."""
     if token := active_token():
         roll_back(module, token)

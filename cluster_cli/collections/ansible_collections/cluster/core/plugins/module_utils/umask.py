@@ -3,7 +3,7 @@
 import os
 
 
-def reset():
+def reset() -> None:
     """Set the umask to 022. Every module that changes a node calls this first.
 
     sudo or PAM can give a session a stricter umask, with which services could not read their files. Private files

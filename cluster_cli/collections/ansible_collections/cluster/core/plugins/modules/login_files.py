@@ -47,12 +47,12 @@ paths:
 """
 
 
-def runs(module, service):
+def runs(module: AnsibleModule, service: str) -> bool:
     """Return whether a service runs. If systemd starts sshd only for connections, it may not."""
     return module.run_command(["systemctl", "is-active", "--quiet", service])[0] == 0
 
 
-def arm(module):
+def arm(module: AnsibleModule) -> dict[str, object]:
     """Save the files, and start the timer. Return the token, and how the control machine reaches this node."""
     member = module.params["new_sudo_member"]
     token = login_rollback.start(
@@ -71,24 +71,24 @@ def arm(module):
     }
 
 
-def join(module):
+def join(module: AnsibleModule) -> None:
     """Add the new member to the group sudo."""
     command = ["usermod", "--append", "--groups", "sudo", "--shell", "/bin/bash", module.params["new_sudo_member"]]
     module.run_command(command, check_rc=True)
 
 
-def confirm(module):
+def confirm(module: AnsibleModule) -> dict[str, bool]:
     """Keep the new files, unless the timer has expired."""
     return {"confirmed": login_rollback.cancel(module, module.params["token"])}
 
 
-def undo(module):
+def undo(module: AnsibleModule) -> dict[str, str]:
     """Restore the previous files."""
     params = module.params
     return {"errors": login_rollback.roll_back(module, params["token"], reload_sshd=params["reload_sshd"])}
 
 
-def main():
+def main() -> None:
     umask.reset()
     steps = {"arm": arm, "join": join, "confirm": confirm, "undo": undo}
     module = AnsibleModule(
