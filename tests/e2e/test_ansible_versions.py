@@ -92,7 +92,7 @@ def common_plan(folder: Path, programs: dict[str, Path], *options: str) -> list[
     return plans[0]
 
 
-@pytest.mark.parametrize("version", ["newest", "oldest"])
+@pytest.mark.parametrize("version", ["oldest", "newest"])
 def test_up_passes_and_both_versions_plan_the_same(
     programs: dict[str, Path], version: str, tmp_path: Path
 ) -> None:
