@@ -7,7 +7,7 @@ import click
 from cluster_cli.commands.options import cluster_option
 
 
-@click.command(short_help="Print an application's addresses and passwords, as environment variables or JSON.")
+@click.command(short_help="Print an application's addresses and passwords.")
 @cluster_option
 @click.argument("application", required=False)
 @click.option("-n", "--node", help="Print the settings of this node. Default: the application's first node.")

@@ -1,10 +1,13 @@
 """Find the secrets in receivers that are written in Alertmanager's own format."""
 
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from __future__ import annotations
 
-from cluster_cli.topology.monitoring import Monitoring
-from cluster_cli.topology.problems import FieldPath
+from collections.abc import Callable, Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:  # an Ansible lookup imports this module, and pydantic is slow to import
+    from cluster_cli.topology.monitoring import Monitoring
+    from cluster_cli.topology.problems import FieldPath
 
 SECRET_KEY = "secret"  # noqa: S105
 

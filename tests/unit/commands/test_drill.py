@@ -68,7 +68,7 @@ def test_an_unhealthy_cluster_needs_force(
         raise ClusterError("the drill got as far as the confirmation")
 
     monkeypatch.setattr(consent, "is_down", lambda _: False)
-    monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"]})
+    monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"], "nodes": {}})
     monkeypatch.setattr(consent, "confirm_drills", confirm)
     assert expected in str(drill(folder, "database/main/node-killed", *words).exception)
 
@@ -77,7 +77,7 @@ def test_even_force_does_not_hide_the_data_of_an_unhealthy_cluster(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(consent, "is_down", lambda _: False)
-    monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"]})
+    monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"], "nodes": {}})
     error = drill(folder, "database/main/data-lost", "--force").exception
     assert isinstance(error, ClusterError)
     assert error.why == "b is unreachable"

@@ -83,7 +83,7 @@ def test_a_primary_without_a_majority_accepts_no_writes() -> None:
     cut = {"db1": "ONLINE/PRIMARY", "db2": "UNREACHABLE", "db3": "UNREACHABLE"}
     status = status_of({"db1": reply_of("db1", cut)})
     assert (status["primary"], status["writable"], status["quorum"]["has"]) == (None, False, False)
-    assert status["guarantee"].startswith("no node accepts writes")
+    assert status["guarantee"].startswith("unknown")  # the two silent nodes may have a majority of their own
 
 
 def test_the_lag_of_a_replica_is_shown() -> None:
