@@ -69,7 +69,7 @@ def keep_links(settings: Settings) -> None:
     """
     newest = Path(settings.state + KEPT_AT_RESYNC + time.strftime(TIME_FORMAT))
     os.rename(settings.state + LINKS, newest)
-    print(f"the data of this former primary is kept in {newest}", flush=True)
+    print(f"the earlier data of this server is kept in {newest}", flush=True)
     folders = kept_folders(settings, KEPT_AT_RESYNC)
     largest = max(reversed(folders), key=lambda path: sum((path / x).stat().st_size for x in data_files(path)))
     for folder in set(folders) - {newest, largest}:

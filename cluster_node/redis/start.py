@@ -9,7 +9,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import UnreachableError
 from cluster_node.redis.conversion import adopt_data_files
 from cluster_node.redis.kept_data import preserve_data, update_links
-from cluster_node.redis.lost_data import nominate_replicas
+from cluster_node.redis.lost_data import nominate_replicas, would_be_emptied
 from cluster_node.redis.sentinels import is_confirmed, primary, query_all, read_view
 from cluster_node.redis.servers import query_server
 from cluster_node.redis.settings import Settings
@@ -47,7 +47,9 @@ def choose_role(settings: Settings) -> None:
     new_primary = wait_for_primary(settings, last_primary)
     if settings.site:
         check_site(settings, last_primary, new_primary)
-    if last_primary == settings.address != new_primary:
+    if new_primary != settings.address and (
+        last_primary == settings.address or would_be_emptied(settings, new_primary)
+    ):
         update_links(settings)
     adopt_data_files(settings)
     lines = read_lines(path)
