@@ -7,5 +7,5 @@ nodes:
   app1: {}
 
 applications:
-  shop: {nodes: [app1], user: shop, secrets: [session_key]}
+  shop: {nodes: [app1], user: shop, secrets: [session_key], restart: [shop-worker]}
   reports: {nodes: [app1], user: www-data, secrets: [session_key]}

@@ -20,7 +20,7 @@ databases:
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF", max_connections: 60}
 
 applications:
-  shop: {nodes: [vote], user: shop, databases: {main: writer}, secrets: [session_key]}
+  shop: {nodes: [vote], user: shop, databases: {main: writer}, secrets: [session_key], restart: [shop-worker]}
 
 backup:
   nodes: [vote]

@@ -66,8 +66,7 @@ def test_other_scripts_are_neither_run_nor_shown(path):
 
 @pytest.mark.parametrize("secret", ["database_main.shop", "cache_sessions.shop"])
 def test_a_password_is_rotated_without_a_failed_edit(shop, wiki, secret):
-    old, runner = run(shop, "secrets", "show", secret).out.strip(), "systemctl show -p MainPID mediawiki-jobrunner"
-    before = shop.on("web1", runner)
+    old = run(shop, "secrets", "show", secret).out.strip()
     with Editor(wiki, f"Rotation of {secret.partition('_')[0]}") as editor:
         run(shop, "secrets", "rotate", secret)
         editor.wait_for_edits()
@@ -75,7 +74,6 @@ def test_a_password_is_rotated_without_a_failed_edit(shop, wiki, secret):
     on_node = shop.on("web1", "cat /etc/cluster/applications/wiki/settings.env")
     assert old not in on_node
     assert on_node == run(shop, "settings").out
-    assert shop.on("web1", runner) != before
 
 
 def test_no_edit_is_lost_with_the_writer_and_a_web_server(shop, wiki):
