@@ -138,7 +138,7 @@ def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
             time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2)),
         )
         old.settle(180)  # the new program finds no fault in what the old one made
-        assert cluster("plan", folder, timeout=900).code == 3  # changes are pending
+        assert (plan := cluster("plan", folder, timeout=900)).code == 3, plan  # changes are pending
         with Load(ADDRESS, pause=0.2) as load:
             upgraded = run(folder, "up")
         keys.wait_for_writes(50)

@@ -23,4 +23,6 @@
     __doorbell_files:
       - path: "{{ __doorbell_full_disk_unit }}"
         content: "{{ lookup('cluster.core.template', 'room.service.j2') }}"
+      - path: /usr/local/lib/cluster/room # the program in earlier versions
+        state: absent
   when: __doorbell_has_automatic_failover
