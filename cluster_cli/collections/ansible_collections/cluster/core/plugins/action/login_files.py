@@ -38,12 +38,14 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
     def run(self, tmp: str | None = None, task_vars: Variables | None = None) -> Variables:
         ActionBase.run(self, tmp, task_vars)
         state = self._write(task_vars, look=True)
-        state["changed"] = bool(state.get("changed") or self._task.args.get("new_sudo_member"))
+        member = self._task.args.get("new_sudo_member")
+        joins = [{"prepared": f"+the administrator's account {member} joins the group sudo"}] if member else []
+        state |= {"changed": bool(state.get("changed") or joins), "diff": [*state.get("diff", ()), *joins]}
         if state.get("failed") or not state["changed"] or self._task.check_mode:
             return state
         self._paths = state["paths"]
         result: Variables = self._change_in_turn(task_vars)
-        return result
+        return result if result.get("failed") else {**result, "diff": [*result.get("diff", ()), *joins]}
 
     def _messages(self, task_vars: Variables | None) -> NodeMessages:
         return NodeMessages(f"{self.MODULE}-{self._task._uuid}", task_vars or {})  # several roles use this action
