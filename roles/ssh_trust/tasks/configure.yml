@@ -36,6 +36,7 @@
       - path: /etc/ssh/sshd_config.d/00-cluster.conf
         content: "{{ lookup('cluster.core.template', 'sshd_config.j2') }}"
         validate: /usr/sbin/sshd -t -f %s
+  register: __ssh_trust_written
   vars:
     __ssh_trust_node: "{{ __ssh_trust_keys.stdout | from_json }}"
     __ssh_trust_server: "{{ __ssh_trust_in_use.stdout | from_json }}"

@@ -8,4 +8,5 @@
     canary: "{{ __ssh_trust_service.canary }}"
     enabled: "{{ __ssh_trust_service.enabled }}"
     healthy: "{{ __ssh_trust_service.healthy }}"
+    done_before: "{{ __ssh_trust_written.sshd_action | default('') }}"
   when: __ssh_trust_socket != 'each' # with 'each', every connection starts a new sshd, so there is nothing to reload

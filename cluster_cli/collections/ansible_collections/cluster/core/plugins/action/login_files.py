@@ -43,7 +43,7 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
         state |= {"changed": bool(state.get("changed") or joins), "diff": [*state.get("diff", ()), *joins]}
         if state.get("failed") or not state["changed"] or self._task.check_mode:
             return state
-        self._paths = state["paths"]
+        self._paths, self._sshd_action = state["paths"], ""
         result: Variables = self._change_in_turn(task_vars)
         return result if result.get("failed") else {**result, "diff": [*result.get("diff", ()), *joins]}
 
@@ -85,7 +85,7 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
             if not problem and not self._step(task_vars, "confirm", token=armed["token"]).get("confirmed"):
                 problem = f"The confirmation took more than {seconds} s. Increase `firewall.rollback`."
             if not problem:
-                return {**written, "changed": True}
+                return {**written, "changed": True, "sshd_action": self._sshd_action}
             errors = self._undo(task_vars, armed["token"], expiry)
             remaining = test_logins(logins, environment, time.monotonic() + seconds / 2)
         return {
@@ -140,6 +140,7 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
         try:
             if sshd := self._task.args.get("sshd"):
                 result = self._execute_module("cluster.core.service_config", dict(sshd), task_vars=task_vars)
+                self._sshd_action = result["action"] if result.get("changed") else ""
             else:
                 result = self._step(task_vars, "join") if self._task.args.get("new_sudo_member") else {}
         except AnsibleError as error:

@@ -31,6 +31,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         )
         messages = NodeMessages(f"{self._task.args['service']}-{safe_play_name(task_vars or {})}", task_vars or {})
         messages.publish("state", str(state["usage"]) if is_disruptive else "")
+        if state.get("action") == "none" and not state.get("failed") and self._task.args.get("done_before"):
+            return {**state, "changed": True, "action": self._task.args["done_before"]}
         if state.get("failed") or state.get("action") == "none" or self._task.check_mode:
             state["changed"] = not state.get("failed") and state.get("action") != "none"
             return state

@@ -44,6 +44,10 @@ paths:
   type: list
   elements: str
   returned: on success
+sshd_action:
+  description: What was done to the SSH server, such as reload; empty if nothing was.
+  type: str
+  returned: if files were changed
 """
 
 

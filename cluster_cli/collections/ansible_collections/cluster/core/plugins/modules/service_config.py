@@ -103,6 +103,9 @@ options:
       - Shell command that lets another node take over. It runs right before the service is restarted.
       - If it fails, the service is restarted anyway, and C(note) has the reason.
     type: str
+  done_before:
+    description: The action that an earlier task has carried out. If no other is needed, the task reports this one.
+    type: str
   look: {description: Only return the needed action. Set by the action plugin., type: bool, default: false}
   put_back:
     description: Only restore the previous files, after a failure on another node. Set by the action plugin.
@@ -430,6 +433,7 @@ def main():
             "timeout": {"type": "int", "default": 10},
             "enabled": {"type": "bool", "default": True},
             "catch_up": {"type": "str"},
+            "done_before": {"type": "str"},
             "canary": {"type": "bool", "default": False},
             "start_last": {"type": "bool", "default": False},
             "in_use": {"type": "str", "aliases": ["carries"]},
