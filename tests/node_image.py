@@ -17,11 +17,11 @@ from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
-from cluster_cli.lab import host
-from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.image import TEST_IMAGE_VARIABLE, ensure_image, make_recipe
-from cluster_cli.lab.recipe import DEFAULT_SUITE
-from cluster_cli.lab.workspace_lab import node_suite
+from cluster_cli.providers.containers import host
+from cluster_cli.providers.containers.engine import Engine
+from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE, ensure_image, make_recipe
+from cluster_cli.providers.containers.recipe import DEFAULT_SUITE
+from cluster_cli.providers.containers.workspace_lab import node_suite
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 

@@ -33,7 +33,7 @@ def run_operation(
     output: str,
 ) -> None:
     """Run a database command, and print the result as JSON if requested."""
-    from cluster_cli.databases.operation import Request, run_operation
+    from cluster_cli.control.database.operation import Request, run_operation
 
     result = run_operation(cluster, Request(verb, database, options, yes=yes, dry=dry, plain=plain))
     if output == "json":

@@ -119,6 +119,6 @@ def shell(context: click.Context, cluster: Path, node: str | None, database: str
     cluster db shell main
     echo 'SHOW SCHEMAS' | cluster db shell -n db2
     """
-    from cluster_cli.databases.shell import open_shell
+    from cluster_cli.control.database.shell import open_shell
 
     context.exit(open_shell(cluster, database, node))

@@ -19,7 +19,6 @@ from cluster_cli.commands.node_removal import show_remaining, uninstall
 from cluster_cli.commands.node_traffic import apply_unverified, open_drained_workspace
 from cluster_cli.commands.node_turns import NodeChange, change_nodes
 from cluster_cli.commands.timeline import Timeline, print_wait, warn_unapplied_changes
-from cluster_cli.lab.workspace_lab import node_suite, open_lab
 from cluster_cli.operations.nodes_in_use import unreachable_machines
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import system_tables
@@ -32,6 +31,7 @@ from cluster_cli.operations.upgrade.machine_settings import (
 from cluster_cli.operations.upgrade.order import client_effects
 from cluster_cli.operations.upgrade.releases import RELEASE_ORDER, downgrade_obstacle
 from cluster_cli.operations.upgrade.safety import refuse_needed_node
+from cluster_cli.providers.containers.workspace_lab import node_suite, open_lab
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import record_command
 

@@ -14,7 +14,6 @@ from cluster_cli.commands.node_traffic import apply_unverified
 from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.commands.package_upgrade import INSTALL_STAGE, interrupted_first, step_reporter
 from cluster_cli.commands.timeline import print_wait
-from cluster_cli.lab.workspace_lab import build_images, node_suite
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade import packages, progress, system_tables
@@ -29,6 +28,7 @@ from cluster_cli.operations.upgrade.releases import (
     points_of_no_return,
     version_changes,
 )
+from cluster_cli.providers.containers.workspace_lab import build_images, node_suite
 from cluster_cli.render.node_edits.release import set_release
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run

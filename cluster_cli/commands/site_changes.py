@@ -12,8 +12,8 @@ from cluster_cli.commands.database_options import operation_options
 from cluster_cli.commands.options import cluster_option, output_option
 
 if TYPE_CHECKING:
-    from cluster_cli.databases.live import LiveShare
-    from cluster_cli.databases.mode import Operation
+    from cluster_cli.control.database.live import LiveShare
+    from cluster_cli.control.database.mode import Operation
     from cluster_cli.operations.sites.caches import CacheSiteCommand
 
 site_argument = click.argument("site", shell_complete=database_names)
@@ -150,7 +150,7 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
     cluster site writes main --sql | grep '^###'              show every changed row
     cluster site writes main --sql | cluster db shell main-west    apply the writes to the active site
     """
-    from cluster_cli.databases.live import LiveDatabase, LiveShare
+    from cluster_cli.control.database.live import LiveDatabase, LiveShare
     from cluster_cli.operations.sites.extra_writes import print_file, saved_writes, summary_lines
     from cluster_cli.operations.sites.selection import resolve_site_name
     from cluster_cli.render.workspace import Workspace
@@ -209,7 +209,7 @@ def run_on_sites(
     **rest: bool,
 ) -> None:
     """Run a command on each database, share and cache that `site` names. JSON output has one document for each."""
-    from cluster_cli.databases.operation import Request, run_operation
+    from cluster_cli.control.database.operation import Request, run_operation
     from cluster_cli.operations.sites.selection import caches_at, resolve_site_name
     from cluster_cli.render.workspace import Workspace
 

@@ -9,7 +9,7 @@ import click
 from cluster_cli.commands.options import cluster_option
 
 if TYPE_CHECKING:
-    from cluster_cli.lab.lab import Lab
+    from cluster_cli.providers.containers.lab import Lab
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.topology.model import Topology
 
@@ -30,7 +30,7 @@ def cut(cluster: Path, site: str) -> None:
     whether or not the lab simulates latency between its sites (`lab.distance`
     in the topology).
     """
-    from cluster_cli.lab.cuts import current_cuts, set_cuts
+    from cluster_cli.providers.containers.cuts import current_cuts, set_cuts
     from cluster_cli.render.workspace import Workspace, command_line
     from cluster_cli.runs.run import record_command
     from cluster_cli.topology.site_addresses import site_names
@@ -57,7 +57,7 @@ def reconnect(cluster: Path) -> None:
     latency or packet loss between the sites (`lab.distance`), that simulation
     continues.
     """
-    from cluster_cli.lab.cuts import set_cuts
+    from cluster_cli.providers.containers.cuts import set_cuts
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.runs.run import record_command
 
@@ -103,7 +103,7 @@ def refuse_invalid_site(topology: "Topology", site: str) -> None:
 def existing_lab(workspace: "Workspace") -> "Lab":
     """Return the lab. Raises ClusterError if the lab has neither running nor stopped nodes."""
     from cluster_cli.base.errors import ClusterError
-    from cluster_cli.lab.workspace_lab import open_lab
+    from cluster_cli.providers.containers.workspace_lab import open_lab
     from cluster_cli.render.workspace import command_line
 
     lab = open_lab(workspace)

@@ -37,11 +37,11 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
     from cluster_cli.commands.show.console import show
     from cluster_cli.commands.show.status import status_screen
     from cluster_cli.commands.show.watch import watch as watch_status
-    from cluster_cli.lab.workspace_lab import is_down
     from cluster_cli.nodes.lock.current_run import active_local_run, describe_run
     from cluster_cli.operations.drills.last import last_drills
     from cluster_cli.operations.removed_nodes import removed_nodes
     from cluster_cli.operations.status.gather import gather
+    from cluster_cli.providers.containers.workspace_lab import is_down
     from cluster_cli.render.workspace import Workspace, short_path
 
     workspace = Workspace.open(cluster)

@@ -59,8 +59,8 @@ def command(
 
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.commands.show.run import show_outcome
-    from cluster_cli.lab.workspace_lab import is_down
     from cluster_cli.operations.up import VERIFY, verify_run
+    from cluster_cli.providers.containers.workspace_lab import is_down
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.outcome import Outcome, write_report
     from cluster_cli.runs.run import record_run

@@ -7,7 +7,7 @@ from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 
 from cluster_cli.base.paths import PACKAGE, bundled_path
-from cluster_cli.lab.probe import Check, run_checks
+from cluster_cli.providers.containers.probe import Check, run_checks
 
 REQUIRED_PACKAGES = (
     "ansible-core",

@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from cluster_cli.base.events import Event, TaskEnded, fan_out
 from cluster_cli.contract.host import Host
-from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
 from cluster_cli.operations.up import contact_all
+from cluster_cli.providers.containers.workspace_lab import open_lab
 from cluster_cli.render.stages import REMOVE_STAGE, RETIRE_STAGE
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome

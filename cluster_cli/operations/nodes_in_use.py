@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases.replace import refuse_running_servers
+from cluster_cli.control.database.replace import refuse_running_servers
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.status.gather import gather

@@ -4,12 +4,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from cluster_cli.base.events import Event, TaskEnded
-from cluster_cli.lab.workspace_lab import lab_nodes, open_lab
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import CONTACT, apply, contact_all
+from cluster_cli.providers.containers.workspace_lab import lab_nodes, open_lab
 from cluster_cli.render.stages import LAB, stages_for
 from cluster_cli.runs.node_state.work import plan_work
 from cluster_cli.runs.outcome import Outcome

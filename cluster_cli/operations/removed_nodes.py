@@ -7,10 +7,10 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.lab.lab import Lab
-from cluster_cli.lab.workspace_lab import lab_nodes, open_lab
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade.losses import BACKUP_KINDS, refuse_removed_backups
+from cluster_cli.providers.containers.lab import Lab
+from cluster_cli.providers.containers.workspace_lab import lab_nodes, open_lab
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.services.backup.status import QUERY, last_runs

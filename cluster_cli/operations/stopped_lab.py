@@ -1,10 +1,10 @@
 """Stop the nodes of a lab without removing them."""
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.lab.lab import Lab, Notify
-from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
+from cluster_cli.providers.containers.lab import Lab, Notify
+from cluster_cli.providers.containers.workspace_lab import open_lab
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import record_command
 

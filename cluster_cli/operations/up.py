@@ -7,7 +7,6 @@ from collections.abc import Callable, Sequence
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Listener, Step, fan_out
-from cluster_cli.lab.workspace_lab import start_nodes
 from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
@@ -17,6 +16,7 @@ from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
+from cluster_cli.providers.containers.workspace_lab import start_nodes
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
 from cluster_cli.runs.in_order import converge_in_order
 from cluster_cli.runs.node_state.work import Work, delete_records, plan_work, record_applied_roles, report_skipped

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from cluster_cli.base.paths import cache_dir
-from cluster_cli.lab.apt_sources import apt_options, host_sources
-from cluster_cli.lab.recipe import DEFAULT_SUITE, DPKG_OPTIONS
+from cluster_cli.providers.containers.apt_sources import apt_options, host_sources
+from cluster_cli.providers.containers.recipe import DEFAULT_SUITE, DPKG_OPTIONS
 
 PACKAGES = (
     *("systemd-sysv", "udev", "dbus", "linux-image-cloud-amd64", "kmod", "ifupdown", "iproute2", "netbase"),

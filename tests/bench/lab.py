@@ -8,8 +8,8 @@ from pathlib import Path
 import yaml
 
 from cluster_cli.contract.host import Host
-from cluster_cli.lab.recipe import COMMON_PACKAGES, SERVER_PACKAGES
 from cluster_cli.nodes import ssh
+from cluster_cli.providers.containers.recipe import COMMON_PACKAGES, SERVER_PACKAGES
 from cluster_cli.render.workspace import Workspace
 from tests.bench.content import run_script
 from tests.bench.tools import BIN, run_checked

@@ -95,10 +95,10 @@ WITHOUT_NODES = (
     ),
     Defect(
         "A failover promotes the replica that received the most transactions.",
-        "cluster_cli/databases/replication/candidates.py",
+        "cluster_cli/control/database/replication/candidates.py",
         "  positions.distance(latest,",
         "  -positions.distance(latest,",
-        "unit tests/unit/databases/replication/test_verbs.py",
+        "unit tests/unit/control/database/replication/test_verbs.py",
         "test_a_failover_promotes_the_replica_that_received_most",
     ),
     Defect(

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from cluster_cli.lab.lab import Lab
-from cluster_cli.lab.workspace_lab import open_lab
+from cluster_cli.providers.containers.lab import Lab
+from cluster_cli.providers.containers.workspace_lab import open_lab
 from cluster_cli.render.workspace import Workspace
 
 from .support import small_lab

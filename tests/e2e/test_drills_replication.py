@@ -11,8 +11,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.shell import find_writer
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.drills.undo import SCHEMA, TIMER, remove_rows_later
 
 from .conftest import Stack, running_lab

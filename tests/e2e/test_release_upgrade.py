@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from cluster_cli.lab.lab import Lab
+from cluster_cli.providers.containers.lab import Lab
 
 from .conftest import Stack, running_lab
 from .support import machines

@@ -10,8 +10,8 @@ from typing import TypeVar
 import click
 
 from cluster_cli.base.counts import count
-from cluster_cli.lab.plan import NodesWithDataError
 from cluster_cli.operations.removed_nodes import removed_nodes
+from cluster_cli.providers.containers.plan import NodesWithDataError
 from cluster_cli.render.workspace import Workspace
 
 T = TypeVar("T")

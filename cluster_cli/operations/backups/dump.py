@@ -12,11 +12,11 @@ from typing import Any
 from cluster_cli.base.counts import format_size
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
-from cluster_cli.databases import balancers
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.operation import Request, database_name
-from cluster_cli.databases.plan import refusal_error, refuse_unknown_nodes
-from cluster_cli.databases.questions import collect_outcomes
+from cluster_cli.control.database import balancers
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.operation import Request, database_name
+from cluster_cli.control.database.plan import refusal_error, refuse_unknown_nodes
+from cluster_cli.control.database.questions import collect_outcomes
 from cluster_cli.operations.backups import dump_stream
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import Run, record_run

@@ -17,7 +17,7 @@ from cluster_cli.base.files import sync_directory
 from cluster_cli.base.paths import private_directory
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
-from cluster_cli.databases.exchange import BACKUP_PROGRAM, start_piped
+from cluster_cli.control.database.exchange import BACKUP_PROGRAM, start_piped
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.operations.backups.bundle import refuse_not_empty

@@ -14,14 +14,14 @@ import click
 
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.databases import exchange
-from cluster_cli.databases.active_site import refuse_passive
-from cluster_cli.databases.exchange import data_states, find_note, run_step
-from cluster_cli.databases.fence_file import is_fenced
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.modes import get_mode
-from cluster_cli.databases.operation import progress_reporter, role_applier
-from cluster_cli.databases.questions import collect_outcomes
+from cluster_cli.control.database import exchange
+from cluster_cli.control.database.active_site import refuse_passive
+from cluster_cli.control.database.exchange import data_states, find_note, run_step
+from cluster_cli.control.database.fence_file import is_fenced
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.operation import progress_reporter, role_applier
+from cluster_cli.control.database.questions import collect_outcomes
 from cluster_cli.operations.backups.nodes import backup_nodes, list_backups, selected_databases
 from cluster_cli.operations.backups.restoring import (
     NodeRequest,

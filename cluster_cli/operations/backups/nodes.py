@@ -8,7 +8,7 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.exchange import BACKUP_PROGRAM
+from cluster_cli.control.database.exchange import BACKUP_PROGRAM
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.backup.variables import file_sets

@@ -12,7 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import RECOVERY_KEY
-from cluster_cli.databases.exchange import BACKUP_PROGRAM
+from cluster_cli.control.database.exchange import BACKUP_PROGRAM
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import copies
 from cluster_cli.operations.backups.bundle import (

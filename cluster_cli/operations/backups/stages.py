@@ -19,13 +19,13 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
-from cluster_cli.databases import exchange, unfence
-from cluster_cli.databases.active_site import delete_site_history
-from cluster_cli.databases.exchange import BACKUP_PROGRAM, data_states, run_step, run_step_on_all
-from cluster_cli.databases.fence_file import is_fenced, remove_fence, write_fence
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.modes import get_mode
-from cluster_cli.databases.restored_position import RestoredPosition
+from cluster_cli.control.database import exchange, unfence
+from cluster_cli.control.database.active_site import delete_site_history
+from cluster_cli.control.database.exchange import BACKUP_PROGRAM, data_states, run_step, run_step_on_all
+from cluster_cli.control.database.fence_file import is_fenced, remove_fence, write_fence
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.restored_position import RestoredPosition
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.gtid_numbers import MILLION
 from cluster_cli.operations.backups.nodes import backup_nodes, fetch_binlogs, parse_reply, run_unit, ssh_run

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.backups import gtid_numbers
 from cluster_cli.operations.backups.nodes import backup_nodes, list_backups
 from cluster_cli.services.database.sql import MARIADB_COMMAND

@@ -10,7 +10,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.haproxy import drained_servers, haproxy_servers
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.live import ADMIN_SOCKET, send_to_haproxy
+from cluster_cli.control.database.live import ADMIN_SOCKET, send_to_haproxy
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.bench.servers import Counts, total_requests
 from cluster_cli.render.workspace import Workspace

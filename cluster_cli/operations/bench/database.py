@@ -5,8 +5,8 @@ from datetime import timedelta
 from functools import partial
 
 from cluster_cli.base.certificates import now, to_pem
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.shell import find_writer
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.bench import sysbench
 from cluster_cli.operations.bench.measure import Settings, measure
 from cluster_cli.operations.bench.result import Measurement

@@ -9,10 +9,10 @@ from collections.abc import Mapping
 
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases import failover
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.replication.nodes import node_states, writers
-from cluster_cli.databases.shell import find_writer
+from cluster_cli.control.database import failover
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.replication.nodes import node_states, writers
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.drills.primaries import bring_back_primary
 from cluster_cli.operations.drills.recoveries import MACHINE_SECONDS, recover_database
 from cluster_cli.operations.drills.undo import Leftover

@@ -7,9 +7,9 @@ from zoneinfo import ZoneInfo
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.lab.workspace_lab import is_down
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.status.gather import gather, pending_note
+from cluster_cli.providers.containers.workspace_lab import is_down
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology

@@ -8,9 +8,9 @@ from functools import partial
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.keys import mysql_password
-from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.shell import find_writer
+from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.drills.clients import ClientSettings
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.undo import ACCOUNT, PROBE_TABLE, REMOVE_SQL, SCHEMA, remove_rows_later

@@ -1,6 +1,6 @@
 """Define the faults that are specific to database servers. Only `primary-lost` can replace a node's data."""
 
-from cluster_cli.databases.live import CLIENTS
+from cluster_cli.control.database.live import CLIENTS
 from cluster_cli.operations.drills.fault import (
     NO_POWER,
     PRIMARY_LOST,

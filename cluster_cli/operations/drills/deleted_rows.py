@@ -8,9 +8,9 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import CLIENTS, LiveDatabase
-from cluster_cli.databases.shell import find_writer
+from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.live import CLIENTS, LiveDatabase
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.one_table import sql_client
 from cluster_cli.operations.backups.restoring import RestoreRequest, node_request, restore_to_scratch

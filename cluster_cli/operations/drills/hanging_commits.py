@@ -5,8 +5,8 @@ earlier commits from ever finishing. The drill produces the same effect: it lock
 commit, and then it makes another member rejoin.
 """
 
-from cluster_cli.databases.live import CLIENTS, LiveDatabase
-from cluster_cli.databases.shell import find_writer
+from cluster_cli.control.database.live import CLIENTS, LiveDatabase
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.drills.fault import UNTIL_BEGUN, Fault, Request, Victim, combine_requests
 from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
 from cluster_cli.operations.drills.undo import PROBE_TABLE, SCHEMA

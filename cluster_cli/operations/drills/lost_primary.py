@@ -10,11 +10,11 @@ from threading import Event, Thread
 
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases import failover
-from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.operation import progress_reporter
-from cluster_cli.databases.replication.nodes import NodeStates, node_states, writers
+from cluster_cli.control.database import failover
+from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.operation import progress_reporter
+from cluster_cli.control.database.replication.nodes import NodeStates, node_states, writers
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.guard import Guard, error_line
 from cluster_cli.operations.drills.node_fault import ImpossibleFaultError

@@ -11,9 +11,9 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.node_programs import UNPACK_SCRIPT, program_files
 from cluster_cli.contract.host import Host
-from cluster_cli.lab.workspace_lab import open_lab
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.fault import NO_POWER, Victim
+from cluster_cli.providers.containers.workspace_lab import open_lab
 from cluster_node.drill.fault import REFUSED_PREFIX
 
 

@@ -5,11 +5,11 @@ or `cluster rejoin` if there was a failover. A drill takes the same steps, but c
 """
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases import rejoin
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.replication.nodes import node_states, run_step, writers
-from cluster_cli.databases.replication.rejoin import START_SECONDS
-from cluster_cli.databases.replication.switchover import redirect, repoint_replica
+from cluster_cli.control.database import rejoin
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.replication.nodes import node_states, run_step, writers
+from cluster_cli.control.database.replication.rejoin import START_SECONDS
+from cluster_cli.control.database.replication.switchover import redirect, repoint_replica
 from cluster_cli.services.database.replication_plan import ATTACH, make_plan
 
 STEP_SECONDS = 120

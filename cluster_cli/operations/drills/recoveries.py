@@ -11,10 +11,10 @@ mapping that tells the guard what to do.
 import time
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases.group_replication import recover
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.mode import Outage
-from cluster_cli.databases.operation import progress_reporter
+from cluster_cli.control.database.group_replication import recover
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.mode import Outage
+from cluster_cli.control.database.operation import progress_reporter
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.primaries import resume_primary
 from cluster_cli.operations.drills.undo import Leftover

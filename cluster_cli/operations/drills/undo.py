@@ -3,12 +3,12 @@
 from collections.abc import Callable, Mapping
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import CLIENTS, LiveDatabase
-from cluster_cli.databases.shell import find_writer
-from cluster_cli.lab.workspace_lab import open_lab
+from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.live import CLIENTS, LiveDatabase
+from cluster_cli.control.database.shell import find_writer
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.writer_questions import NOT_READ_ONLY, PRIMARY_QUERIES
+from cluster_cli.providers.containers.workspace_lab import open_lab
 from cluster_cli.render.workspace import Workspace
 from cluster_node.drill.fault import DRILL_DIR, REQUEST_FILE
 

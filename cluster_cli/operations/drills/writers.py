@@ -9,8 +9,8 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.active_site import active_site
-from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.nodes import sessions
 from cluster_cli.operations.drills.feeds import Feeds, ssh_command
 from cluster_cli.operations.drills.overlaps import Sample, two_writer_seconds

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.base.durations import short_duration
-from cluster_cli.databases import cache as switchover
-from cluster_cli.databases.cache import LiveCache
-from cluster_cli.databases.plan import Plan, refusal_error
+from cluster_cli.control.database import cache as switchover
+from cluster_cli.control.database.cache import LiveCache
+from cluster_cli.control.database.plan import Plan, refusal_error
 from cluster_cli.services.caches.problems import REPLICA
 from cluster_cli.services.caches.status import PROGRAM
 

@@ -4,7 +4,7 @@ import os
 import subprocess
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases.live import LiveDatabase, LiveShare
+from cluster_cli.control.database.live import LiveDatabase, LiveShare
 from cluster_cli.operations.sites.nodes import LiveSite, site_pair
 from cluster_cli.services.database.status import client_addresses
 from cluster_cli.services.shares.status import nfs_virtual_ip

@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.operation import progress_reporter, role_applier
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.operation import progress_reporter, role_applier
 from cluster_cli.operations.backups.stages import wait_for_full_backups
 from cluster_cli.operations.sites import copy, promote
 from cluster_cli.operations.sites.nodes import accepts_writes, read_reports, wait_until

@@ -14,10 +14,10 @@ from cluster_cli.base.attempts import attempts
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import PROGRAM, Reports, report_command
-from cluster_cli.databases.live import LiveDatabase, LiveShare
-from cluster_cli.databases.modes import get_mode
-from cluster_cli.databases.plan import refusal_error
-from cluster_cli.databases.questions import collect_outcomes
+from cluster_cli.control.database.live import LiveDatabase, LiveShare
+from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.database.questions import collect_outcomes
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.topology.site_pairs import Pair, pair_of, share_pair_of
 from cluster_node.sites.record import Record

@@ -11,9 +11,9 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.durations import short_duration
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.modes import get_mode
-from cluster_cli.databases.plan import Plan, refusal_error
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.plan import Plan, refusal_error
 from cluster_cli.operations.sites.hook import run_hook
 from cluster_cli.operations.sites.nodes import (
     RETRY_HINT,

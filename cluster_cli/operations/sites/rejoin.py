@@ -7,8 +7,8 @@ If the passive site has writes that the active site lacks, these writes are firs
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import LiveDatabase
-from cluster_cli.databases.plan import Plan, Preparation, refusal_error
+from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.plan import Plan, Preparation, refusal_error
 from cluster_cli.operations.sites import copy
 from cluster_cli.operations.sites.extra_writes import summary_lines
 from cluster_cli.operations.sites.nodes import describe_nodes, read_reports, run_step, wait_until

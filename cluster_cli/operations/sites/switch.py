@@ -8,9 +8,9 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.fence_file import is_fenced
-from cluster_cli.databases.live import LiveDatabase, LiveShare
-from cluster_cli.databases.plan import Plan, refusal_error
+from cluster_cli.control.database.fence_file import is_fenced
+from cluster_cli.control.database.live import LiveDatabase, LiveShare
+from cluster_cli.control.database.plan import Plan, refusal_error
 from cluster_cli.operations.sites.hook import run_hook
 from cluster_cli.operations.sites.nodes import (
     LiveSite,

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from cluster_cli.databases.operation import Request, progress_reporter, resolve_target, role_applier
+from cluster_cli.control.database.operation import Request, progress_reporter, resolve_target, role_applier
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.runs.run import Run
 from cluster_cli.topology.model import Topology

@@ -11,9 +11,9 @@ from pathlib import Path
 
 from filelock import FileLock
 
-from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.lab import Lab
-from cluster_cli.lab.plan import LAB_LABEL, TOPOLOGY_LABEL
+from cluster_cli.providers.containers.engine import Engine
+from cluster_cli.providers.containers.lab import Lab
+from cluster_cli.providers.containers.plan import LAB_LABEL, TOPOLOGY_LABEL
 
 SESSION_LOCK = "session.lock"
 

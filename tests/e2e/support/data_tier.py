@@ -13,7 +13,7 @@ import pymysql
 import pytest
 
 from cluster_cli.contract.host import Host
-from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.drills.undo import STOP
 from cluster_cli.operations.drills.writers import WriterSampler
 from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict

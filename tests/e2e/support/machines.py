@@ -26,12 +26,12 @@ from filelock import FileLock
 from platformdirs import user_state_path
 
 from cluster_cli.base.paths import cache_dir
-from cluster_cli.lab import network
-from cluster_cli.lab.apt_sources import apt_options, host_sources
-from cluster_cli.lab.command import ProcessResult
-from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.node_setup import BOOT_SECONDS, WAIT_SCRIPT
-from cluster_cli.lab.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS_HOOK
+from cluster_cli.providers.containers import network
+from cluster_cli.providers.containers.apt_sources import apt_options, host_sources
+from cluster_cli.providers.containers.command import ProcessResult
+from cluster_cli.providers.containers.engine import Engine
+from cluster_cli.providers.containers.node_setup import BOOT_SECONDS, WAIT_SCRIPT
+from cluster_cli.providers.containers.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS_HOOK
 from tests.node_image import TRIM_SYSTEMD
 
 from .lean import DRILL
@@ -70,7 +70,7 @@ TRIM_INDEX = rf"""for index in /var/lib/apt/lists/*_Packages; do
   mv /tmp/index "$index"
 done
 """
-# The comment on FINISH_SCRIPT in cluster_cli/lab/recipe.py explains these steps.
+# The comment on FINISH_SCRIPT in cluster_cli/providers/containers/recipe.py explains these steps.
 CACHE_SCRIPT = """find /var/lib/apt/lists -type f -mmin -60 -exec touch -d '1 hour ago' {} +
 apt-cache --quiet=2 gencaches
 rm -rf /var/cache/apt/pkgcache.bin /var/cache/apt/archives/*.deb /tmp/* /var/tmp/*

@@ -8,7 +8,7 @@ import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from cluster_cli.lab.lab import Lab
+from cluster_cli.providers.containers.lab import Lab
 
 ENVIRONMENT = ("env", "-i", "HOME=/root", "LANG=C.UTF-8", "PATH=/usr/sbin:/usr/bin:/sbin:/bin")
 NODE_DOWN = 125  # exit code for a node that is down, as with `podman exec`

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from cluster_cli.lab.engine import Engine
+from cluster_cli.providers.containers.engine import Engine
 
 Snapshot = Mapping[str, str]
 

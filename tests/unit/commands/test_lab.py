@@ -6,8 +6,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster_cli.commands.main import Session, cluster
-from cluster_cli.lab.engine import Engine
-from cluster_cli.lab.lab import Lab
+from cluster_cli.providers.containers.engine import Engine
+from cluster_cli.providers.containers.lab import Lab
 
 
 @pytest.mark.parametrize("verb", ["stop", "start"])

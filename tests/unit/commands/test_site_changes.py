@@ -14,7 +14,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.commands.main import Session
 from cluster_cli.commands.site import command
-from cluster_cli.databases import operation
+from cluster_cli.control.database import operation
 from cluster_cli.operations.sites import extra_writes
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace

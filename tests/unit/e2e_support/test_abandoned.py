@@ -4,8 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from cluster_cli.lab.engine import Container
-from cluster_cli.lab.plan import LAB_LABEL, TOPOLOGY_LABEL
+from cluster_cli.providers.containers.engine import Container
+from cluster_cli.providers.containers.plan import LAB_LABEL, TOPOLOGY_LABEL
 from tests.e2e.support import abandoned
 
 

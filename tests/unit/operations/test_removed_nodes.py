@@ -10,9 +10,9 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.show import removed_nodes as asking
-from cluster_cli.lab.command import ProcessResult
 from cluster_cli.operations import removed_nodes
 from cluster_cli.operations.removed_nodes import refuse_data_loss
+from cluster_cli.providers.containers.command import ProcessResult
 
 WORKSPACE = cast("Any", SimpleNamespace())
 

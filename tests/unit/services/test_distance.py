@@ -1,9 +1,9 @@
 """Tests for the simulated latency between the sites of a lab, and for the status of a site that is cut off."""
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.lab.cuts import nft_script
 from cluster_cli.operations.status.gather import build_document
 from cluster_cli.operations.status.questions import node_queries
+from cluster_cli.providers.containers.cuts import nft_script
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from tests.connections import ACCESS

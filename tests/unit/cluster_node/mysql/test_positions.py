@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster_cli.databases.replication import logs
+from cluster_cli.control.database.replication import logs
 from cluster_node.mariadb import gtid
 from cluster_node.mysql import positions
 

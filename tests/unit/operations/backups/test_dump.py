@@ -16,7 +16,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Event
-from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.backups.dump import (
     DumpResult,
     dump_command,
@@ -30,7 +30,7 @@ from cluster_cli.operations.backups.dump import (
 )
 from cluster_cli.operations.backups.dump_stream import TRAILER, ReceivedDump, atomic_file, dump_program, receive
 from cluster_cli.runs.run import Run
-from tests.unit.databases.test_operation import TOPOLOGY, FakeDatabase, synced
+from tests.unit.control.database.test_operation import TOPOLOGY, FakeDatabase, synced
 
 TABLES = {"shop": ["orders", "items"], "books": ["orders"], "empty": []}
 LOCAL_PYTHON = [sys.executable, "-I", "-"]  # instead of SSH

@@ -15,8 +15,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.restore import target_and_source
-from cluster_cli.databases.fence_file import refuse_during_restore
-from cluster_cli.databases.restored_position import RestoredPosition
+from cluster_cli.control.database.fence_file import refuse_during_restore
+from cluster_cli.control.database.restored_position import RestoredPosition
 from cluster_cli.operations.backups import one_node, one_node_stages
 from cluster_cli.operations.backups.restoring import RestoreRequest
 from cluster_cli.operations.backups.stages import Job, Stage
@@ -66,7 +66,7 @@ class RestoredNode(SingleNode):
         super().forget()
 
     def mode(self) -> Any:
-        """Return a stand-in for the mode in cluster_cli/databases/galera/mode.py."""
+        """Return a stand-in for the mode in cluster_cli/control/database/galera/mode.py."""
         readmission = SimpleNamespace(
             remaining_changes=self.remaining_changes, carry_out=self.carry_out,
             gtid_history=lambda *_: ["1-1-44"], start_node=self.start_again,

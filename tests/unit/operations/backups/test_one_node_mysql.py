@@ -14,11 +14,11 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.databases import exchange
-from cluster_cli.databases import readmit as readmission
-from cluster_cli.databases.group_replication import login, readmit
-from cluster_cli.databases.replication import readmit as replication
-from cluster_cli.databases.restored_position import RestoredPosition
+from cluster_cli.control.database import exchange
+from cluster_cli.control.database import readmit as readmission
+from cluster_cli.control.database.group_replication import login, readmit
+from cluster_cli.control.database.replication import readmit as replication
+from cluster_cli.control.database.restored_position import RestoredPosition
 from cluster_cli.operations.backups import one_node_stages
 from cluster_cli.operations.backups.stages import Job, Stage
 from cluster_cli.services.database import restore_note as notes

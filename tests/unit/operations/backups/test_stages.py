@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.databases.modes import get_mode
+from cluster_cli.control.database.modes import get_mode
 from cluster_cli.operations.backups import stages
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note

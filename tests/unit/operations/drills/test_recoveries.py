@@ -6,7 +6,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.drills import recoveries
-from tests.unit.databases.group_replication.test_recover import (
+from tests.unit.control.database.group_replication.test_recover import (
     GROUP,
     OTHER,
     UUIDS,

@@ -8,7 +8,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import LiveDatabase
+from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.sites import promote, rejoin, switch
 from cluster_cli.operations.sites.promote import Protection
 from cluster_cli.operations.sites.selection import resolve_site_name

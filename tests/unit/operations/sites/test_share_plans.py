@@ -8,7 +8,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.databases.live import LiveShare
+from cluster_cli.control.database.live import LiveShare
 from cluster_cli.operations.sites import hook, promote, shares, switch
 from cluster_cli.operations.sites.selection import resolve_site_name
 from cluster_cli.render.load import parse

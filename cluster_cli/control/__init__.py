@@ -1,0 +1,1 @@
+"""Code that changes a running service, with one folder for each service."""

@@ -1,0 +1,1 @@
+"""The sources of nodes, with one folder for each."""
