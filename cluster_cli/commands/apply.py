@@ -56,7 +56,7 @@ def apply(workspace: Workspace, consent: Consent, request: Request) -> tuple[Run
     verify = request.verify and not is_lab_only(request.only)
     has_extra_copies = bool(extra_copy_nodes(workspace.topology)) and not request.only
     stage_names = planned_stage_names(
-        stages, lab=workspace.topology.is_lab, verifying=verify, has_copies=has_extra_copies
+        stages, lab=workspace.topology.traits.creates_nodes, verifying=verify, has_copies=has_extra_copies
     )
     stage_nodes = {stage.name: [h.name for role in stage.roles for h in inventory.group(role)] for stage in stages}
     arguments: dict[str, object] = {"nodes": request.nodes, "only": request.only, "verify": verify}

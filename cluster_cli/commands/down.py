@@ -43,7 +43,7 @@ def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detai
     from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
-    if workspace.topology.is_lab:
+    if workspace.topology.traits.creates_nodes:
         confirm_name(workspace.topology.name, "this deletes all nodes with their data", yes)
         removed = remove_lab(workspace, ignore_step if detail == "quiet" else print_step)
         message = f"removed: {', '.join(removed)}" if removed else "nothing to remove"

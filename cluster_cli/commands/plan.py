@@ -91,7 +91,7 @@ def command(
     for name in nodes:
         workspace.host(name)
     names = [stage.name for stage in selected_stages(set(workspace.render().groups()), only, workspace.stages)]
-    run_stages = planning.plan_stage_names(names, lab=workspace.topology.is_lab)
+    run_stages = planning.plan_stage_names(names, lab=workspace.topology.traits.creates_nodes)
     arguments = {"nodes": nodes, "only": only}
     with record_run(workspace, "plan", run_stages, arguments=arguments, plain=plain, detail=detail) as run:
         plan = planning.compute_plan(run, only=only, nodes=nodes, full=full)

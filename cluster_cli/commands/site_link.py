@@ -74,7 +74,7 @@ def refuse_existing_machines(workspace: "Workspace") -> None:
     """Raise ClusterError if the cluster is not a lab."""
     from cluster_cli.base.errors import ClusterError, Exit
 
-    if not workspace.topology.is_lab:
+    if not workspace.topology.traits.simulates_sites:
         raise ClusterError(
             "only the sites of a lab can be cut off and reconnected",
             where=str(workspace.paths.topology),

@@ -240,7 +240,7 @@ def rebuild_cluster(
     )
     rebuild.print_results(rebuild.finish_restores(rebuilt, plain))
     stages = stages_for(set(workspace.render().groups()), (), workspace.stages)
-    planned_stages = planned_stage_names(stages, lab=workspace.topology.is_lab, verifying=False)
+    planned_stages = planned_stage_names(stages, lab=workspace.topology.traits.creates_nodes, verifying=False)
     planned_stages.insert(planned_stages.index(CONTACT) + 1, rebuild.STAGE)
     with record_run(
         workspace, "up", planned_stages, arguments={"restore_from": store}, plain=plain, detail=detail

@@ -68,7 +68,7 @@ def path_option(name: str, path: str | Path) -> str:
     return f'{name}="{escaped}"' if SEPARATORS.search(escaped) else f"{name}={escaped}"
 
 
-def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
+def ssh_options(access: Access, ssh: Ssh, *, is_local: bool) -> list[str]:
     """Return the options for all SSH connections. Host keys are always checked against `access.known_hosts`."""
     options = [
         path_option("UserKnownHostsFile", access.known_hosts),
@@ -83,7 +83,7 @@ def ssh_options(access: Access, ssh: Ssh, *, is_lab: bool) -> list[str]:
         NO_REMOTE_COMMAND,
         "RequestTTY=no",  # a terminal would alter the data that is sent; the flag -t still requests one
     ]
-    if is_lab:  # traffic stays on this machine, so avoid the post-quantum key exchange, which is six times slower
+    if is_local:  # the traffic stays here, so avoid the post-quantum key exchange, which is six times slower
         options.append("KexAlgorithms=^curve25519-sha256")
     if ssh.jump and ssh.jump_key:
         key = resolve_path(Path(access.topology), ssh.jump_key)
@@ -105,9 +105,9 @@ def ssh_destination(ssh: Ssh, address: str) -> tuple[str, int]:
 def connection_vars(topology: Topology, access: Access, name: str, address: str) -> dict[str, Any]:
     """Return a node's Ansible connection variables, and the path of the secrets file for lookup plugins."""
     ssh = ssh_settings(topology, topology.nodes[name])
-    options = ssh_options(access, ssh, is_lab=topology.is_lab)
+    options = ssh_options(access, ssh, is_local=topology.traits.on_this_machine)
     host, port = ssh_destination(ssh, address)
-    key = access.lab_key if topology.is_lab else ssh.key
+    key = access.lab_key if topology.traits.sets_up_ssh else ssh.key
     variables: dict[str, Any] = {
         "cluster_name": topology.name,
         "cluster_secrets": access.secrets,

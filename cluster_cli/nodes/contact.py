@@ -122,7 +122,9 @@ def contact_one(workspace: Workspace, host: Host, note: str, program: str) -> Co
     """Contact one node."""
     known_hosts = workspace.paths.known_hosts
     is_new = not fingerprints(known_hosts, host)
-    options = ("StrictHostKeyChecking=accept-new",) if is_new and not workspace.topology.is_lab else ()
+    options = (
+        ("StrictHostKeyChecking=accept-new",) if is_new and not workspace.topology.traits.reports_host_keys else ()
+    )
     script = f"{LOG_NOTE_COMMAND.format(note=ssh.shell_quote(note))}; {sessions.INTERPRETER_COMMAND}"
     command = f"sh -c {ssh.shell_quote(script)}"
     root_command = SUDO_COMMAND.format(command=command) if host.vars["ansible_become"] else command

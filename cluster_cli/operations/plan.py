@@ -90,7 +90,7 @@ def compute_plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (
 
 def lab_node_changes(run: Run) -> list[Change]:
     """Return a change that creates or starts each lab node that is not running."""
-    if not run.workspace.topology.is_lab:
+    if not run.workspace.topology.traits.creates_nodes:
         return []
     with run.stage(LAB, "Check the lab's nodes"):
         states = open_lab(run.workspace).states(lab_nodes(run.workspace.topology))

@@ -35,7 +35,7 @@ def removed_nodes(workspace: Workspace) -> list[str]:
 
 def run_on_removed_nodes(workspace: Workspace, program: str) -> dict[str, str]:
     """Run a Python program on the removed nodes. Return each node's output, or "" where the program failed."""
-    if not workspace.topology.is_lab or not (names := removed_nodes(workspace)):
+    if not workspace.topology.traits.creates_nodes or not (names := removed_nodes(workspace)):
         return {}
     lab = open_lab(workspace)
     results = {name: lab.exec(name, ["python3", "-I", "-c", program]) for name in names}

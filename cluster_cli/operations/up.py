@@ -96,7 +96,9 @@ def up(
     make_secrets(run)
     if verifying:
         preload_test_modules()
-    if workspace.topology.is_lab or LAB in only:  # start_nodes raises an error if the cluster is not a lab
+    if (
+        workspace.topology.traits.creates_nodes or LAB in only
+    ):  # start_nodes raises an error if the cluster is not a lab
         with run.stage(LAB, TITLES[LAB]):
             start_nodes(workspace, lambda node, text: run.emit(Step(LAB, text, node)), may_delete=may_delete)
     outcome = Outcome()
@@ -246,7 +248,7 @@ def back_up_own_files(run: Run, reachable: Sequence[str]) -> None:
     changed = (
         own_files.back_up_in_stage(run, copy_hosts)
         if copy_hosts
-        else not copy_nodes and not workspace.topology.is_lab
+        else not copy_nodes and not workspace.topology.traits.disposable
     )
     if changed:
         copies.remove(host for host in hosts if host.name not in extra_copy_nodes(workspace.topology))
@@ -279,7 +281,7 @@ def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
     with run.stage(CONTACT, TITLES[CONTACT]):
         contacts = run.contact_nodes()
         for row in contacts.values():
-            if row.newly_pinned and row.pinned and not run.workspace.topology.is_lab:
+            if row.newly_pinned and row.pinned and not run.workspace.topology.traits.reports_host_keys:
                 run.emit(Step(CONTACT, f"first contact, host key stored: {row.pinned}", row.node, keep=True))
         if run.workspace.inventory.group("certificates") and (
             warning := tls_authority_of(run.workspace).root_warning()

@@ -45,7 +45,7 @@ class Workspace:
         public_key_file = Path(f"{self.paths.operator_key}{PUBLIC_KEY_SUFFIX}")
         keys = (
             tuple(public_key_file.read_text().splitlines())
-            if self.topology.is_lab and public_key_file.exists()
+            if self.topology.traits.sets_up_ssh and public_key_file.exists()
             else ()
         )
         return render(self.topology, Access.from_paths(self.paths, keys))

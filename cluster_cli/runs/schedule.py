@@ -18,7 +18,7 @@ Batch = list[Process]  # the processes that run at the same time
 
 def has_core_per_node(topology: Topology) -> bool:
     """Return whether each node has a processor core of its own. Parallel stages do not help on shared cores."""
-    return not topology.is_lab or len(os.sched_getaffinity(0)) >= len(topology.nodes)
+    return not topology.traits.on_this_machine or len(os.sched_getaffinity(0)) >= len(topology.nodes)
 
 
 def schedule(stages: Sequence[Stage], inventory: Inventory, *, parallel: bool) -> Iterator[Batch]:

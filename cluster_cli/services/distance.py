@@ -23,7 +23,7 @@ CUT_COMMENT = re.compile(r'comment "site (\S+) is cut off"')
 def distance_needs_two_sites(topology: Topology) -> Iterator[Problem]:
     """Report `lab.distance` if the lab's nodes are at fewer than two sites."""
     sites = site_names(topology)
-    if topology.is_lab and topology.lab.distance and len(sites) < 2:
+    if topology.traits.simulates_sites and topology.lab.distance and len(sites) < 2:
         detail = f"the only site is {sites[0]}" if sites else "no node has a `site`"
         yield Problem(
             ("lab", "distance"),
@@ -36,7 +36,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role if the lab has a `distance` and the node has a `site`."""
     topology = cluster.topology
     distance, site = topology.lab.distance, topology.nodes[node].site
-    if topology.is_lab and distance and site:
+    if topology.traits.simulates_sites and distance and site:
         other_sites = [other for other in site_names(topology) if other != site]
         variables = {
             "distance_round_trip_ms": distance.round_trip,
@@ -61,7 +61,9 @@ def cut_sites(rules: str) -> list[str]:
 
 def queries(topology: Topology, host: Host) -> dict[str, str]:
     """Return the command that lists the nftables rules that cut sites off. Only lab nodes with a site run it."""
-    return {"cuts": LIST_CUTS_COMMAND} if topology.is_lab and topology.nodes[host.name].site else {}
+    return (
+        {"cuts": LIST_CUTS_COMMAND} if topology.traits.simulates_sites and topology.nodes[host.name].site else {}
+    )
 
 
 def describe_cuts(answers: QueryResults) -> dict[str, list[str]]:

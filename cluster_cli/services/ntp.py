@@ -39,9 +39,9 @@ def ntp_vars(topology: Topology, name: str) -> dict[str, Any]:
 def no_upstream_warning(topology: Topology) -> str:
     """Return a warning if the clocks of existing machines have no external time source. Otherwise, return "".
 
-    Labs need no warning, because their containers share the clock of the host.
+    A time server that shares the kernel of the control machine has its clock, and needs no source.
     """
-    if topology.is_lab or topology.time is None or topology.time.upstream:
+    if topology.time is None or topology.time.upstream or all(map(topology.shares_kernel, topology.time.servers)):
         return ""
     return (
         f"all clocks follow {' or '.join(topology.time.servers)}. Without an external time source, they will"

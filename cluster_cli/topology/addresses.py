@@ -26,7 +26,7 @@ FIRST_OFFSET = 11
 
 def cluster_subnet(topology: Topology) -> IPv4Network | None:
     """Return the cluster's subnet. In a lab, the default is a /24 in 10.89.0.0/16, derived from the lab's name."""
-    if topology.network.subnet or not topology.is_lab:
+    if topology.network.subnet or not topology.traits.creates_networks:
         return topology.network.subnet
     return lab_subnet(topology.name)
 
@@ -65,7 +65,7 @@ def cluster_addresses(topology: Topology) -> Addresses:
     """
     fixed = {name: node.address for name, node in topology.nodes.items() if node.address}
     subnet = cluster_subnet(topology)
-    if subnet is None or not topology.is_lab:
+    if subnet is None or not topology.traits.assigns_addresses:
         return fixed
     return assign_addresses(topology, topology.nodes, fixed, subnet)
 
@@ -78,7 +78,7 @@ def separate_addresses(topology: Topology, network: SeparateNetworkName) -> Addr
         return {}
     configured = {name: getattr(node.addresses, network) for name, node in topology.nodes.items()}
     fixed = {name: address for name, address in configured.items() if address}
-    if not topology.is_lab:
+    if not topology.traits.assigns_addresses:
         return fixed
     return assign_addresses(topology, separate.nodes or tuple(topology.nodes), fixed, separate.subnet)
 

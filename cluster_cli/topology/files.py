@@ -28,7 +28,7 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
         if web.site and not exists(resolve_path(path, web.site), folder=True):
             hint = f"create {resolve_path(path, web.site)}, or omit `site` for a default page"
             yield Problem(("web", name, "site"), f"there is no directory {web.site}", hint)
-    for field_path, ssh in ssh_settings(topology) if not topology.is_lab else ():
+    for field_path, ssh in ssh_settings(topology) if not topology.traits.sets_up_ssh else ():
         for field, key in (("key", ssh.key), ("jump_key", ssh.jump_key)):
             if key and not exists(resolve_path(path, key), folder=False):
                 yield Problem((*field_path, field), f"there is no private key {key}", "specify an existing file")

@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from cluster_cli.providers.traits import DEFAULT_PROVIDER, PROVIDERS, ProviderName, Traits
 from cluster_cli.topology.applications import Application
 from cluster_cli.topology.backup import Backup
 from cluster_cli.topology.base import Model, NodeList, Weight
@@ -196,8 +197,8 @@ class Topology(Model):
     """A cluster."""
 
     name: Name = Field(description="Name of the cluster.")
-    provider: Literal["podman", "docker", "existing"] = Field(
-        default="existing",
+    provider: ProviderName = Field(
+        default=DEFAULT_PROVIDER,
         description="`podman` or `docker` creates the nodes as containers (a lab). `existing` uses your own "
         "machines.",
     )
@@ -261,6 +262,15 @@ class Topology(Model):
         description="Your own Ansible playbooks, by name. Each runs before or after a stage (a step of "
         "`cluster up`). Playbooks that run at the same point run in the order in which they are listed.",
     )
+
+    @property
+    def traits(self) -> Traits:
+        """Return what the cluster's provider does, and what its nodes are like."""
+        return PROVIDERS[self.provider]
+
+    def shares_kernel(self, node: str) -> bool:
+        """Return whether a node uses the kernel of the control machine, and so its clock and its disk."""
+        return self.traits.shares_kernel(self, node)
 
     @property
     def is_lab(self) -> bool:

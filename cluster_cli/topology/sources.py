@@ -171,7 +171,7 @@ def operator_sources(topology: Topology) -> Sources:
     hosts = [
         IPv4Network(network[1])
         for network in networks
-        if topology.is_lab and network and network.num_addresses > 1
+        if topology.traits.creates_networks and network and network.num_addresses > 1
     ]
     sources = (*hosts, *topology.firewall.operators)
     return sources or tuple(network for network in networks[1:] if network)

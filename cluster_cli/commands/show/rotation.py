@@ -18,7 +18,9 @@ def rotate_step(
     workspace = Workspace.open(workspace.paths.topology)  # the previous step may have changed the inventory
     rotation_stages = deploying_stages(workspace, declaration)
     only = tuple(stage.name for stage in rotation_stages)
-    planned_stages = planned_stage_names(rotation_stages, lab=workspace.topology.is_lab, verifying=True)
+    planned_stages = planned_stage_names(
+        rotation_stages, lab=workspace.topology.traits.creates_nodes, verifying=True
+    )
     arguments = {"secret": declaration.name, "step": step}
     with record_run(workspace, "rotate", planned_stages, arguments=arguments, plain=plain) as run:
         outcome = up(run, only=only, debug=debug)

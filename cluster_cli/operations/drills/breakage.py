@@ -41,11 +41,11 @@ class ActiveFaults:
         if request["fault"] == ROWS_DELETED:
             return deleted_rows.delete_rows(victim)
         node = victim.host.name
-        without_power, is_lab = request["fault"] == NO_POWER, victim.workspace.topology.is_lab
-        if is_lab or not without_power:  # a real machine boots again by itself, so there is nothing to undo
+        without_power, has_switch = request["fault"] == NO_POWER, victim.workspace.topology.traits.has_power_switch
+        if has_switch or not without_power:  # without a switch, the machine crashes and boots again by itself
             leftover = {"what": "start" if without_power else "end", "node": node}
             self.guard.expect(node, leftover)
             self.leftovers[node] = leftover
-        if is_lab and without_power:
+        if has_switch and without_power:
             return node_fault.cut_power(victim)
         return node_fault.start_fault(victim, request, seconds)

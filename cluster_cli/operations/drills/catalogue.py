@@ -53,7 +53,7 @@ def _iter_drills(topology: Topology) -> Iterator[Drill]:
         for fault in FAULTS:
             fits = fault.nodes <= len(target.nodes) and (fault.affects_process or not target.only_process)
             if fits and fault.applies(target):
-                impossible = fault.not_in_lab if topology.is_lab else ""
+                impossible = fault.needs_kernel if any(map(topology.shares_kernel, target.nodes)) else ""
                 outage = outage_reason(target, fault, targets)
                 survivable = not outage and (fault.clients_continue or not fault.needs_force)
                 yield Drill(target, fault, impossible, fault.needs_force or outage, survivable)

@@ -92,7 +92,9 @@ def confirm_action(workspace: Workspace, consequence: str, *, force: bool, yes: 
     """
     topology = workspace.topology
     now = datetime.now(ZoneInfo(topology.system.timezone))
-    if topology.is_lab or (not force and topology.slo.drills and is_in_window(topology.slo.drills, now)):
+    if topology.traits.disposable or (
+        not force and topology.slo.drills and is_in_window(topology.slo.drills, now)
+    ):
         return
     confirm_name(topology.name, consequence, yes)
 

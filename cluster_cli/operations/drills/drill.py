@@ -148,7 +148,7 @@ def run_post_fault_steps(run: Run, drill: Drill, injected: InjectedFault) -> Ite
 
 def repair_seconds(run: Run) -> float:
     """Return how long the cluster may take to become healthy again."""
-    return LAB_SECONDS if run.workspace.topology.is_lab else MACHINE_SECONDS
+    return LAB_SECONDS if run.workspace.topology.traits.on_this_machine else MACHINE_SECONDS
 
 
 def failing_clients(clients: Clients) -> Mapping[str, str]:

@@ -55,7 +55,7 @@ class Fault:
         preparation: A function that returns the requests for supporting faults on other nodes, by node. A
             supporting fault begins just before the main fault, and normally ends together with the main fault.
             But a supporting fault whose request has the key UNTIL_BEGUN ends as soon as the main fault has begun.
-        not_in_lab: The reason why a container cannot have this fault, or "" if it can.
+        needs_kernel: The reason why a node without its own kernel cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
             clients until the fault ends, or harms data.
         nodes: How many nodes fail. They fail one after the other, and all stay down until the fault ends. 0 means
@@ -79,7 +79,7 @@ class Fault:
     request: Callable[[Victim], Request]
     applies: Callable[[DrillTarget], object] = lambda _: True
     preparation: Callable[[Victim], Mapping[str, Request]] = lambda _: {}
-    not_in_lab: str = ""
+    needs_kernel: str = ""
     needs_force: str = ""
     nodes: int = 1
     only_this_service: bool = False
@@ -114,7 +114,7 @@ def full_disk_fault(
         description,
         request,
         applies,
-        not_in_lab="the containers of a lab share the disk of this machine",
+        needs_kernel="the containers of a lab share the disk of this machine",
         needs_force="other programs cannot write to this disk either, and may damage their files",
         alerts=("DiskFull",),
     )

@@ -168,7 +168,7 @@ FAULTS = (
         "clock-wrong",
         "the clock of {node} is wrong by an hour",
         lambda _: {"fault": "clock"},
-        not_in_lab="the containers of a lab share the clock of this machine",
+        needs_kernel="the containers of a lab share the clock of this machine",
         needs_force="rows get wrong timestamps, and jobs due in the next hour start immediately",
         alerts=("ClockOff",),
     ),

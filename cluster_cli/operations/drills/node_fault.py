@@ -92,7 +92,8 @@ def start_fault(victim: Victim, request: Mapping[str, Any], seconds: float) -> f
 
     Raises ImpossibleFaultError if this fault is not possible on the node, and FaultError on any other failure.
     """
-    context = {"seconds": seconds, "lab": victim.workspace.topology.is_lab, **ssh_endpoints(victim.host)}
+    shares_kernel = victim.workspace.topology.shares_kernel(victim.host.name)
+    context = {"seconds": seconds, "lab": shares_kernel, **ssh_endpoints(victim.host)}
     payload = {
         "files": program_files("drill.fault"),
         "request": {**request, **context},

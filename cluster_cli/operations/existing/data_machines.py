@@ -62,7 +62,7 @@ def record_data_nodes(workspace: Workspace, nodes: Collection[str]) -> None:
     still have its data and merely be unreachable. Labs need no record, because a lab node can be queried even
     after its removal from the topology.
     """
-    if workspace.topology.is_lab:
+    if workspace.topology.traits.creates_nodes:
         return
     record = load_record(workspace)
     for name, database in workspace.topology.databases.items():

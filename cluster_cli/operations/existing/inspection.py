@@ -68,8 +68,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
     """
     workspace = run.workspace
     # A lab node has no pre-existing services, so the probes for them are skipped in labs.
-    probes = [STATE, "releases", *([] if workspace.topology.is_lab else ["services", "servers"])]
-    if logins.STAGE in stages and not workspace.topology.is_lab:
+    probes = [STATE, "releases", *([] if workspace.topology.traits.disposable else ["services", "servers"])]
+    if logins.STAGE in stages and not workspace.topology.traits.disposable:
         probes.append("logins")
     if databases.STAGES & set(stages):
         probes.append("databases")

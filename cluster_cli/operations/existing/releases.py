@@ -67,7 +67,7 @@ def check_releases(topology: Topology, reports: Mapping[str, Mapping[str, Any]])
                 if versions.get(node, ()) >= SEPARATE_GALERA_VERSION
             )
         )
-    return [] if topology.is_lab else list(untested_warnings(systems))
+    return [] if topology.traits.disposable else list(untested_warnings(systems))
 
 
 def major_minor(version: str) -> tuple[int, ...]:

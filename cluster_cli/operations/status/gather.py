@@ -155,7 +155,7 @@ def command_for_unreachable(topology: Topology, name: str, reason: str) -> str:
     """
     if HOST_KEY_ERROR in reason:
         return f"cluster trust {name}"
-    return "cluster up" if topology.is_lab else f"cluster ssh {name}"
+    return "cluster up" if topology.traits.creates_nodes else f"cluster ssh {name}"
 
 
 def node_problems(name: str, row: Mapping[str, Any]) -> Iterator[StatusProblem]:

@@ -108,7 +108,7 @@ def points_of_no_return(
 
 def describe_point_of_no_return(topology: Topology, points: Sequence[PointOfNoReturn]) -> str:
     """Return a text that says from which point the upgrade cannot be undone."""
-    if not topology.is_lab:
+    if not topology.traits.builds_images:
         return "the first node; to roll a machine back, you need its own backup or snapshot"
     if not points:
         return "none; each node can be rolled back to its old release"

@@ -30,7 +30,7 @@ def refuse_needed_node(topology: Topology, document: Mapping[str, Any], node: st
 
 def add_node_hint(topology: Topology, node: str) -> str:
     """Return the hint to add a node with the same services. An existing machine needs its address."""
-    address = "" if topology.is_lab else " --address ADDRESS"
+    address = "" if topology.traits.assigns_addresses else " --address ADDRESS"
     return f"add another node first: cluster node add NAME --like {node}{address}"
 
 

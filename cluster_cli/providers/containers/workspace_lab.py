@@ -26,7 +26,7 @@ Notify = Callable[[str, str], None]
 def open_lab(workspace: Workspace) -> Lab:
     """Return the cluster's lab. Raises ClusterError if the cluster is not a lab or the engine does not work."""
     topology, subnet = workspace.topology, cluster_subnet(workspace.topology)
-    if not topology.is_lab or subnet is None:
+    if not topology.traits.creates_nodes or subnet is None:
         raise ClusterError(
             f"{topology.name} is not a lab",
             where=str(workspace.paths.topology),

@@ -22,7 +22,7 @@ def extra_copy_nodes(topology: Topology) -> tuple[str, ...]:
     """Return the nodes other than backup nodes that keep a copy."""
     if topology.own_files.nodes is not None:
         return topology.own_files.nodes
-    return () if topology.backup or topology.is_lab else tuple(topology.nodes)[:DEFAULT_COPIES]
+    return () if topology.backup or topology.traits.disposable else tuple(topology.nodes)[:DEFAULT_COPIES]
 
 
 def all_copy_nodes(topology: Topology) -> tuple[str, ...]:

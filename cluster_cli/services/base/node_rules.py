@@ -44,7 +44,7 @@ def check_preferred_nodes(topology: Topology) -> Iterator[Problem]:
 
 def check_machine_addresses(topology: Topology) -> Iterator[Problem]:
     """Report nodes without an address. Only a lab (a test cluster in containers) assigns addresses itself."""
-    for name, node in topology.nodes.items() if not topology.is_lab else ():
+    for name, node in topology.nodes.items() if not topology.traits.assigns_addresses else ():
         if node.address is None:
             message = "an existing machine needs its address"
             hint = "add `address: 10.0.0.11`, or set `provider: podman` for a lab"
@@ -53,14 +53,14 @@ def check_machine_addresses(topology: Topology) -> Iterator[Problem]:
 
 def check_subnet_is_set(topology: Topology) -> Iterator[Problem]:
     """Report a missing subnet. The subnet is needed for virtual IPs and access lists."""
-    if not topology.is_lab and topology.network.subnet is None:
+    if not topology.traits.creates_networks and topology.network.subnet is None:
         path: FieldPath = ("network",) if "network" in topology.model_fields_set else ()
         yield Problem(path, "the network's subnet is missing", "add `network: {subnet: 10.0.0.0/24}`")
 
 
 def check_lab_image(topology: Topology) -> Iterator[Problem]:
     """Report `lab.image` if the cluster is not a lab."""
-    if not topology.is_lab and topology.lab.image:
+    if not topology.traits.builds_images and topology.lab.image:
         message = "`image` applies only to labs"
         yield Problem(("lab", "image"), message, "remove it, or set `provider: podman`")
 
@@ -73,7 +73,7 @@ def check_lab_releases(topology: Topology) -> Iterator[Problem]:
         if "release" not in settings.model_fields_set:
             continue
         path: FieldPath = (*section_path, "release")
-        if not topology.is_lab:
+        if not topology.traits.builds_images:
             yield Problem(path, "`release` applies only to labs", "remove it, or set `provider: podman`")
         elif topology.lab.image:
             yield Problem(path, "`release` has no effect with `lab.image`", "remove one of them")
@@ -83,7 +83,7 @@ def check_lab_ssh_settings(topology: Topology) -> Iterator[Problem]:
     """Report SSH settings that the topology must omit, because a lab sets them automatically."""
     sections: list[tuple[FieldPath, object]] = [(("ssh",), topology.ssh)]
     sections += [(("nodes", name, "ssh"), node.ssh) for name, node in topology.nodes.items()]
-    for path, ssh in sections if topology.is_lab else ():
+    for path, ssh in sections if topology.traits.sets_up_ssh else ():
         for field in ("host", "jump", "jump_key", "port", "key", "host_key"):
             if getattr(ssh, field) is not None:
                 yield Problem((*path, field), f"`{field}` is set automatically in a lab", "remove it")
@@ -91,14 +91,14 @@ def check_lab_ssh_settings(topology: Topology) -> Iterator[Problem]:
 
 def check_one_host_key_per_node(topology: Topology) -> Iterator[Problem]:
     """Report a single `ssh.host_key` that would apply to several machines."""
-    if not topology.is_lab and topology.ssh.host_key and len(topology.nodes) > 1:
+    if not topology.traits.sets_up_ssh and topology.ssh.host_key and len(topology.nodes) > 1:
         message = "several machines cannot share one host key"
         yield Problem(("ssh", "host_key"), message, "set it under `ssh` of each node")
 
 
 def check_unique_ssh_destinations(topology: Topology) -> Iterator[Problem]:
     """Report `ssh.host` settings that give several nodes the same SSH destination."""
-    if not topology.is_lab and topology.ssh.host and len(topology.nodes) > 1:
+    if not topology.traits.sets_up_ssh and topology.ssh.host and len(topology.nodes) > 1:
         yield Problem(
             ("ssh", "host"), "several machines cannot share one SSH host", "set it under `ssh` of each node"
         )

@@ -15,7 +15,7 @@ OPERATOR_KEY_SECRET = SecretDeclaration(
     OPERATOR_KEY,
     "the SSH key with which this control machine logs in to lab nodes",
     ssh_private_key,
-    needed_names=lambda topology: [OPERATOR_KEY] if topology.is_lab else [],
+    needed_names=lambda topology: [OPERATOR_KEY] if topology.traits.sets_up_ssh else [],
     stages=("base",),
 )
 

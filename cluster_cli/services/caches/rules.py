@@ -44,7 +44,7 @@ def check_engine_is_packaged(topology: Topology) -> Iterator[Problem]:
 
 def release_lacking_engine(topology: Topology, node: str, engine: str) -> str | None:
     """Return the Debian release of a lab node if that release lacks this engine; otherwise None."""
-    if node not in topology.nodes or not topology.is_lab:
+    if node not in topology.nodes or not topology.traits.builds_images:
         return None
     release = topology.nodes[node].release or topology.lab.release
     return release if release in RELEASES_WITHOUT_PACKAGE.get(engine, ()) else None

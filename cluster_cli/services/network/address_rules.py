@@ -39,13 +39,13 @@ def subnet_problems(
         node_count: The number of nodes that need an address in the subnet.
         assigned_count: The number of nodes that were assigned an address in the subnet.
     """
-    min_prefix, max_prefix = (16, 27) if topology.is_lab else (8, 30)
+    min_prefix, max_prefix = (16, 27) if topology.traits.creates_networks else (8, 30)
     if not min_prefix <= subnet.prefixlen <= max_prefix:
-        message = f"{subnet} has the wrong size for a {'lab' if topology.is_lab else 'cluster'}"
+        message = f"{subnet} has the wrong size for a {topology.traits.noun}"
         yield Problem(path, message, f"use a prefix from /{min_prefix} to /{max_prefix}, such as /24")
     elif is_unusable(subnet.network_address):
         yield Problem(path, f"{subnet} cannot be used for hosts", "use a network such as 10.0.0.0/24")
-    elif topology.is_lab and assigned_count < node_count:
+    elif topology.traits.assigns_addresses and assigned_count < node_count:
         yield Problem(path, f"{subnet} has no room for {node_count} nodes", "use a larger subnet")
 
 
@@ -60,7 +60,7 @@ def address_range_hint(topology: Topology, subnet: IPNetwork) -> str:
     """Return a hint with the valid addresses of a subnet."""
     if subnet.prefixlen > 29:
         return f"choose another address in {subnet}"
-    return f"choose an address between {subnet[2 if topology.is_lab else 1]} and {subnet[-2]}"
+    return f"choose an address between {subnet[2 if topology.traits.creates_networks else 1]} and {subnet[-2]}"
 
 
 def addresses_are_in_subnet(topology: Topology) -> Iterator[Problem]:
@@ -70,10 +70,10 @@ def addresses_are_in_subnet(topology: Topology) -> Iterator[Problem]:
         path = ("nodes", name, "address")
         if node.address is None or subnet is None:
             continue
-        if topology.is_lab and not is_usable(node.address, subnet):
+        if topology.traits.creates_networks and not is_usable(node.address, subnet):
             message = f"{node.address} is not a usable address of {subnet}"
             yield Problem(path, message, address_range_hint(topology, subnet))
-        elif topology.is_lab and node.address == subnet[1]:
+        elif topology.traits.creates_networks and node.address == subnet[1]:
             yield Problem(path, f"{node.address} is the lab's gateway", address_range_hint(topology, subnet))
         elif is_unusable(node.address) or (node.address in subnet and not is_usable(node.address, subnet)):
             yield Problem(path, f"{node.address} is not a valid host address", "use the address of the machine")
@@ -91,10 +91,10 @@ def virtual_ips_are_in_subnet(topology: Topology) -> Iterator[Problem]:
         if network is None and isinstance(vip.address, IPv6Address) and not vip.interface:
             message = f"{vip.address} is not in an IPv6 subnet of the cluster"
             yield Problem(field_path, message, "set `network.ipv6_subnet`, or set `interface` for this virtual IP")
-        elif network is None and subnet and (topology.is_lab or not vip.interface):
+        elif network is None and subnet and (topology.traits.creates_networks or not vip.interface):
             message = f"the virtual IP {vip.address} is not a usable address of {subnet}"
             yield Problem(field_path, message, address_range_hint(topology, subnet))
-        elif network and topology.is_lab and vip.address == network.subnet[1]:
+        elif network and topology.traits.creates_networks and vip.address == network.subnet[1]:
             yield Problem(
                 field_path, f"{vip.address} is the lab's gateway", address_range_hint(topology, network.subnet)
             )
@@ -118,7 +118,7 @@ def ipv6_addresses_are_valid(topology: Topology) -> Iterator[Problem]:
     An interface loses its IPv6 address if `cluster` configures it, because `cluster` configures only IPv4.
     """
     subnet = topology.network.ipv6_subnet
-    if topology.is_lab and subnet:
+    if topology.traits.creates_networks and subnet:
         yield Problem(("network", "ipv6_subnet"), "labs support only IPv4", "remove it, or use your own machines")
     for name, address in ipv6_addresses(topology).items():
         path = ("nodes", name, "ipv6_address")

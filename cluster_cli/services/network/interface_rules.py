@@ -20,7 +20,7 @@ def all_interfaces(topology: Topology) -> Interfaces:
 
 def lab_nodes_have_no_interfaces(topology: Topology) -> Iterator[Problem]:
     """Report interface settings on lab nodes. In a lab, the container engine creates the interfaces."""
-    for name, node in topology.nodes.items() if topology.is_lab else ():
+    for name, node in topology.nodes.items() if topology.traits.creates_networks else ():
         for field in ("interfaces", "routes", "take_over"):
             if getattr(node, field):
                 message = "the lab creates the interfaces of its nodes"
@@ -128,7 +128,7 @@ def additional_addresses_are_free(topology: Topology) -> Iterator[Problem]:
 
 def routes_are_valid(topology: Topology) -> Iterator[Problem]:
     """Report duplicate routes. On nodes without DHCP, also report routers outside the node's networks."""
-    for name, node in topology.nodes.items() if not topology.is_lab else ():
+    for name, node in topology.nodes.items() if not topology.traits.creates_networks else ():
         reachable = dict.fromkeys(address.network for address in configured_addresses(topology, name))
         uses_dhcp = any(interface.dhcp for interface in node.interfaces.values())
         for i, route in enumerate(node.routes):
@@ -146,7 +146,7 @@ def routes_are_valid(topology: Topology) -> Iterator[Problem]:
 def take_over_has_interfaces(topology: Topology) -> Iterator[Problem]:
     """Report nodes that set `take_over` but have no `interfaces`."""
     for name, node in topology.nodes.items():
-        if node.take_over and not node.interfaces and not topology.is_lab:
+        if node.take_over and not node.interfaces and not topology.traits.creates_networks:
             yield Problem(("nodes", name, "take_over"), "there are no interfaces to take over", "add `interfaces`")
 
 

@@ -37,7 +37,7 @@ def subnets_are_valid(topology: Topology) -> Iterator[Problem]:
 def networks_have_nodes(topology: Topology) -> Iterator[Problem]:
     """Report networks without nodes."""
     for name, _ in networks(topology):
-        if not topology.is_lab and not separate_addresses(topology, name):
+        if not topology.traits.assigns_addresses and not separate_addresses(topology, name):
             hint = f"add `addresses: {{{name}: ...}}` to the nodes that use it"
             yield Problem(("networks", name), "no node has an address in this network", hint)
 
@@ -63,7 +63,7 @@ def addresses_are_inside_their_network(topology: Topology) -> Iterator[Problem]:
             if not is_usable(address, section.subnet):
                 message = f"{address} is not a usable address of {section.subnet}, the {network} network"
                 yield Problem(path, message, address_range_hint(topology, section.subnet))
-            elif topology.is_lab and address == section.subnet[1]:
+            elif topology.traits.creates_networks and address == section.subnet[1]:
                 yield Problem(
                     path, f"{address} is the lab's gateway", address_range_hint(topology, section.subnet)
                 )
@@ -76,7 +76,7 @@ def listed_nodes_are_on_the_network(topology: Topology) -> Iterator[Problem]:
             if (
                 name in topology.nodes
                 and name not in separate_addresses(topology, network)
-                and not topology.is_lab
+                and not topology.traits.assigns_addresses
             ):
                 hint = f"add `addresses: {{{network}: ...}}` to {name}"
                 yield Problem(
@@ -100,7 +100,7 @@ def balancers_are_on_the_service_network(topology: Topology) -> Iterator[Problem
             if name in topology.nodes and name not in on_network:
                 message = f"{name} is not on the service network, so it cannot serve clients of `{lb_name}`"
                 hint = f"add `addresses: {{service: ...}}` to {name}"
-                if topology.is_lab:
+                if topology.traits.assigns_addresses:
                     hint = f"add {name} to `networks.service.nodes`"
                 yield Problem(("load_balancers", lb_name, "nodes", i), message, hint)
 

@@ -115,7 +115,8 @@ def test_only_declared_ports_are_open(node, observed, pytestconfig):
 
     Outside a lab, undeclared ports are tolerated if they listen only on a loopback address.
     """
-    listeners, is_lab = declared_listeners(node, pytestconfig), pytestconfig.cluster_workspace.topology.is_lab
+    listeners = declared_listeners(node, pytestconfig)
+    runs_only_ours = pytestconfig.cluster_workspace.topology.traits.disposable
     unmanaged = {
         (protocol, port) for protocol, _, port in listeners if not listeners[protocol, _, port].is_managed
     }
@@ -124,7 +125,7 @@ def test_only_declared_ports_are_open(node, observed, pytestconfig):
         for (protocol, address, port), names in listening_sockets(observed["sockets"]).items()
         if (protocol, address, port) not in listeners
         and (protocol, port) not in DHCP | unmanaged
-        and (is_lab or not address.startswith("127."))
+        and (runs_only_ours or not address.startswith("127."))
     }
     if any(protocol == "udp" for protocol, _, _ in undeclared):  # ss also lists short-lived sockets of UDP clients
         again = collect(node, {"sockets": LIST_SOCKETS})["sockets"]

@@ -48,10 +48,13 @@ def test_stages_share_one_process_unless_parallel_stages_are_allowed() -> None:
     assert describe_schedule({"database": "a", "caches": "b"}, parallel=False) == ["database caches"]
 
 
-@pytest.mark.parametrize(("is_lab", "cores", "expected"), [(False, 2, True), (True, 2, False), (True, 3, True)])
-def test_only_lab_nodes_share_the_cores(is_lab, cores, expected, monkeypatch) -> None:
+@pytest.mark.parametrize(("is_local", "cores", "expected"), [(False, 2, True), (True, 2, False), (True, 3, True)])
+def test_only_lab_nodes_share_the_cores(is_local, cores, expected, monkeypatch) -> None:
     monkeypatch.setattr("os.sched_getaffinity", lambda _: set(range(cores)))
-    assert has_core_per_node(SimpleNamespace(is_lab=is_lab, nodes=["a", "b", "c"])) is expected
+    assert (
+        has_core_per_node(SimpleNamespace(traits=SimpleNamespace(on_this_machine=is_local), nodes=["a", "b", "c"]))
+        is expected
+    )
 
 
 def test_an_earlier_run_or_existing_services_or_data_count_as_use() -> None:

@@ -1,0 +1,76 @@
+"""List the providers, and describe each by its traits.
+
+Code outside this folder asks for a trait (`topology.traits`), never for a provider's name. Every layer may import
+this module, so it imports none of them. The code that acts on nodes is loaded on demand by `providers.loading`.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
+
+if TYPE_CHECKING:
+    from cluster_cli.topology.model import Topology
+
+
+@dataclass(frozen=True, kw_only=True)
+class Traits:
+    """What a provider does, and what its nodes are like. The defaults describe production machines of the user.
+
+    Attributes:
+        implementation: The provider's subclass of `Provider`, as "module:class".
+        noun: What messages call a cluster of this provider.
+        creates_nodes: `up` creates missing nodes. Removing a node, or the cluster, destroys machines and data.
+        disposable: The nodes hold nothing of value. Drills need no consent, the secrets get no stored copy, and
+            `up` does not look for services in use.
+        on_this_machine: The nodes use the processors of the control machine, and their traffic stays on it.
+        shares_kernel: Returns whether a node uses the kernel of the control machine, and so its clock and disk.
+        has_power_switch: The provider can cut a node's power, and start the node again.
+        assigns_addresses: A node without an address in the topology gets a free one of the subnet.
+        creates_networks: The provider creates IPv4 networks and the nodes' interfaces. The control machine is the
+            gateway, with the first address of each network.
+        sets_up_ssh: The provider authorises the cluster's own key on the nodes, which SSH reaches directly.
+        reports_host_keys: All host keys come from the provider, so none is accepted at the first contact.
+        builds_images: The provider builds the nodes' images, as `lab.release` or `lab.image` says. A node gets a
+            new release by being replaced.
+        simulates_sites: The links between sites can be slowed down (`lab.distance`) and cut.
+    """
+
+    implementation: str
+    noun: str = "cluster"
+    creates_nodes: bool = False
+    disposable: bool = False
+    on_this_machine: bool = False
+    shares_kernel: Callable[["Topology", str], bool] = lambda _topology, _node: False
+    has_power_switch: bool = False
+    assigns_addresses: bool = False
+    creates_networks: bool = False
+    sets_up_ssh: bool = False
+    reports_host_keys: bool = False
+    builds_images: bool = False
+    simulates_sites: bool = False
+
+
+CONTAINERS = Traits(
+    implementation="cluster_cli.providers.containers.provider:Containers",
+    noun="lab",
+    creates_nodes=True,
+    disposable=True,
+    on_this_machine=True,
+    shares_kernel=lambda _topology, _node: True,
+    has_power_switch=True,
+    assigns_addresses=True,
+    creates_networks=True,
+    sets_up_ssh=True,
+    reports_host_keys=True,
+    builds_images=True,
+    simulates_sites=True,
+)
+EXISTING = Traits(implementation="cluster_cli.providers.existing.provider:ExistingMachines")
+
+PROVIDERS = {"podman": CONTAINERS, "docker": CONTAINERS, "existing": EXISTING}  # by the value of `provider`
+DEFAULT_PROVIDER = "existing"
+
+if TYPE_CHECKING:
+    ProviderName = str
+else:
+    ProviderName = Literal[*PROVIDERS]
